@@ -8,6 +8,13 @@ BIN=$CACHE/bin
 GO_MODULES=$LAB_SOURCES/go
 export GOFLAGS=-buildvcs=false CGO_ENABLED=0 GOWORK=off
 
+# Debug information is stripped anyway. Generated clients, and libraries that hardly run here, compile faster without optimization.
+COMPILER_FLAGS=(-gcflags=all=-dwarf=false)
+for cold in k8s.io/client-go/{applyconfigurations,informers,kubernetes,listers} k8s.io/kubectl sigs.k8s.io/kustomize helm.sh \
+  github.com/{aws,Azure,envoyproxy,gopacket,osrg,tetratelabs} github.com/cilium/cilium/{api,pkg/k8s/client}; do
+  COMPILER_FLAGS+=("-gcflags=$cold/...=-dwarf=false -N -l")
+done
+
 # shellcheck source=edits.sh
 . "$GO_MODULES/edits.sh"
 
@@ -19,9 +26,9 @@ build() { # PROGRAM MODULE PACKAGE FLAG...
   say "building $program"
   mkdir -p "$BIN" "$LOG"
   modfile=$(edited_modfile "$module") || die "the sources of $program cannot be prepared; the log is $LOG/build.log"
-  # Debug information is stripped anyway, and the machine has memory to spare while no cluster runs.
+  # The machine has memory to spare while no cluster runs.
   (cd "$GO_MODULES/$module" && GOGC=400 nice -n 5 \
-    go build -modfile "$modfile" -trimpath -gcflags=all=-dwarf=false "$@" -o "$BIN/.$program.new" "$package") \
+    go build -modfile "$modfile" -trimpath "${COMPILER_FLAGS[@]}" "$@" -o "$BIN/.$program.new" "$package") \
     >>"$LOG/build.log" 2>&1 || {
     tail -n 20 "$LOG/build.log" >&2
     die "$program cannot be built; the whole log is $LOG/build.log"

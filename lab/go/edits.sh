@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # Edits to other people's Go modules, for programs that must run in a namespace of this machine instead of on one of their
-# own. Sourced by build.sh.
+# own, or whose unused parts take minutes to compile. Sourced by build.sh.
 #
 # Go refuses -overlay below its module cache. So a module is copied, edited and named in a go.mod of its own. An edit whose
 # pattern is not found is an error: a new version has to be looked at.
 
-has_edits() { [[ $1 =~ ^(flannel|metrics-server|.*/machined|talos-1\.14/talosctl)$ ]]; } # MODULE
+has_edits() { [[ $1 =~ ^(flannel|metrics-server|tofu|.*/machined|talos-1\.14/(talosctl|coredns))$ ]]; } # MODULE
 
 # Of each script that builds, since some run at the same time.
 EDITED=$CACHE/edited/$(basename "$0" .sh)
@@ -53,7 +53,7 @@ edit() { # FILE SED-EXPRESSION
 edit_machined() { # MODULE
   edit_talos "$1" && edit_containerd "$1" || return 1
   case $1 in
-    talos-1.13/*) edit_coredns "$1" ;;
+    talos-1.13/*) edit_coredns_fork "$1" ;;
     *) edit_rtnetlink "$1" ;;
   esac
 }
@@ -89,7 +89,7 @@ edit_containerd() { # MODULE
 }
 
 # Talos uses a fork of CoreDNS; the two functions that the fork adds are put into the original.
-edit_coredns() { # MODULE
+edit_coredns_fork() { # MODULE
   local coredns
   coredns=$(copy_module "$1" github.com/coredns/coredns) || return 1
   cp "$GO_MODULES/shims/coredns_cache.go" "$coredns/plugin/cache/zz_lab.go" &&
@@ -120,4 +120,23 @@ edit_flannel() { # MODULE
   local flannel
   flannel=$(copy_module "$1" github.com/flannel-io/flannel) || return 1
   edit "$flannel/main.go" '/pkg\/backend\/tencentvpc"/d' && edit "$flannel/main.go" '/pkg\/backend\/udp"/d'
+}
+
+# Plugins for other clouds and for tracing, which are most of its code.
+edit_coredns() { # MODULE
+  local coredns
+  coredns=$(copy_module "$1" github.com/coredns/coredns) || return 1
+  edit "$coredns/core/plugin/zplugin.go" '/plugin\/\(azure\|clouddns\|nomad\|route53\|trace\)"/d'
+}
+
+# State backends, key providers and module sources of other clouds, which are most of its code.
+edit_tofu() { # MODULE
+  local tofu getter
+  tofu=$(copy_module "$1" github.com/opentofu/opentofu) && getter=$(copy_module "$1" github.com/hashicorp/go-getter) || return 1
+  rm "$getter/get_gcs.go" &&
+    edit "$getter/get.go" '/GCSGetter/d' &&
+    edit "$tofu/internal/getmodules/getter.go" '/GCSGetter/d' &&
+    edit "$tofu/internal/backend/init/init.go" '/backend\(Azure\|Consul\|Cos\|GCS\|Kubernetes\|OSS\|Pg\)\b/d' &&
+    edit "$tofu/internal/encryption/default_registry.go" \
+      '/\(aws_kms\|azure_vault\|gcp_kms\|openbao\)"/d; /\(aws_kms\|azure_vault\|gcp_kms\|openbao\)\.New/,+2d'
 }
