@@ -3,7 +3,7 @@ import { say } from "../operator";
 import { lastLine } from "../program";
 import { waitFor } from "../wait";
 import type { Cluster } from "./cluster";
-import { conditionOf, type KubernetesNode } from "./kubernetes";
+import { conditionOf, type KubernetesNode, reportsReady } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
 import { leaveBalancers, rejoinBalancers } from "./service-balancers";
 
@@ -42,11 +42,11 @@ async function othersTakePods({ kubernetes }: Cluster, { name }: ClusterNode): P
   return (
     nodes.known &&
     nodes.value.some(
-      ({ metadata, spec, status }) =>
-        metadata.name !== name &&
-        spec.unschedulable !== true &&
-        (spec.taints ?? []).every(({ effect }) => effect === "PreferNoSchedule") &&
-        conditionOf(status, "Ready")?.status === "True",
+      (other) =>
+        other.metadata.name !== name &&
+        other.spec.unschedulable !== true &&
+        (other.spec.taints ?? []).every(({ effect }) => effect === "PreferNoSchedule") &&
+        reportsReady(other),
     )
   );
 }

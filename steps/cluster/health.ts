@@ -1,7 +1,7 @@
 import { all, unknown, type Yes, YES } from "../answer";
 import { clock } from "../wait";
 import type { Cluster } from "./cluster";
-import { conditionOf, type KubernetesNode, type KubernetesObject, type Pod } from "./kubernetes";
+import { conditionOf, type KubernetesNode, type KubernetesObject, type Pod, reportsReady } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
 
 /** Versions of a static pod's settings, which Talos writes into its annotations. */
@@ -21,7 +21,7 @@ export async function servesApi({ kubernetes, talos }: Cluster, nodes: readonly 
   if (!pods.known) return pods;
   for (const { name, address } of nodes) {
     const own = pods.value.filter(({ spec }) => spec.nodeName === name);
-    const ready = own.filter(({ status }) => conditionOf(status, "Ready")?.status === "True").length;
+    const ready = own.filter(reportsReady).length;
     if (ready < 3 || ready < own.length) return unknown(`${ready} of the control plane's pods on ${name} are Ready`);
     const wanted = await talos.list<KubernetesObject>(address, "staticpods");
     if (!wanted.known) return wanted;

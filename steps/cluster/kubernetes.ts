@@ -73,6 +73,10 @@ export const conditionOf = (
   type: string,
 ): Condition | undefined => conditions.find((condition) => condition.type === type);
 
+/** True if a node or a pod reports that it is Ready. */
+export const reportsReady = ({ status }: { readonly status: Parameters<typeof conditionOf>[0] }): boolean =>
+  conditionOf(status, "Ready")?.status === "True";
+
 /** Minimum request timeout of kubectl in seconds. */
 const SHORTEST = 5;
 

@@ -2,7 +2,14 @@
 import { type Answer, known, unknown, type Yes, YES } from "../answer";
 import { say } from "../operator";
 import { waitFor } from "../wait";
-import { conditionOf, idOf, type Kubernetes, type KubernetesNode, type KubernetesObject, type Pod } from "./kubernetes";
+import {
+  idOf,
+  type Kubernetes,
+  type KubernetesNode,
+  type KubernetesObject,
+  type Pod,
+  reportsReady,
+} from "./kubernetes";
 
 /** Fields of a Service that an apply reads. */
 export interface Service extends KubernetesObject {
@@ -56,7 +63,7 @@ async function networkRuns(kubernetes: Kubernetes, node: string): Promise<Yes> {
   if (!pods.known) return unknown(`its pods cannot be listed: ${pods.reason}`);
   const late = pods.value
     .filter(({ metadata, spec }) => spec.hostNetwork === true && metadata.ownerReferences?.[0]?.kind === "DaemonSet")
-    .find(({ status }) => conditionOf(status, "Ready")?.status !== "True");
+    .find((pod) => !reportsReady(pod));
   return late === undefined ? YES : unknown(`${idOf(late)} is not Ready`);
 }
 
@@ -94,8 +101,8 @@ const isServed = ({ metadata, spec, status }: Service): boolean =>
   metadata.annotations?.[SERVED] !== undefined &&
   status?.loadBalancer?.ingress?.[0] !== undefined;
 
-const takesConnections = ({ metadata, status }: KubernetesNode): boolean =>
-  (metadata.labels?.[EXCLUDED] ?? "false") === "false" && conditionOf(status, "Ready")?.status === "True";
+const takesConnections = (node: KubernetesNode): boolean =>
+  (node.metadata.labels?.[EXCLUDED] ?? "false") === "false" && reportsReady(node);
 
 /** Services whose load balancers have got other nodes, by the version of the event, which changes when the event is repeated. */
 async function updates(kubernetes: Kubernetes): Promise<Answer<ReadonlyMap<string | undefined, string>>> {

@@ -1,5 +1,10 @@
 import { known, unknown } from "../../../steps/answer";
-import { conditionOf, type KubernetesNode, type KubernetesObject } from "../../../steps/cluster/kubernetes";
+import {
+  conditionOf,
+  type KubernetesNode,
+  type KubernetesObject,
+  reportsReady,
+} from "../../../steps/cluster/kubernetes";
 import { some } from "../cli/format";
 import { attention, type CheckResult, told } from "../cluster/checks";
 import type { Trouble } from "../cluster/trouble";
@@ -58,8 +63,7 @@ export function nodeObjects(namespace: TestNamespace, image: string): readonly o
   ];
 }
 
-const isReady = (one: KubernetesNode | TestPod | undefined): boolean =>
-  one !== undefined && conditionOf(one.status, "Ready")?.status === "True";
+const isReady = (one: KubernetesNode | TestPod | undefined): boolean => one !== undefined && reportsReady(one);
 
 /** Waits until a pod runs on each node that is Ready; returns these pods, and what is wrong with the other nodes. */
 export async function podsOnNodes(
