@@ -31,3 +31,5 @@ all:
     - apt-get install -y -qq --no-install-recommends nodejs npm
   script:
     - .ci/run
+    # The lab is new in every job, so .ci/run has left this story out.
+    - npm run e2e -- cluster
