@@ -9,7 +9,7 @@ import { type ClusterNode, isControlPlane } from "./cluster/nodes";
 import { findBackup } from "./cluster/snapshot";
 import { messageOf } from "./operator";
 import { pinnedByName } from "./pinned-manifest";
-import { wantedConfig } from "./rollout/node";
+import { wantedConfig } from "./rollout/compare";
 import type { WantedNode } from "./rollout/wanted";
 
 /** State of a node; undefined values are unknown. */

@@ -3,9 +3,10 @@ import type { KubernetesNode } from "../cluster/kubernetes";
 import { changedNodes, Lock } from "../cluster/lock";
 import { type ClusterNode, isControlPlane } from "../cluster/nodes";
 import { complain, Failure, messageOf, say } from "../operator";
+import { missingOf } from "./compare";
 import { upgradeKubernetes } from "./kubernetes";
 import { followManifests, rememberManifests } from "./manifests";
-import { changeNode, checkUnchanged, missingOf } from "./node";
+import { changeNode, checkUnchanged } from "./node";
 import type { Rollout, WantedNode } from "./wanted";
 
 /** Settings of one node, without those of its role. */
