@@ -94,9 +94,26 @@ interface StoreManners {
   }) => boolean;
 }
 
-/** A cloud, an S3 store and an Image Factory on one port of loopback. */
+/** Response of the stub. */
+export interface StubResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly text: string;
+}
+
+type Answerer = (url: string, method: string, headers: IncomingHttpHeaders) => unknown;
+
+const reply = (status: number, text = "", headers: StubResponse["headers"] = {}): StubResponse => ({
+  status,
+  headers,
+  text,
+});
+
+/** A cloud, an S3 store and an Image Factory: on one port of loopback once it is started, and through `respond` at any time. */
 export class CloudStub extends LoopbackServer {
-  /** What is answered instead of what is well: a body, a number for a status, or a function of the address. */
+  /** Until it is started, an address of loopback at which nothing can listen. */
+  public override url = "http://127.0.0.1:0";
+  /** What is answered instead of what is well: a body, a number for a status, or a function of address, method and headers. */
   public readonly answers = new Map<string, unknown>();
   /** Every request, as `METHOD path?query`. */
   public readonly requests: string[] = [];
@@ -121,6 +138,8 @@ export class CloudStub extends LoopbackServer {
   public isRestricted = false;
   /** By how many seconds the cloud's clock is ahead. */
   public clock = 0;
+  /** The time in milliseconds since 1970. */
+  public now = (): number => Date.now();
 
   /** What makes a program use it. */
   public get environment(): Readonly<Record<string, string>> {
@@ -135,32 +154,35 @@ export class CloudStub extends LoopbackServer {
     };
   }
 
-  protected override answer(request: IncomingMessage, body: string, response: ServerResponse): void {
-    const { method = "", url = "" } = request;
-    this.requests.push(`${method} ${url}`);
+  /** Answers a request without a socket; `url` is a path with its query, or a whole address. */
+  public respond(method: string, url: string, headers: IncomingHttpHeaders = {}, body = ""): StubResponse {
+    const target = url.replace(/^https?:\/\/[^/]*/, "");
+    this.requests.push(`${method} ${target}`);
     this.bodies.push(body);
-    const [path = ""] = url.split("?");
+    const [path = ""] = target.split("?");
     const answer = this.answers.get(path);
-    const given: unknown = typeof answer === "function" ? (answer as (url: string) => unknown)(url) : answer;
-    if (typeof given === "number")
-      response.writeHead(given, this.headers).end('{"error": {"message": "as the test wants it"}}');
-    else if (path === "/identity/v3/auth/tokens") this.login(body, response);
-    else if (path.startsWith("/s3/")) this.keep(request, path, body, response);
-    else {
-      const found = given ?? WELL[path];
-      response.writeHead(found === undefined ? 404 : 200).end(JSON.stringify(found ?? { message: "nothing is here" }));
-    }
+    const given: unknown = typeof answer === "function" ? (answer as Answerer)(target, method, headers) : answer;
+    if (typeof given === "number") return reply(given, '{"error": {"message": "as the test wants it"}}', this.headers);
+    if (path === "/identity/v3/auth/tokens") return this.login(body);
+    if (path.startsWith("/s3/")) return this.keep(method, target, headers, body);
+    const found = given ?? WELL[path];
+    return reply(found === undefined ? 404 : 200, JSON.stringify(found ?? { message: "nothing is here" }));
   }
 
-  private login(body: string, response: ServerResponse): void {
+  protected override answer(request: IncomingMessage, body: string, response: ServerResponse): void {
+    const { status, headers, text } = this.respond(request.method ?? "", request.url ?? "", request.headers, body);
+    response.writeHead(status, headers).end(text);
+  }
+
+  private login(body: string): StubResponse {
     this.logins.push(JSON.parse(body));
     const token = {
       project: PROJECT,
       user: { id: "u1", name: "ops" },
       roles: this.roles,
       ...(this.isRestricted ? { application_credential: { id: "a1", name: "ci", restricted: true } } : {}),
-      issued_at: new Date(Date.now() + this.clock * 1000).toISOString(),
-      expires_at: new Date(Date.now() + (this.clock + 600) * 1000).toISOString(),
+      issued_at: new Date(this.now() + this.clock * 1000).toISOString(),
+      expires_at: new Date(this.now() + (this.clock + 600) * 1000).toISOString(),
       catalog:
         this.catalogue ??
         Object.entries(CATALOGUE).map(([type, path]) => ({
@@ -168,33 +190,30 @@ export class CloudStub extends LoopbackServer {
           endpoints: [{ interface: "public", region_id: "north", url: `${this.url}/${path}` }],
         })),
     };
-    response.writeHead(201, { "x-subject-token": "token" }).end(JSON.stringify({ token }));
+    return reply(201, JSON.stringify({ token }), { "x-subject-token": "token" });
   }
 
-  private keep(
-    { method = "", url = "", headers }: IncomingMessage,
-    path: string,
-    body: string,
-    response: ServerResponse,
-  ) {
-    if (!String(headers.authorization).includes("Credential=access/")) response.writeHead(403).end();
-    else if (this.store.refuses({ method, path, headers })) response.writeHead(403).end("<Code>AccessDenied</Code>");
-    else if (url.includes("?versioning")) {
+  private keep(method: string, url: string, headers: IncomingHttpHeaders, body: string): StubResponse {
+    const [path = ""] = url.split("?");
+    if (!String(headers.authorization).includes("Credential=access/")) return reply(403);
+    if (this.store.refuses({ method, path, headers })) return reply(403, "<Code>AccessDenied</Code>");
+    if (url.includes("?versioning")) {
       const status = this.store.versions ? "<Status>Enabled</Status>" : "";
-      response.end(`<VersioningConfiguration>${status}</VersioningConfiguration>`);
-    } else if (method === "GET" && path.split("/").length === 3) response.end("<ListBucketResult/>");
-    else if (method === "GET" || method === "HEAD") {
-      const object = this.objects.get(path);
-      response.writeHead(object === undefined ? 404 : 200).end(method === "GET" ? object : undefined);
-    } else if (method === "DELETE" && !this.store.deletes) response.writeHead(403).end();
-    else if (method === "DELETE") {
-      this.objects.delete(path);
-      response.writeHead(204).end();
-    } else if (this.store.locks && headers["if-none-match"] === "*" && this.objects.has(path)) {
-      response.writeHead(412).end("<Error><Code>PreconditionFailed</Code></Error>");
-    } else {
-      this.objects.set(path, body);
-      response.writeHead(200, this.store.versions ? { "x-amz-version-id": `v${this.requests.length}` } : {}).end();
+      return reply(200, `<VersioningConfiguration>${status}</VersioningConfiguration>`);
     }
+    if (method === "GET" && path.split("/").length === 3) return reply(200, "<ListBucketResult/>");
+    if (method === "GET" || method === "HEAD") {
+      const object = this.objects.get(path);
+      return reply(object === undefined ? 404 : 200, method === "GET" ? object : undefined);
+    }
+    if (method === "DELETE") {
+      if (this.store.deletes) this.objects.delete(path);
+      return reply(this.store.deletes ? 204 : 403);
+    }
+    if (this.store.locks && headers["if-none-match"] === "*" && this.objects.has(path)) {
+      return reply(412, "<Error><Code>PreconditionFailed</Code></Error>");
+    }
+    this.objects.set(path, body);
+    return reply(200, "", this.store.versions ? { "x-amz-version-id": `v${this.requests.length}` } : {});
   }
 }
