@@ -1,5 +1,6 @@
 import { loadConfig } from "../constructs/load";
 import { rotateAuthorities } from "../steps/rotate";
+import type { Addon } from "../steps/rotation/restart";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { nodeRows, reachOf } from "./lib/cluster/reach";
@@ -15,7 +16,13 @@ async function main([cluster]: readonly string[]): Promise<void> {
   process.on("SIGINT", () => {
     console.error("a rotation cannot be interrupted: it continues until it is complete");
   });
-  await rotateAuthorities(await reachOf(config, await nodeRows(config)));
+  const { cni, manifests } = config;
+  const without: Addon[] = [];
+  if (cni.kind !== "flannel") without.push("flannel");
+  if (cni.kind !== "cilium") without.push("cilium");
+  if (!manifests.metricsServer) without.push("metrics-server");
+  if (!manifests.kubeletServingCertApprover) without.push("approver");
+  await rotateAuthorities({ ...(await reachOf(config, await nodeRows(config))), without });
 }
 
 void command(
@@ -24,7 +31,8 @@ void command(
     clusterFile: "option",
     does: `Replaces the CAs of the Talos API and the Kubernetes API of the cluster NAME, and writes them into its secrets.yaml.
 Every existing talosconfig and kubeconfig stops working; new ones are written.
-All nodes must be running. None reboots. docs/secrets.md says what to do before and after.`,
+All nodes must be running. None reboots; the pods that this program has installed restart.
+docs/secrets.md says what to do before and after.`,
     example: "npm run rotate -- -f blue.yaml blue",
     environment: CLUSTER_VARIABLES,
     takes: [1, 1],

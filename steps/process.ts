@@ -15,7 +15,9 @@ export function startOf(pid: number): string {
   if (!hasProc()) return fieldOf(pid, "lstart").replace(/\W/g, "");
   try {
     // The second field is a name in parentheses, which may contain spaces: see proc(5).
-    return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ")[19] ?? "";
+    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
+    // In a container without an init, an orphan that has ended stays as a zombie.
+    return fields[0] === "Z" ? "" : (fields[19] ?? "");
   } catch {
     return "";
   }

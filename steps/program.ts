@@ -16,6 +16,8 @@ export interface Call {
   readonly directory?: string;
   /** File for its output. The program then continues if this process is interrupted. */
   readonly log?: string;
+  /** Called with its PID as soon as it runs. */
+  readonly onStart?: (pid: number) => void;
   /** Called for each line of output. */
   readonly onLine?: (line: string) => void;
   /** Uses the complete output as the reason of a failure instead of its last line. */
@@ -38,7 +40,7 @@ export const programs = { run };
 
 /** Runs a program until it ends or reaches its time limit. */
 function run(call: Call): Promise<Ended> {
-  const { program, args, seconds, input, environment, directory, log, onLine } = call;
+  const { program, args, seconds, input, environment, directory, log, onStart, onLine } = call;
   const channel = log === undefined ? "pipe" : openSync(log, "a", 0o600);
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
@@ -47,6 +49,7 @@ function run(call: Call): Promise<Ended> {
       env: { ...process.env, ...environment },
       stdio: [input === undefined ? "ignore" : "pipe", channel, channel],
     });
+    if (child.pid !== undefined) onStart?.(child.pid);
     if (typeof channel === "number") closeSync(channel);
     const [printed, complained]: [Buffer[], Buffer[]] = [[], []];
     child.stdout?.on("data", (part: Buffer) => printed.push(part));

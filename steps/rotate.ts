@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse } from "yaml";
 import { all, type Answer, known, orFail, unknown } from "./answer";
@@ -9,26 +9,53 @@ import { Talos } from "./cluster/talos";
 import { keep, keepCopy } from "./files";
 import { Failure, say } from "./operator";
 import { lastLine, programs } from "./program";
+import { awaitNoted, lockRotation, runNoted } from "./rotation/processes";
+import { type Addon, restartInstalled } from "./rotation/restart";
 import { waitFor } from "./wait";
+
+export interface RotationInput extends AccessInput {
+  /** Add-ons that the cluster file does not install, and that are not restarted. */
+  readonly without?: readonly Addon[];
+}
+
+const AGAIN = "Run this again to continue";
 
 /**
  * Replaces the CAs of the Talos API and the Kubernetes API, in the cluster and in secrets.yaml. Certificates of the old CAs are
  * refused afterwards. An interrupted rotation resumes when run again.
  */
-export async function rotateAuthorities(input: AccessInput): Promise<void> {
+export async function rotateAuthorities(input: RotationInput): Promise<void> {
+  const cluster = await Cluster.open(input);
+  const directory = dirname(input.secrets);
+  const unlock = lockRotation(directory, cluster.work);
+  try {
+    await awaitNoted(directory, secondsOf(cluster));
+    await rotateCluster(cluster, input);
+  } finally {
+    unlock();
+  }
+}
+
+/** Time limit of talosctl, which changes one node after the other, three times, and waits until each kubelet has started again. */
+const secondsOf = ({ nodes }: Cluster): number => 3600 + 3 * 60 * nodes.length;
+
+async function rotateCluster(cluster: Cluster, input: RotationInput): Promise<void> {
   const { secrets } = input;
   const directory = dirname(secrets);
+  const before = `${secrets}.before-rotation`;
   const rotated = join(directory, "talosconfig.rotated");
   const rotatedToo = `${rotated}.kubernetes`;
   // talosctl prints the new keys, so its output goes into a file; only its progress is printed.
   const log = join(directory, "rotate-ca.log");
   writeFileSync(log, "", { mode: 0o600, flag: "a" });
-  const cluster = await Cluster.open(input);
   const [first] = cluster.controlPlanes;
   if (first === undefined) throw new Failure("the cluster has no control plane");
   const own = join(cluster.work, "talosconfig");
-  const again = "Run this again to continue";
-  const rotate = (talosconfig: string, ...options: readonly string[]) => rotateBy(cluster, log, talosconfig, options);
+  const rotate = async (talosconfig: string, ...options: readonly string[]) =>
+    orFail(
+      await rotateBy(cluster, log, talosconfig, options),
+      (reason) => `the rotation has failed: ${reason}. ${AGAIN}`,
+    );
   const printed = printedIn(log);
   if (!existsSync(rotated) && printed !== undefined) {
     // talosctl writes this file after a complete success only.
@@ -47,20 +74,19 @@ export async function rotateAuthorities(input: AccessInput): Promise<void> {
       );
     }
     await cluster.needKubeconfig(60);
-    keepCopy(`${secrets}.before-rotation`, secrets);
+    keepCopy(before, secrets);
     say("rotating the CA of the Talos API; do not interrupt this");
-    orFail(
-      await rotate(own, "--kubernetes=false", "--output", rotated),
-      (reason) => `the rotation has failed: ${reason}. ${again}`,
-    );
+    await rotate(own, "--kubernetes=false", "--output", rotated);
   }
-  copyFileSync(rotated, own);
-  if (!existsSync(rotatedToo)) {
+  // The cluster's own talosconfig comes from secrets.yaml, which may still have the old CA.
+  const talos = new Talos(rotated, cluster.talosEndpoints);
+  const old = authoritiesIn(before);
+  if (!existsSync(rotatedToo) && !(await hasRotatedKubernetes(cluster, talos, log, old))) {
     say("rotating the CA of the Kubernetes API; do not interrupt this");
-    orFail(await rotate(rotated, "--talos=false"), (reason) => `the rotation has failed: ${reason}. ${again}`);
-    writeFileSync(rotatedToo, "");
+    await rotate(rotated, "--talos=false");
   }
-  await takeSecretsFrom(cluster, first.address, again);
+  writeFileSync(rotatedToo, "");
+  await takeSecretsFrom(cluster, await configOf(talos, first.address));
   // These configs hold the old CAs, so a server made from them could not join the cluster.
   const configs = join(directory, "nodes");
   for (const name of existsSync(configs) ? readdirSync(configs) : []) rmSync(join(configs, name));
@@ -68,11 +94,14 @@ export async function rotateAuthorities(input: AccessInput): Promise<void> {
   await writeTalosconfig(cluster.secrets, 24, own);
   await cluster.keepTalosconfig(input.talosconfig);
   keep(input.kubeconfig, readFileSync(await cluster.needKubeconfig(120), "utf8"));
-  await needRefusal(cluster, first.address, `${secrets}.before-rotation`);
+  await needRefusal(cluster, first.address, before);
+  say(`${secrets} has the new CAs: replace every stored copy of it`);
+  const ca = { old: pemOf(old.k8s.crt), now: pemOf(authoritiesIn(secrets).k8s.crt) };
+  await restartInstalled(cluster, ca, input.without ?? []);
   // In this order, since the next rotation would skip what is left here as done.
   for (const left of [rotatedToo, rotated, log]) rmSync(left, { force: true });
   say(
-    `done: what the old CAs have signed is refused. Replace every stored copy of ${secrets}, apply once with -replace=terraform_data.facts, then delete ${secrets}.before-rotation`,
+    `done: what the old CAs have signed is refused, and the cluster works with the new ones. Replace every stored copy of ${secrets}, apply once with -replace=terraform_data.facts, restart your own pods that use the Kubernetes API, then delete ${before}`,
   );
 }
 
@@ -81,6 +110,31 @@ const printedIn = (log: string): string | undefined =>
   readFileSync(log, "utf8")
     .match(/^context: .*\ncontexts:\n(?: .+\n)+/gm)
     ?.at(-1);
+
+/** True if a talosctl whose success nobody saw has given every node its CA of the Kubernetes API in place of the old one. */
+async function hasRotatedKubernetes({ nodes }: Cluster, talos: Talos, log: string, old: Authorities): Promise<boolean> {
+  const printed = [...readFileSync(log, "utf8").matchAll(/^> New Kubernetes CA:\n +crt: (\S+)$/gm)].at(-1)?.[1];
+  if (printed === undefined) return false;
+  for (const { address } of nodes) {
+    const config = await configOf(talos, address);
+    if (!holds(config, printed) || holds(config, old.k8s.crt)) return false;
+  }
+  return true;
+}
+
+const pemOf = (crt: string): string => Buffer.from(crt, "base64").toString();
+
+/** Whether a machine config has a certificate: in base64, or as indented PEM in the documents of Talos 1.14. */
+const holds = (config: string, crt: string): boolean =>
+  [crt, pemOf(crt)].some((form) => config.replace(/\s/g, "").includes(form.replace(/\s/g, "")));
+
+const configOf = async (talos: Talos, address: string): Promise<string> =>
+  orFail(
+    await waitFor(60, `the machine config of ${address}`, () =>
+      talos.get<string>(address, "machineconfig", "v1alpha1"),
+    ),
+    (reason) => `the machine config of ${address} cannot be read: ${reason}. ${AGAIN}`,
+  );
 
 /** Fails if a node still accepts what the old CAs have signed. */
 async function needRefusal(cluster: Cluster, address: string, file: string): Promise<void> {
@@ -94,7 +148,7 @@ async function needRefusal(cluster: Cluster, address: string, file: string): Pro
       (reason) =>
         `${node.name} does not answer, and may still accept the old CAs: ${reason}. Repair it, or remove it from the cluster. ${again}`,
     );
-    if (![old.os, old.k8s].some(({ crt }) => config.includes(crt))) continue;
+    if (![old.os, old.k8s].some(({ crt }) => holds(config, crt))) continue;
     throw new Failure(
       `${node.name} still accepts an old CA, which an interrupted rotation has left there. Give all nodes their machine configs again, which have only the new CAs: tofu apply -replace=terraform_data.facts -replace=null_resource.rollout. ${again}`,
     );
@@ -115,31 +169,26 @@ const authoritiesIn = (file: string): Authorities =>
   (parse(readFileSync(file, "utf8")) as { readonly certs: Authorities }).certs;
 
 /** Writes secrets.yaml from the machine config of a control plane. */
-async function takeSecretsFrom({ talos, work, secrets }: Cluster, address: string, again: string): Promise<void> {
-  const config = orFail(
-    await waitFor(60, "the machine config of a control plane", () =>
-      talos.get<string>(address, "machineconfig", "v1alpha1"),
-    ),
-    (reason) => `the machine config of ${address} cannot be read: ${reason}. ${again}`,
-  );
+async function takeSecretsFrom({ work, secrets }: Cluster, config: string): Promise<void> {
   const [from, made] = [join(work, "cp.yaml"), join(work, "secrets.yaml")];
   writeFileSync(from, config, { mode: 0o600 });
   const args = ["gen", "secrets", "--force", "--from-controlplane-config", from, "--output-file", made];
   const { status, stderr } = await programs.run({ program: "talosctl", args, seconds: 30 });
-  if (status !== 0) throw new Failure(`the new secrets.yaml cannot be made: ${lastLine(stderr)}. ${again}`);
+  if (status !== 0) throw new Failure(`the new secrets.yaml cannot be made: ${lastLine(stderr)}. ${AGAIN}`);
   keepCopy(secrets.file, made);
 }
 
 /** Output goes into a log so that the rotation continues if this program ends: a partial rotation is worse than none. */
 async function rotateBy(
-  { endpoint, talosEndpoints, controlPlanes, workers }: Cluster,
+  cluster: Cluster,
   log: string,
   talosconfig: string,
   options: readonly string[],
 ): Promise<Answer<true>> {
+  const { endpoint, talosEndpoints, controlPlanes, workers } = cluster;
   const addresses = (nodes: Cluster["nodes"]) => nodes.map(({ address }) => address).join(",");
   const before = readFileSync(log, "utf8").length;
-  const { status } = await programs.run({
+  const { status } = await runNoted(dirname(log), {
     program: "talosctl",
     args: [
       ...["--talosconfig", talosconfig, "--endpoints", talosEndpoints.join(",")],
@@ -153,8 +202,7 @@ async function rotateBy(
         "--dry-run=false",
       ],
     ],
-    // It changes one node after the other, three times, and waits until each kubelet has started again.
-    seconds: 3600 + 3 * 60 * (controlPlanes.length + workers.length),
+    seconds: secondsOf(cluster),
     log,
   });
   const said = readFileSync(log, "utf8").slice(before);

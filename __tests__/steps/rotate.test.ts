@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
 import { programs } from "../../steps/program";
 import { rotateAuthorities } from "../../steps/rotate";
+import type { Addon } from "../../steps/rotation/restart";
 import { FakeCluster } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
 
@@ -25,9 +26,11 @@ let cluster: FakeCluster;
 let ca: string;
 /** What cannot be rotated. */
 let fails: string;
+/** CA of the Kubernetes API that talosctl has made; nodes have it if it is `NEW`. */
+let printed: string;
 beforeEach(() => {
   cluster = new FakeCluster();
-  [ca, fails] = [OLD, ""];
+  [ca, fails, printed] = [OLD, "", NEW];
   cluster.operator.write(FILE, secretsOf(OLD));
   cluster.operator.write("talos/nodes/cp-0.yaml", "config of old\n");
   cluster.answers.push(
@@ -54,7 +57,10 @@ function rotated(args: readonly string[]) {
   if (!args.includes("rotate-ca")) return undefined;
   const isTalos = args.includes("--kubernetes=false");
   if (fails === (isTalos ? "talos" : "kubernetes")) return refusal("a node is gone");
-  if (!isTalos) return "";
+  if (!isTalos) {
+    const stdout = `> New Kubernetes CA:\n  crt: ${printed}\n  key: ${KEY}\n> Verifying connectivity with existing PKI...\n`;
+    return fails === "unseen" ? { status: 1, stdout } : stdout;
+  }
   ca = NEW;
   for (const node of cluster.nodes) node.config = NEW;
   const talosconfig = stringify({ context: "demo", contexts: { demo: { ca } } });
@@ -64,9 +70,14 @@ function rotated(args: readonly string[]) {
   return said;
 }
 
-const run = () =>
+const run = (without: readonly Addon[] = []) =>
   cluster.operator.run(() =>
-    rotateAuthorities({ ...cluster.input, talosconfig: "talos/talosconfig", kubeconfig: "kube/kubeconfig-demo" }),
+    rotateAuthorities({
+      ...cluster.input,
+      talosconfig: "talos/talosconfig",
+      kubeconfig: "kube/kubeconfig-demo",
+      without,
+    }),
   );
 const rotations = () => cluster.operator.calls.flatMap((call) => / rotate-ca (--\w+=false) /.exec(call)?.[1] ?? []);
 
@@ -133,6 +144,110 @@ test("resumes with the talosconfig that talosctl has printed, if it failed when 
   expect(rotations()).toEqual(["--kubernetes=false", "--talos=false"]);
 });
 
+test.each([
+  ["is not rotated again if every node has the one that talosctl has printed", NEW, 1],
+  ["is rotated again if nodes lack the one that talosctl has printed", "b3RoZXI=", 2],
+])("after a talosctl whose success nobody saw, the CA of Kubernetes %s", async (_, crt, count) => {
+  [fails, printed] = ["unseen", crt];
+  expect((await run()).failure).toMatch(/^the rotation has failed/);
+  fails = "";
+  expect(await run()).toMatchObject({ failure: undefined });
+  expect(rotations().filter((one) => one === "--talos=false")).toHaveLength(count);
+});
+
+describe("what this program has installed", () => {
+  const READY = { observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
+  const ON_NODES = { observedGeneration: 1, desiredNumberScheduled: 6, updatedNumberScheduled: 6, numberAvailable: 6 };
+  const WORKLOADS = [
+    ...["kube-proxy", "kube-flannel", "node"].map((name) => ["DaemonSet", name] as const),
+    ...["coredns", "metrics-server", "cloud-controller", "shop"].map((name) => ["Deployment", name] as const),
+  ];
+  const change = (kind: string, name: string, fields: object) =>
+    Object.assign(cluster.object(kind, name) ?? {}, fields);
+  const trust = (text: string) => change("configmap", "kube-root-ca.crt", { data: { "ca.crt": text } });
+  const patches = () => cluster.changes.filter((one) => one.startsWith("patch "));
+  const restarted = () => patches().map((one) => one.split(" ")[2]);
+  beforeEach(() => {
+    cluster.objects.push({ kind: "ConfigMap", metadata: { name: "kube-root-ca.crt" } });
+    trust("k8snew\n");
+    for (const [kind, name] of WORKLOADS) {
+      const metadata = { name, generation: 1 };
+      const spec = { selector: { matchLabels: { app: name } } };
+      cluster.objects.push({ kind, metadata, spec, status: kind === "DaemonSet" ? ON_NODES : READY });
+    }
+    cluster.answers.push([" patch ", ""]);
+  });
+
+  test("is restarted, the network first, and nothing of the user", async () => {
+    expect((await run(["metrics-server"])).failure).toBeUndefined();
+    expect(restarted()).toEqual(["kube-proxy", "kube-flannel", "coredns", "cloud-controller", "node"]);
+  });
+
+  test.each(["k8sold", "k8sold\nk8snew", ""])("is not restarted while new pods would trust %j", async (text) => {
+    trust(text);
+    expect((await run()).failure).toMatch(/^the CAs are rotated, .* has not updated the ConfigMap kube-root-ca\.crt/);
+    expect(restarted()).toEqual([]);
+  });
+
+  test("is not restarted further while the network is not ready", async () => {
+    change("daemonset", "kube-proxy", { status: { ...ON_NODES, numberAvailable: 5 } });
+    expect((await run()).failure).toContain("daemonset kube-system/kube-proxy: 5 of 6 pods are ready; see kubectl");
+    expect(restarted()).toEqual(["kube-proxy", "kube-flannel"]);
+  });
+
+  test.each([
+    ["has not been seen by its controller", { observedGeneration: 0 }],
+    ["has only its old pod", { updatedReplicas: 0 }],
+    ["has an old pod beside a new one that is not ready", { replicas: 2 }],
+    ["has no ready pod", { availableReplicas: 0 }],
+  ])("keeps the rotation from being done while it %s", async (_, status) => {
+    change("deployment", "coredns", { status: { ...READY, ...status } });
+    const { said, failure } = await run();
+    expect(failure).toMatch(/deployment kube-system\/coredns: .* get pods -l app=coredns\. Resolve that/);
+    expect(said).not.toContain("done: ");
+  });
+
+  test("is left alone if no node takes its pods, which is no matter of the CA", async () => {
+    change("deployment", "metrics-server", { status: { ...READY, availableReplicas: 0 } });
+    const conditions = [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }];
+    cluster.answers.push(["app=metrics-server", JSON.stringify({ items: [{ status: { conditions } }] })]);
+    const { said, failure } = await run();
+    expect([failure, restarted().includes("metrics-server")]).toEqual([undefined, false]);
+    expect(said).toContain("warning: no node takes the pods of deployment kube-system/metrics-server");
+  });
+
+  test.each(["tier=control-plane", "get deployment coredns", "get configmap", "patch deployment", "get nodes"])(
+    "does not count as working while kubectl fails for %s",
+    async (words) => {
+      cluster.answers.unshift([words, refusal("connection refused")]);
+      expect((await run()).failure).toMatch(/^the CAs are rotated, .*: connection refused\. /);
+    },
+  );
+
+  test("waits for an API that answers for a moment, and then restarts once more", async () => {
+    const { operator } = cluster;
+    const isDown = () => operator.seconds > 5 && operator.seconds < 60;
+    cluster.answers.push(["tier=control-plane", () => (isDown() ? refusal("connection refused") : undefined)]);
+    let first = 0;
+    operator.before = (call) => {
+      if (call.includes(" patch ")) first ||= operator.seconds;
+    };
+    expect((await run()).failure).toBeUndefined();
+    expect(first).toBeGreaterThan(60);
+  });
+
+  test("is restarted after a kill, with the same patch and without another rotation", async () => {
+    cluster.operator.before = (call) => {
+      if (call.includes("patch deployment coredns")) throw new Error("killed");
+    };
+    expect((await run()).failure).toBe("killed");
+    cluster.operator.before = () => undefined;
+    expect((await run()).said).toContain("done: ");
+    expect(rotations()).toEqual(["--kubernetes=false", "--talos=false"]);
+    expect([patches().length, new Set(patches()).size]).toEqual([9, 6]);
+  });
+});
+
 test("says so when the old CA still opens a node", async () => {
   cluster.answers.unshift(["/before --endpoints", "Talos v1.13.9\n"]);
   expect((await run()).failure).toBe("10.0.0.10 still accepts a talosconfig of the old CA. Run this again in a minute");
@@ -141,6 +256,7 @@ test("says so when the old CA still opens a node", async () => {
 test.each([
   ["Talos", OLD],
   ["Kubernetes", `azhz${OLD}`],
+  ["Kubernetes (as PEM)", "acceptedCAs:\n  - |\n    k8s\n    old\n"],
 ])("is not done while a node accepts the old CA of the %s API, and says how to end that", async (_api, old) => {
   const node = cluster.node("w-1");
   cluster.answers.unshift([
