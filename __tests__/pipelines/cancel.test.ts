@@ -1,7 +1,8 @@
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../support/root";
 import type { Shell } from "../support/shell";
-import { shellWithClone, TOFU, TREE } from "./support";
+import { shellWithClone, step, TOFU, TREE } from "./support";
 
 const KEYS = { AGE_RECIPIENT: "age1x", SOPS_AGE_KEY: "a-key" };
 let shell: Shell;
@@ -34,23 +35,47 @@ case "$*" in *" plan "* | *" apply "*)
   exit 1 ;;
 esac`;
 
-describe.each(Object.entries(FORGES))("a job that is canceled on %s", (_, signals) => {
-  test.each([
-    ["plan", ""],
-    ["apply", "error: the apply has failed: .*\n"],
-  ])("tells OpenTofu once, and waits until it has unlocked the state: %s", (name, last) => {
-    shell.stub("tofu", canceled(signals) + TOFU);
-    const { status, stderr } = shell.runText(`exec setsid bash ${script(name)}`, KEYS);
-    expect([status, stderr]).toEqual([
-      1,
-      expect.stringMatching(new RegExp(`^told to end\nthe state is unlocked\n${last}$`)),
-    ]);
+const KILLED = `case "$*" in *" plan "*) kill -KILL "$PPID"; sleep 1; sleep 1; echo "the state is unlocked" >end; exit ;; esac${TOFU}`;
+
+describe.each([
+  ["with util-linux", []],
+  ["without setsid and flock", ["setsid", "flock"]],
+])("on a machine %s", (_, missing) => {
+  beforeEach(() => {
+    for (const tool of missing) rmSync(shell.path("bin", tool), { force: true });
+  });
+
+  test.each(["plan", "apply"])("%s.sh succeeds without a complaint", (name) => {
+    expect(step(shell, name, KEYS)).toMatchObject({ status: 0, stderr: "" });
+  });
+
+  describe.each(Object.entries(FORGES))("a job that is canceled on %s", (_, signals) => {
+    test.each([
+      ["plan", ""],
+      ["apply", "error: the apply has failed: .*\n"],
+    ])("tells OpenTofu once, and waits until it has unlocked the state: %s", (name, last) => {
+      shell.stub("tofu", canceled(signals) + TOFU);
+      const { status, stderr } = shell.runText(`set -m; bash ${script(name)} & set +m; wait "$!"`, KEYS);
+      expect([status, stderr]).toEqual([
+        1,
+        expect.stringMatching(new RegExp(`^told to end\nthe state is unlocked\n${last}$`)),
+      ]);
+    });
+  });
+
+  test("wait.sh waits for OpenTofu, even if the script was killed", () => {
+    shell.stub("tofu", KILLED);
+    const { stdout } = shell.runText(`bash ${script("plan")} >log 2>&1; bash ${script("wait")} && cat end`, KEYS);
+    expect(stdout).toBe("the state is unlocked\n");
+  });
+
+  test("wait.sh ends at once in a clone where OpenTofu has not run", () => {
+    expect(step(shell, "wait")).toMatchObject({ status: 0, stderr: "" });
   });
 });
 
-test("whoever cleans the clone waits for OpenTofu, even if the script was killed", () => {
-  const killed = 'kill -KILL "$PPID"; sleep 1; sleep 1; echo "the state is unlocked" >end; exit';
-  shell.stub("tofu", `case "$*" in *" plan "*) ${killed} ;; esac${TOFU}`);
+test("a workflow file that waits by flock waits for OpenTofu, even if the script was killed", () => {
+  shell.stub("tofu", KILLED);
   const { stdout } = shell.runText(`bash ${script("plan")} >log 2>&1 || true; flock . cat end`, KEYS);
   expect(stdout).toBe("the state is unlocked\n");
 });

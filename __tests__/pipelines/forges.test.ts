@@ -12,7 +12,14 @@ describe.each(["github.yaml", "gitlab.yaml"])("%s", (file) => {
   test("calls scripts that are there", () => {
     expect(read(file)).toContain("\n  SCRIPTS: examples/pipelines\n");
     const scripts = [...read(file).matchAll(/\$SCRIPTS\/([\w-]+\.sh)/g)].map(([, name = ""]) => name);
-    expect([...new Set(scripts)].sort()).toEqual(["apply.sh", "comment.sh", "nightly.sh", "plan.sh", "tools.sh"]);
+    expect([...new Set(scripts)].sort()).toEqual([
+      "apply.sh",
+      "comment.sh",
+      "nightly.sh",
+      "plan.sh",
+      "tools.sh",
+      "wait.sh",
+    ]);
     expect(scripts.filter((name) => !existsSync(join(DIRECTORY, name)))).toEqual([]);
   });
 
@@ -61,7 +68,7 @@ describe("on GitHub", () => {
       .filter(([, { steps }]) => steps.some(({ env }) => env !== undefined && "SOPS_AGE_KEY" in env))
       .map(([name, { steps }]) => [name, steps.at(-1)]);
     expect(last).toEqual([
-      ["apply", { if: "always()", run: "flock . git clean -ffdxq" }],
+      ["apply", { if: "always()", run: "$SCRIPTS/wait.sh && git clean -ffdxq" }],
       ["nightly", { if: "always()", run: "git clean -ffdxq" }],
     ]);
   });
@@ -108,7 +115,7 @@ describe("in GitLab", () => {
 
   test("a job that decrypts leaves nothing either", () => {
     expect([apply?.after_script, nightly?.after_script]).toEqual([
-      ["flock . git clean -ffdxq"],
+      ["$SCRIPTS/wait.sh", "git clean -ffdxq"],
       ["git clean -ffdxq --exclude=report.md"],
     ]);
   });

@@ -25,7 +25,7 @@ api() { # ARGUMENTS...
 # One for each cluster.
 mark="<!-- talos-openstack: ${CLUSTER_FILE:-cluster.yaml} -->"
 [ -s review.md ] || printf '**There is no plan for this change**: the log of the job says why.\n' >review.md
-# GitHub takes no much longer ones.
+# GitHub refuses a comment of more than 65,536 characters.
 { printf '%s\nCommit %s\n\n' "$mark" "$commit" && head -c 60000 review.md; } |
   node -p 'JSON.stringify({ body: fs.readFileSync(0, "utf8") })' >comment.json
 

@@ -61,8 +61,8 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           PULL_REQUEST: ${{ github.event.pull_request.number }}
       # Waits until a canceled OpenTofu has unlocked the state.
-      - if: always()
-        run: flock . true
+      - if: always() && steps.fork.conclusion == 'skipped'
+        run: $SCRIPTS/wait.sh
 
   apply:
     if: github.event_name == 'push'
@@ -95,7 +95,7 @@ jobs:
           TF_ENCRYPTION: ${{ secrets.TF_ENCRYPTION }}
       # A runner of yours keeps the clone, which has the keys of the cluster now. Waits until a canceled OpenTofu has ended.
       - if: always()
-        run: flock . git clean -ffdxq
+        run: $SCRIPTS/wait.sh && git clean -ffdxq
 
   nightly:
     if: github.event_name == 'schedule'

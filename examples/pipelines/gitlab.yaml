@@ -44,7 +44,8 @@ apply:
     - $SCRIPTS/apply.sh
   # The runner may keep the clone, which has the keys of the cluster now. Waits until a canceled OpenTofu has ended.
   after_script:
-    - flock . git clean -ffdxq
+    - $SCRIPTS/wait.sh
+    - git clean -ffdxq
 
 nightly:
   rules:

@@ -23,20 +23,23 @@ prepare() {
 }
 
 # Runs OpenTofu in the stack. When a job is canceled, the forge signals this script, which passes it on: a killed OpenTofu leaves the
-# state locked. It must hear of it once, since after a second signal it does not store the state; so it has a session of its own.
-# `flock . COMMAND` waits until it has ended, even if this script was killed.
+# state locked. It must get only one signal, since after a second one it does not store the state; so `set -m` gives it a process group
+# of its own. wait.sh finds it by a lock on the clone, or by its ID where there is no flock, even if this script was killed.
 run_tofu() { # ARGUMENTS...
   local process status=0
-  setsid flock --no-fork . tofu -chdir="$stack" "$@" &
+  set -m
+  bash -c 'echo "$$" >"$0/tofu.pid"; flock 9 2>/dev/null; exec tofu -chdir="$0" "$@"' "$stack" "$@" 9<. </dev/null &
   process=$!
   trap 'trap "" INT TERM; kill "$process"' INT TERM
+  set +m
   # A signal ends the first wait only.
   wait "$process" || wait "$process" || status=$?
   trap - INT TERM
+  rm -f "$stack/tofu.pid"
   return "$status"
 }
 
-# The name of a plan is the hash of all files in Git: whoever merges them onto others finds none.
+# The name of a plan is the hash of all files in Git: a merge that changes any of them finds no plan.
 plan_name() {
   git diff --quiet HEAD || fail "files of this clone are not as they were committed"
   printf 'plan-%s.age' "$(git rev-parse 'HEAD^{tree}')"
