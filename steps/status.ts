@@ -9,7 +9,8 @@ import { type ClusterNode, isControlPlane } from "./cluster/nodes";
 import { findBackup } from "./cluster/snapshot";
 import { messageOf } from "./operator";
 import { pinnedByName } from "./pinned-manifest";
-import { wantedConfig } from "./rollout/compare";
+import { keptOf, wantedConfig } from "./rollout/compare";
+import { disksOf } from "./rollout/disks";
 import type { WantedNode } from "./rollout/wanted";
 
 /** State of a node; undefined values are unknown. */
@@ -20,6 +21,8 @@ export interface NodeAnswers {
   readonly running?: string | undefined;
   readonly wanted?: string | undefined;
   readonly unrendered?: string | undefined;
+  /** Sentences about keys of the file that only its next server gets. */
+  readonly kept?: readonly string[] | undefined;
   /** Health by the definition that an apply uses. */
   readonly health?: Yes | undefined;
   /** Database of etcd, with the size in bytes at which it refuses every change. */
@@ -147,16 +150,20 @@ async function renderWanted(
   wanted: WantedNode,
   running: string,
   talos = wanted.contract,
-): Promise<Pick<NodeAnswers, "wanted" | "unrendered">> {
+): Promise<Pick<NodeAnswers, "wanted" | "unrendered" | "kept">> {
+  const disks = await disksOf(cluster, node.address);
+  if (!disks.known) return { unrendered: `its volumes cannot be listed: ${reasonOf(disks.reason)}` };
   const kubelet = /image: "?([^\s"@]+\/kubelet:[^\s"@]+)/.exec(running)?.[1] ?? `kubelet:${wanted.kubernetesVersion}`;
   const now = {
     config: running,
+    disks: disks.value,
     kubelet,
     kubernetes: kubelet.split(":").at(-1) ?? "",
     release: { version: /v\d[\w.+-]*/.exec(talos)?.[0] ?? wanted.contract },
   };
   try {
-    return { wanted: await wantedConfig(cluster, node, { ...wanted, followsCluster: false }, now, pinnedByName) };
+    const config = await wantedConfig(cluster, node, { ...wanted, followsCluster: false }, now, pinnedByName);
+    return { wanted: config, kept: keptOf(node.name, wanted, now) };
   } catch (error) {
     return { unrendered: messageOf(error) };
   }

@@ -39,6 +39,10 @@ export const documentsIn = (text: string): Readonly<Record<string, Mapping>> =>
     }),
   );
 
+/** Value at a path of keys; undefined if one of them is missing. */
+export const within = (value: unknown, ...path: readonly string[]): unknown =>
+  path.reduce<unknown>((inner, key) => (isMapping(inner) ? inner[key] : undefined), value);
+
 const keysOf = (...mappings: readonly Mapping[]) => [...new Set(mappings.flatMap(Object.keys))];
 
 function differingKeys(before: unknown, after: unknown): string[] {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { isMapping } from "../../constructs/config/reader/key-path";
-import { documentsIn, type Mapping } from "../../constructs/machine/differences";
+import { documentsIn, type Mapping, within } from "../../constructs/machine/differences";
 import { minor } from "../cluster/versions";
 
 type Documents = Readonly<Record<string, Mapping>>;
@@ -13,9 +13,6 @@ interface BootSetting {
   /** First minor version of Talos that needs no reboot; by default none. */
   readonly until?: number;
 }
-
-const within = (value: unknown, ...path: readonly string[]): unknown =>
-  path.reduce<unknown>((inner, key) => (isMapping(inner) ? inner[key] : undefined), value);
 
 const ofKind = (documents: Documents, kind: string): Documents =>
   Object.fromEntries(Object.entries(documents).filter(([, document]) => document["kind"] === kind));

@@ -75,7 +75,7 @@ describe("a data volume that is not mounted", () => {
 describe("the disks of a running node stay as its first boot made them", () => {
   const wanted = { encryptsDisks: true, etcdVolume: "20" };
   const DISKS = "  systemDiskEncryption:\n    state: {}\n";
-  const ETCD = "---\napiVersion: v1alpha1\nkind: VolumeConfig\nname: ETCD\n";
+  const ETCD = "---\napiVersion: v1alpha1\nkind: VolumeConfig\nname: ETCD\nprovisioning: { grow: true }\n";
   const given = () => ["systemDiskEncryption", '"ETCD"'].map((text) => cluster.patches.includes(text));
 
   test("so that newer settings of the file apply to its next server", async () => {

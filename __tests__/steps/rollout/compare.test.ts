@@ -1,0 +1,123 @@
+import { Cluster } from "../../../steps/cluster/cluster";
+import { Lock } from "../../../steps/cluster/lock";
+import type { Ended } from "../../../steps/program";
+import { type Missing, missingOf } from "../../../steps/rollout/compare";
+import type { WantedNode } from "../../../steps/rollout/wanted";
+import { CONFIG, FakeCluster } from "../../support/fake-cluster";
+import { refusal } from "../../support/operator";
+import { rolloutInput, runRollout } from "../../support/rollout";
+
+const CHANGED = `${CONFIG}  sysctls: { a: b }\n`;
+const UNAVAILABLE = refusal("error applying new configuration: rpc error: code = Unavailable desc = EOF");
+
+let cluster: FakeCluster;
+beforeEach(() => {
+  cluster = new FakeCluster();
+  cluster.rendered = CHANGED;
+});
+afterEach(() => {
+  cluster.operator.leave();
+});
+
+/** Compares one node. */
+async function compare(name: string, settings: Partial<WantedNode> = {}) {
+  let missing: Missing | undefined;
+  const input = rolloutInput(cluster, { wanted: settings });
+  const run = await cluster.operator.run(async () => {
+    const open = await Cluster.open(input);
+    const rollout = { ...input, cluster: open, lock: new Lock(open, 60) };
+    for (const node of open.nodes.filter((one) => one.name === name)) {
+      const wanted = { ...input.roles.worker, node: name, machineType: node.machineType } as WantedNode;
+      missing = await missingOf(rollout, node, wanted);
+    }
+  });
+  return { ...run, missing };
+}
+
+const renderedFor = () => cluster.operator.calls.flatMap((call) => /--kubernetes-version (\S+)/.exec(call)?.[1] ?? []);
+
+describe("a dry run without an answer", () => {
+  const SILENCES: readonly (readonly [string, Partial<Ended>])[] = [
+    ["fails", UNAVAILABLE],
+    ["is late", { status: "late", stderr: "+ token: error.8rqsnr" }],
+    ["ends without an error", { status: 1, stderr: "Config diff:\n+ token: error.8rqsnr" }],
+    ["meets another one", refusal("rpc error: code = FailedPrecondition desc = another apply configuration is")],
+  ];
+
+  test.each(SILENCES)("is repeated if it %s once", async (_, silence) => {
+    let calls = 0;
+    cluster.answers.push(["--dry-run", () => (calls++ === 0 ? silence : undefined)]);
+    expect((await compare("w-0")).missing).toEqual({ config: { config: CHANGED, reboots: false } });
+  });
+
+  test.each(SILENCES)("is no refusal, and quotes no config, if it %s every time", async (_, silence) => {
+    cluster.answers.push(["--dry-run", silence]);
+    const { failure, said } = await compare("w-0");
+    expect(failure).toMatch(/^w-0 has not checked its machine config after 60s/);
+    expect(`${failure}${said}`).not.toContain("8rqsnr");
+  });
+});
+
+test("a config that Talos refuses is not sent again", async () => {
+  cluster.answers.push(["--dry-run", refusal("rpc error: code = InvalidArgument desc = unexpected EOF")]);
+  expect((await compare("w-0")).failure).toMatch(/^w-0 refuses its machine config: .*unexpected EOF$/);
+  expect(cluster.operator.calls.filter((call) => call.includes("--dry-run"))).toHaveLength(1);
+});
+
+test("a config that is applied without an answer may have arrived", async () => {
+  cluster.answers.push(["--mode auto", UNAVAILABLE]);
+  expect((await runRollout(cluster, { only: ["w-0"] })).failure).toMatch(/^w-0 has not answered, and may or may not/);
+});
+
+describe("a node with a newer Kubernetes than the cluster's, while no API server runs", () => {
+  beforeEach(() => {
+    for (const name of ["w-0", "cp-0"]) cluster.node(name).kubelet = cluster.node(name).apiServer = "v1.36.3";
+    cluster.isApiDown = true;
+  });
+
+  test("gets the version that the other control planes have in Talos", async () => {
+    expect((await compare("cp-0", { followsCluster: true })).failure).toBeUndefined();
+    expect(renderedFor()).toEqual(["1.35.9"]);
+  });
+
+  test("is not called up to date if it is a worker and a control plane does not answer", async () => {
+    cluster.node("cp-1").isDown = true;
+    expect((await compare("w-0", { followsCluster: true })).failure).toMatch(/^the version of Kubernetes that w-0/);
+  });
+
+  test("keeps its version if it is a control plane, whose config may be the repair", async () => {
+    cluster.node("cp-1").isDown = true;
+    const { missing, said } = await compare("cp-0", { followsCluster: true });
+    expect([missing?.config?.config, said]).toEqual([CHANGED, expect.stringContaining("It keeps v1.36.3")]);
+  });
+});
+
+describe("a node that is too old for an upgrade", () => {
+  const others = (version: string) => {
+    for (const node of cluster.nodes) node.release = [version, "old"];
+    cluster.node("w-0").release = ["v1.12.11", "old"];
+  };
+
+  test("is to be replaced if the version in between would be a downgrade for the others", async () => {
+    others("v1.14.1");
+    expect((await compare("w-0", { version: "v1.14.1" })).failure).toContain("replace: { w-0: 1 }");
+  });
+
+  test("is to get the version in between if the others can have it too", async () => {
+    others("v1.13.9");
+    expect((await compare("w-0", { version: "v1.14.1" })).failure).toContain("Write the newest v1.13 first");
+  });
+
+  test("is to be replaced if its Kubernetes is too old for the Talos that the others run", async () => {
+    others("v1.13.9");
+    const { failure } = await compare("w-0", { version: "v1.13.9", oldestKubernetes: 36 });
+    expect(failure).toMatch(/^w-0 runs Kubernetes v1\.35\.9.* replace: \{ w-0: 1 \}/);
+  });
+
+  test("is to be replaced if its kubelet is two minors behind the others", async () => {
+    cluster.rendered = CONFIG;
+    cluster.node("w-0").kubelet = "v1.33.4";
+    const { failure } = await runRollout(cluster, { kubernetes: "v1.35.9" });
+    expect(failure).toContain("give the nodes with v1.33.4 new servers with replace");
+  });
+});

@@ -1,0 +1,156 @@
+import { stringify } from "yaml";
+import { CONFIG, FakeCluster } from "../../support/fake-cluster";
+import { refusal } from "../../support/operator";
+import { type RolloutChanges, runRollout } from "../../support/rollout";
+
+let cluster: FakeCluster;
+beforeEach(() => {
+  cluster = new FakeCluster();
+});
+afterEach(() => {
+  cluster.operator.leave();
+});
+
+const PASSPHRASE = "correct-horse";
+const BY_ID = { slot: 0, nodeID: {} };
+const typed = (slot: number, passphrase = PASSPHRASE) => ({ slot, static: { passphrase } });
+const luks = (...keys: readonly object[]) => ({ encryption: { provider: "luks2", keys } });
+const document = (kind: string, name: string, settings: object = {}) =>
+  `---\n${stringify({ apiVersion: "v1alpha1", kind, name, ...settings })}`;
+const system = (name: string, settings: object) => document("VolumeConfig", name, settings);
+const data = (settings: object = {}) => document("UserVolumeConfig", "data", settings);
+const state = (...keys: readonly object[]) => system("STATE", luks(...keys));
+const inMachine = (key: string, value: unknown) => `  ${key}: ${JSON.stringify(value)}\n`;
+const legacy = inMachine("systemDiskEncryption", { state: luks(BY_ID).encryption });
+const disk = (...partitions: readonly object[]) => inMachine("disks", [{ device: "/dev/vdb", partitions }]);
+const [A, B] = [
+  { mountpoint: "/var/mnt/a", size: "1GB" },
+  { mountpoint: "/var/mnt/b", size: "1GB" },
+];
+const OWN = { provisioning: { maxSize: "10GiB" } };
+
+/** Has Talos report a volume that it opened at its boot. */
+function onDisk(id: string, status: object): void {
+  const spec = { phase: "ready", type: "partition", ...status };
+  cluster.answers.unshift(["get volumestatus --output", `${JSON.stringify({ metadata: { id }, spec })}\n`]);
+}
+const opened = (...kinds: readonly string[]) => ({ encryptionProvider: "luks2", configuredEncryptionKeys: kinds });
+
+function change(running: string, wanted: string, changes: RolloutChanges = {}) {
+  cluster.node("w-0").config = CONFIG + running;
+  cluster.rendered = CONFIG + wanted;
+  return runRollout(cluster, { only: ["w-0"], ...changes });
+}
+
+describe.each([
+  ["alone", {}],
+  ["with an upgrade of Talos", { wanted: { version: "v1.14.1" } }],
+])("a change that a disk cannot follow is refused before any node is touched, %s", (_, changes) => {
+  test.each([
+    ["STATE encrypted by a document", "", state(typed(0)), /^STATE of w-0 is not encrypted.* replace: \{ w-0: 1 \}/],
+    ["STATE encrypted in the main document", "", legacy, /^STATE of w-0 is not encrypted/],
+    ["EPHEMERAL encrypted", legacy, legacy + system("EPHEMERAL", luks(BY_ID)), /^EPHEMERAL of w-0 is not encrypted/],
+    ["encryption taken out", state(typed(0)), "", /^the root disk of w-0 is encrypted.* in the same apply/],
+    ["another passphrase", state(typed(0)), state(typed(0, `${PASSPHRASE}2`)), /would keep no key/],
+    ["a key in another slot", state(typed(0)), state(typed(1)), /would keep no key/],
+    ["a key locked to STATE", data(luks(BY_ID)), data(luks({ ...BY_ID, lockToState: true })), /would keep no key/],
+    ["a document that overrides the main one", legacy, legacy + state(typed(0)), /would keep no key/],
+    ["a partition for etcd", "", system("ETCD", OWN), /^ETCD of w-0 is a directory, and cannot become a partition/],
+    ["no partition for the kubelet", system("KUBELET", OWN), "", /^KUBELET of w-0 is a partition/],
+    ["etcd encrypted", system("ETCD", OWN), system("ETCD", { ...OWN, ...luks(BY_ID) }), /is not encrypted/],
+    ["another filesystem", data(), data({ filesystem: { type: "ext4" } }), /filesystem xfs.* another name/],
+    ["another type", data(), data({ volumeType: "disk" }), /is a partition, and cannot become a disk/],
+    ["a data volume encrypted", data(), data(luks(typed(0))), /^the volume data of w-0 is not encrypted/],
+    [
+      "a raw volume encrypted",
+      document("RawVolumeConfig", "r"),
+      document("RawVolumeConfig", "r", luks(BY_ID)),
+      /is not/,
+    ],
+    ["swap decrypted", document("SwapVolumeConfig", "s", luks(BY_ID)), document("SwapVolumeConfig", "s"), /is encr/],
+    ["partitions in another order", disk(A, B), disk(B), /^\/var\/mnt\/b of w-0 is on partition 2 of \/dev\/vdb/],
+    ["a full disk divided", disk({ mountpoint: A.mountpoint }), disk(A, B), /cannot get another size/],
+  ])("%s", async (_, running, wanted, message) => {
+    const { failure, said } = await change(running, wanted, { allowReboots: true, ...changes });
+    expect(failure).toMatch(message);
+    expect(`${failure}${said}`).not.toContain(PASSPHRASE);
+    expect(cluster.changes).toEqual([]);
+  });
+});
+
+test.each([
+  ["the same key by a document", legacy, state(BY_ID)],
+  ["keys in another order", state(BY_ID, typed(1)), state(typed(1), BY_ID)],
+  ["a key taken out beside one that stays", state(BY_ID, typed(1)), state(BY_ID)],
+  ["a new encrypted volume", "", data(luks(BY_ID))],
+  ["the default filesystem by its name", data(), data({ filesystem: { type: "xfs" }, volumeType: "partition" })],
+  ["options of a directory's mount", "", system("ETCD", { mount: { secure: true } })],
+  ["one more partition", disk(A), disk(A, B)],
+])("a running node gets %s", async (_, running, wanted) => {
+  expect((await change(running, wanted)).failure).toBeUndefined();
+  expect(cluster.node("w-0").config).toBe(CONFIG + wanted);
+});
+
+test("the apply says what a node keeps of its first boot", async () => {
+  const { said } = await change("", system("EPHEMERAL", OWN), { wanted: { encryptsDisks: true, etcdVolume: "20" } });
+  expect(said).toContain("w-0 keeps the disks of its first boot: it gets talos.diskEncryption when you replace it");
+  expect(said).toContain("it gets controlPlane.etcdVolume when you replace it");
+  expect(said).toContain("w-0 keeps the disk, format and cipher of EPHEMERAL");
+});
+
+test("talos.diskEncryption takes over from a patch with the same keys", async () => {
+  expect((await change(state(BY_ID), legacy, { wanted: { encryptsDisks: true } })).failure).toBeUndefined();
+  expect(cluster.patches).toContain("systemDiskEncryption");
+});
+
+describe("a key reaches the disk at a boot", () => {
+  test("so a new one needs no reboot now", async () => {
+    onDisk("STATE", opened("nodeID"));
+    const { failure, said } = await change(state(BY_ID), state(BY_ID, typed(1)));
+    expect([failure, said]).toEqual([undefined, expect.stringContaining("the keys of STATE at its next boot")]);
+  });
+
+  test.each([
+    ["before that boot", opened("nodeID")],
+    ["if Talos could not write it", { ...opened("nodeID", "static"), encryptionFailedSyncs: ["adding key slot 1 *"] }],
+  ])("and the old one must stay %s", async (_, status) => {
+    onDisk("STATE", status);
+    expect((await change(state(BY_ID, typed(1)), state(typed(1)))).failure).toMatch(/reboot the node, then remove/);
+  });
+
+  test("and the old one can go after that boot", async () => {
+    onDisk("STATE", opened("nodeID", "static"));
+    expect((await change(state(BY_ID, typed(1)), state(typed(1)))).failure).toBeUndefined();
+  });
+
+  test("so a second key of a kind, which Talos does not report, reboots the node", async () => {
+    onDisk("STATE", opened("static"));
+    const both = state(typed(0), typed(1, "other"));
+    expect((await change(state(typed(0)), both)).failure).toMatch(/would reboot .*\(keys of STATE\)/);
+    expect((await change(state(typed(0)), both, { allowReboots: true })).failure).toBeUndefined();
+    expect(cluster.node("w-0").boots).toBe(1);
+  });
+});
+
+describe("a node that has taken a config which its disk cannot follow", () => {
+  test("is named", async () => {
+    onDisk("STATE", {});
+    expect((await change(state(BY_ID), state(BY_ID))).failure).toMatch(/^STATE of w-0 is not encrypted/);
+  });
+
+  test.each([
+    ["loses the encryption that it never had", "STATE", {}, state(BY_ID), ""],
+    ["gets its encryption back", "STATE", opened("nodeID"), "", state(BY_ID)],
+    ["gets its filesystem back", "u-data", { phase: "failed" }, data({ filesystem: { type: "ext4" } }), data()],
+  ])("%s", async (_, id, status, running, wanted) => {
+    onDisk(id, status);
+    expect((await change(running, wanted, { allowReboots: true })).failure).toBeUndefined();
+    expect(cluster.node("w-0").config).toBe(CONFIG + wanted);
+  });
+});
+
+test("a node that does not list its volumes is not changed", async () => {
+  cluster.answers.push(["get volumestatus", refusal("rpc error: code = Unavailable")]);
+  expect((await change("", data())).failure).toMatch(/does not answer/);
+  expect(cluster.changes).toEqual([]);
+});
