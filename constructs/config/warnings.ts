@@ -2,9 +2,12 @@ import { below } from "./check";
 import { ALL_SECTIONS, type ResolvedClusterConfig, type StackSettings } from "./cluster";
 import { isWithin } from "./ip";
 import { formatPath } from "./reader/key-path";
-import { gateWarnings, imageWarnings, initializationWarnings } from "./rules/patch-kubernetes";
+import { etcdCaWarnings } from "./rules/machine-config";
+import { gateWarnings, imageWarnings, initializationWarnings, rangeWarnings } from "./rules/patch-kubernetes";
 import { secretWarnings } from "./rules/patch-secrets";
-import { accessOfPods, nobodyProxies } from "./rules/patches";
+import { accessOfPods } from "./rules/patch-values";
+import { nobodyProxies } from "./rules/patches";
+import { replacedSettings } from "./rules/said-twice";
 import { versionWarnings } from "./rules/versions";
 
 /** Warnings about valid settings of a cluster that are probably mistakes, each with a remedy. */
@@ -13,6 +16,9 @@ export const configWarnings = (config: ResolvedClusterConfig): string[] => [
   ...versionWarnings(config),
   ...gateWarnings(config),
   ...imageWarnings(config),
+  ...rangeWarnings(config),
+  ...etcdCaWarnings(config),
+  ...replacedSettings(config),
   ...initializationWarnings(config),
   ...accessOfPods(config),
   ...nobodyProxies(config),

@@ -4,6 +4,7 @@ import { NAME_RULES } from "./names";
 import { NETWORK_RULES, networkSource } from "./networks";
 import { ADDRESS_RULES } from "./node-addresses";
 import { PATCH_KUBERNETES_RULES } from "./patch-kubernetes";
+import { patchValue } from "./patch-values";
 import { PATCH_RULES } from "./patches";
 import { POOL_RULES } from "./pools";
 import type { Rule } from "./rule";
@@ -21,6 +22,7 @@ export const RULES: readonly Rule[] = [
   ...LOAD_BALANCER_RULES,
   ...SERVICE_ADDRESS_RULES,
   ...PATCH_RULES,
+  patchValue,
   ...OWNED_RULES,
   ...PATCH_KUBERNETES_RULES,
   ...SYSTEM_RULES,

@@ -4,7 +4,8 @@
  * A test fails if a key or kind of Talos is missing here.
  */
 import type { ResolvedClusterConfig } from "../cluster";
-import { isMapping, type KeyPath } from "../reader/key-path";
+import { isMapping, type KeyPath, valueAt } from "../reader/key-path";
+import { documentsByNode, lastAt, type Patched } from "./patch-order";
 import { at, directives, patchRule, setAt } from "./patches";
 import type { Rule } from "./rule";
 
@@ -286,6 +287,26 @@ const OWNED_PLACES: readonly (readonly [path: KeyPath, advice: string])[] = plac
   typeof whose === "string" ? [] : [[path, whose.owned] as const],
 );
 
+const ETCD_CA = ["cluster", "etcd", "ca"];
+
+/** True if patches give all control planes the same complete CA of etcd, which no other machine uses. */
+function hasOwnEtcdCa(config: Patched): boolean {
+  const controlPlanes = documentsByNode(config, "controlplane");
+  return ["crt", "key"].every((part) => {
+    const path = [...ETCD_CA, part];
+    const [first, ...others] = controlPlanes.map((documents) => valueAt(lastAt(documents, path)?.content, path));
+    return typeof first === "string" && others.every((other) => other === first);
+  });
+}
+
+/** Warning about a CA of etcd in patches. */
+export const etcdCaWarnings = (config: Patched): readonly string[] =>
+  hasOwnEtcdCa(config)
+    ? [
+        "patches: cluster.etcd.ca replaces the CA of secrets.yaml; never add, change or remove it in a running cluster, since members of etcd with different CAs refuse each other",
+      ]
+    : [];
+
 /** Keys that are not for patches. With cni.kind none, patches configure the pod network. */
 const ownedIn = ({ cni }: Pick<ResolvedClusterConfig, "cni">): typeof OWNED_PLACES =>
   cni.kind === "none" ? OWNED_PLACES.filter(([path]) => !path.includes("cni")) : OWNED_PLACES;
@@ -294,9 +315,10 @@ const NEEDED = ["cni"] as const;
 
 const patchOwned = patchRule(
   "patch-owned",
-  function* (document, config: Pick<ResolvedClusterConfig, "cni">) {
+  function* (document, config) {
     for (const [path, advice] of ownedIn(config)) {
-      if (setAt(document, path) !== undefined) yield at(document, path, advice);
+      if (setAt(document, path) === undefined || (isPrefix(ETCD_CA, path) && hasOwnEtcdCa(config))) continue;
+      yield at(document, path, advice);
     }
   },
   NEEDED,

@@ -2,7 +2,8 @@
 import type { ResolvedClusterConfig } from "../cluster";
 import { nodeRestriction } from "../kubernetes-names";
 import { isMapping, type KeyPath } from "../reader/key-path";
-import { fateOfGate, isNewerThan, PROTECTED_KUBELET_KEYS } from "../releases";
+import { fateOfGate, isNewerThan, minorOf, PROTECTED_KUBELET_KEYS } from "../releases";
+import { type Patched, reachesComponent } from "./patch-order";
 import { at, patchDocuments, type PatchDocument, patchRule, setAt } from "./patches";
 import type { Rule } from "./rule";
 
@@ -25,18 +26,23 @@ const advice = ({ component, name }: { component: string; name: string }): strin
 
 const patchImage = patchRule(
   "patch-image",
-  function* (document, { kubernetes }: Pick<ResolvedClusterConfig, "kubernetes">) {
+  function* (document, config) {
+    const { kubernetes } = config;
     for (const image of imagesIn(document)) {
       const { path, component, version } = image;
       if (kubernetes.images[component] !== undefined) {
         yield at(document, path, `is also set by kubernetes.images.${component} of the cluster file; remove it here`);
+      } else if (component === "proxy" || !reachesComponent(document, path, config)) {
+        // Talos does not look at the tag of kube-proxy.
+        continue;
       } else if (version === undefined) {
         yield at(document, path, `has no version, which Talos requires; ${advice(image)}`);
-      } else if (kubernetes.upgradeTo !== undefined && version !== kubernetes.upgradeTo) {
+      } else if (component !== "kubelet" && minorOf(version) !== minorOf(kubernetes.upgradeTo ?? version)) {
+        // Kubernetes supports older kubelets and other patch releases, but no downgrade of its control plane.
         yield at(
           document,
           path,
-          `sets version ${version}, but kubernetes.version is ${kubernetes.upgradeTo}: every change of a node would undo the upgrade; ${advice(image)}`,
+          `sets version ${version}, but kubernetes.version is ${kubernetes.version}: every change of a node would undo the upgrade; ${advice(image)}`,
         );
       }
     }
@@ -49,7 +55,7 @@ export const imageWarnings = (config: ResolvedClusterConfig): readonly string[] 
   patchDocuments(config).flatMap((document) =>
     imagesIn(document).map(
       (image) =>
-        `${document.patch.source}: ${image.path.join(".")} sets version ${image.version ?? ""} in addition to kubernetes.version, and upgrades would use other images; ${advice(image)}`,
+        `${document.patch.source}: ${image.path.join(".")} sets ${image.version === undefined ? "an image" : `version ${image.version}`} in addition to kubernetes.version, and upgrades would use other images; ${advice(image)}`,
     ),
   );
 
@@ -98,14 +104,56 @@ const DENIED: readonly (readonly [component: KeyPath, denied: string, since?: st
 const GONE_FROM_ETCD = /^(experimental-.*|discovery|discovery-proxy)$/;
 const WITHOUT_THEM = "1.14";
 
-/** Arguments that would contradict settings of the load balancer, the firewall or other nodes. */
-const OWNED: readonly (readonly [component: KeyPath, argument: string, advice: string])[] = [
-  [["machine", "kubelet"], "hostname-override", "nodes must have the names of their servers; remove it"],
-  [["cluster", "apiServer"], "secure-port", "must be 6443, which the load balancer and the firewall use; remove it"],
-  [["cluster", "apiServer"], "service-cluster-ip-range", "follows from kubernetes.serviceCidr; remove it"],
-  [["cluster", "controllerManager"], "service-cluster-ip-range", "follows from kubernetes.serviceCidr; remove it"],
-  [["cluster", "controllerManager"], "cluster-cidr", "follows from kubernetes.podCidr; remove it"],
+type WithKubernetes = Pick<ResolvedClusterConfig, "kubernetes">;
+
+/** Argument that must agree with the load balancer, the firewall or other nodes. */
+interface OwnedArgument {
+  readonly path: KeyPath;
+  readonly agrees: (value: string, document: PatchDocument, config: WithKubernetes) => boolean;
+  readonly advice: string;
+}
+
+const OWNED: readonly OwnedArgument[] = [
+  {
+    path: ["machine", "kubelet", "extraArgs", "hostname-override"],
+    agrees: (name, { node }) => name === "" || name === node?.name,
+    advice: "nodes must have the names of their servers; remove it",
+  },
+  {
+    path: ["cluster", "apiServer", "extraArgs", "secure-port"],
+    agrees: (port) => port === "6443",
+    advice: "must be 6443, which the load balancer and the firewall use; remove it",
+  },
+  {
+    path: ["cluster", "apiServer", "extraArgs", "service-cluster-ip-range"],
+    // Talos takes the addresses of the API and of DNS from the beginning of the range.
+    agrees: (ranges, _, { kubernetes }) => ranges.split("/")[0] === kubernetes.serviceCidr.split("/")[0],
+    advice: "must begin at the same address as kubernetes.serviceCidr; remove it",
+  },
 ];
+
+const RANGES = [
+  ["apiServer", "service-cluster-ip-range", "serviceCidr"],
+  ["controllerManager", "service-cluster-ip-range", "serviceCidr"],
+  ["controllerManager", "cluster-cidr", "podCidr"],
+] as const;
+
+/** Warnings about ranges of addresses that only one component knows. */
+export const rangeWarnings = (config: ResolvedClusterConfig): readonly string[] =>
+  patchDocuments(config).flatMap((document) =>
+    RANGES.flatMap(([component, argument, key]) => {
+      const path = ["cluster", component, "extraArgs", argument];
+      const [ranges, wanted] = [textOf(setAt(document, path)), config.kubernetes[key]];
+      if (ranges === undefined || ranges === wanted || !reachesComponent(document, path, config)) return [];
+      return [
+        `${document.patch.source}: ${path.join(".")} is ${ranges}, but Talos and the firewall use ${wanted} of kubernetes.${key}; remove it, unless the cluster needs both`,
+      ];
+    }),
+  );
+
+/** Value of an argument as the component gets it; undefined if there is none. */
+const textOf = (value: unknown): string | undefined =>
+  value === undefined || value === null ? undefined : [value].flat().map(String).join(",");
 
 const patchArguments = patchRule(
   "patch-arguments",
@@ -113,7 +161,11 @@ const patchArguments = patchRule(
     const isBefore = (minor: string) => isNewerThan(minor, config.talos.version);
     // An older etcd still has them.
     const hasOwnEtcd = () => patchDocuments(config).some((one) => setAt(one, [...ETCD, "image"]) !== undefined);
-    const given = (component: KeyPath) => Object.keys(Object(setAt(document, [...component, "extraArgs"])) as object);
+    const isSet = (path: KeyPath) => setAt(document, path) !== undefined && reachesComponent(document, path, config);
+    const given = (component: KeyPath) =>
+      Object.keys(Object(setAt(document, [...component, "extraArgs"])) as object).filter((name) =>
+        isSet([...component, "extraArgs", name]),
+      );
     for (const [component, denied, since] of DENIED) {
       if (since !== undefined && isBefore(since)) continue;
       for (const argument of given(component).filter((name) => denied.split(" ").includes(name))) {
@@ -133,12 +185,12 @@ const patchArguments = patchRule(
         `etcd 3.7, which comes with Talos ${WITHOUT_THEM}, does not start with this argument; remove it${stays === argument ? "" : `, or see whether etcd has ${stays} now`}`,
       );
     }
-    for (const [component, argument, advice] of OWNED) {
-      const path = [...component, "extraArgs", argument];
-      if (setAt(document, path) !== undefined) yield at(document, path, advice);
+    for (const { path, agrees, advice } of OWNED) {
+      if (isSet(path) && !agrees(textOf(setAt(document, path)) ?? "", document, config))
+        yield at(document, path, advice);
     }
   },
-  ["talos"],
+  ["talos", "kubernetes"],
 );
 
 const KUBELET_CONFIG = ["machine", "kubelet", "extraConfig"];
@@ -201,20 +253,24 @@ const patchFeatureGates = patchRule(
   "patch-feature-gates",
   function* (document, config) {
     for (const { path, gate, on } of gatesOf(document)) {
-      const message = brokenGate(gate, on, config);
-      if (message !== undefined) yield at(document, path, message);
+      const message = brokenGate({ path, gate, on }, config);
+      if (message !== undefined && reachesComponent(document, path, config)) yield at(document, path, message);
     }
   },
   ["kubernetes"],
 );
 
-function brokenGate(
-  gate: string,
-  on: boolean,
-  { kubernetes }: Pick<ResolvedClusterConfig, "kubernetes">,
-): string | undefined {
+/** True if the component of a key behaves like an older Kubernetes, in which a gate may not be locked yet. */
+const isEmulating = (path: KeyPath, config: Patched): boolean =>
+  patchDocuments(config).some(
+    (one) => setAt(one, [...path.slice(0, 2), "extraArgs", "emulated-version"]) !== undefined,
+  );
+
+function brokenGate({ path, gate, on }: Gate, config: Patched & WithKubernetes): string | undefined {
+  const { kubernetes } = config;
   const known = fateOfGate(gate, kubernetes.version);
   if (known === undefined || known.fate === `locked to ${on}`) return undefined;
+  if (known.fate !== "gone" && isEmulating(path, config)) return undefined;
   return `feature gate ${gate} is ${known.fate} since Kubernetes 1.${known.since}; Kubernetes ${kubernetes.version} would not start; remove it`;
 }
 
@@ -244,11 +300,16 @@ const gatesOf = (document: PatchDocument): readonly Gate[] =>
   GATES.flatMap((path): readonly Gate[] => {
     const value = setAt(document, path);
     if (isMapping(value)) {
-      return Object.entries(value).map(([gate, on]) => ({ path: [...path, gate], gate, on: String(on) === "true" }));
+      return Object.entries(value).map(([gate, on]) => ({
+        path: [...path, gate],
+        gate,
+        on: /^(true|yes|on|y)$/i.test(String(on)),
+      }));
     }
     return listOf(value).map((pair) => {
-      const [gate = "", on] = pair.split("=");
-      return { path, gate, on: on?.toLowerCase() === "true" };
+      const [gate = "", on = ""] = pair.split("=").map((part) => part.trim());
+      // As Go reads a boolean.
+      return { path, gate, on: /^(1|t|true)$/i.test(on) };
     });
   });
 

@@ -22,7 +22,8 @@ export interface PatchDocument {
 
 /** Sections that define patches and the nodes that they apply to. */
 const PATCH_SECTIONS = ["name", "controlPlane", "workers", "patches"] as const;
-type PatchSection = (typeof PATCH_SECTIONS)[number];
+/** Name of one of them. */
+export type PatchSection = (typeof PATCH_SECTIONS)[number];
 
 /** Patch documents of the cluster, without patches of unknown nodes. */
 export function patchDocuments(config: Pick<ResolvedClusterConfig, PatchSection>): readonly PatchDocument[] {
@@ -39,7 +40,8 @@ export function patchDocuments(config: Pick<ResolvedClusterConfig, PatchSection>
   ];
 }
 
-const reach =
+/** Documents of a patch for nodes of these types, or for a single node. */
+export const reach =
   (machineTypes: readonly MachineType[], node?: ResolvedNode) =>
   (patch: ResolvedPatch): readonly PatchDocument[] =>
     patch.documents.flatMap((content, index) =>
@@ -232,94 +234,6 @@ function directiveObjection(path: KeyPath, value: unknown, alone: boolean): stri
   return list === -1 ? undefined : "Talos deletes items of a list, not parts of them; move it up to the item";
 }
 
-const VALUE_SECTIONS = ["cni", "talos", "backup"] as const;
-type Sections = Pick<ResolvedClusterConfig, (typeof VALUE_SECTIONS)[number]>;
-
-interface Limit {
-  /** Kind of the document; the main one has none. */
-  readonly kind?: string;
-  readonly path: KeyPath;
-  readonly isWrong: (value: unknown) => boolean;
-  /** Condition for the limit; without one it always applies. */
-  readonly when?: (config: Sections) => boolean;
-  readonly message: string;
-}
-
-const is =
-  (wrong: unknown) =>
-  (value: unknown): boolean =>
-    value === wrong;
-
-/** Cilium and the Job that installs it reach the API through KubePrism. */
-const usesKubePrism = ({ cni }: Sections) => cni.kind === "cilium" && cni.cilium.install;
-const withoutDiscovery = ({ talos }: Sections) => !talos.discovery;
-const backsUp = ({ backup }: Pick<Sections, "backup">) => backup.etcd !== undefined;
-const KUBE_PRISM = 7445;
-const API_ACCESS = ["machine", "features", "kubernetesTalosAPIAccess"];
-const BACKUP = "the backup gets its snapshots from the Talos API; remove it, or backup.etcd";
-
-const NO_DISCOVERY = "KubeSpan finds its peers by discovery, which talos.discovery disables; remove one of them";
-const STATIC_POD = "every control plane must run it, and the apply waits until it does; remove it";
-
-const LIMITS: readonly Limit[] = [
-  { path: ["persist"], isWrong: is(false), message: "Talos refuses a config that it must not store; remove it" },
-  { path: ["machine", "controlPlane", "controllerManager", "disabled"], isWrong: is(true), message: STATIC_POD },
-  { path: ["machine", "controlPlane", "scheduler", "disabled"], isWrong: is(true), message: STATIC_POD },
-  {
-    path: ["machine", "kubelet", "skipNodeRegistration"],
-    isWrong: is(true),
-    message: "the node would never join Kubernetes, and the apply waits until it does; remove it",
-  },
-  {
-    path: ["machine", "features", "kubePrism", "enabled"],
-    isWrong: is(false),
-    when: usesKubePrism,
-    message:
-      "Cilium reaches the Kubernetes API through KubePrism; remove it, or install Cilium yourself with cni.cilium.install: false",
-  },
-  {
-    path: ["machine", "features", "kubePrism", "port"],
-    isWrong: (port) => port !== KUBE_PRISM,
-    when: usesKubePrism,
-    message: `must be ${KUBE_PRISM}, where Cilium expects the Kubernetes API; remove it, or install Cilium yourself with cni.cilium.install: false`,
-  },
-  { path: [...API_ACCESS, "enabled"], isWrong: is(false), when: backsUp, message: BACKUP },
-  { path: [...API_ACCESS, "$patch"], isWrong: is("delete"), when: backsUp, message: BACKUP },
-  {
-    path: ["machine", "network", "kubespan", "enabled"],
-    isWrong: is(true),
-    when: withoutDiscovery,
-    message: NO_DISCOVERY,
-  },
-  { kind: "KubeSpanConfig", path: ["enabled"], isWrong: is(true), when: withoutDiscovery, message: NO_DISCOVERY },
-];
-
-const patchValue = patchRule(
-  "patch-value",
-  function* (document, config: Sections) {
-    for (const { kind, path, isWrong, when = () => true, message } of LIMITS) {
-      if (document.content["kind"] !== kind) continue;
-      const value = valueAt(document.content, path);
-      if (value !== undefined && value !== null && isWrong(value) && when(config)) yield at(document, path, message);
-    }
-  },
-  VALUE_SECTIONS,
-);
-
-/** Warnings about patches that do not restrict the pods' access to the Talos API: Talos appends them to the shipped list. */
-export function accessOfPods(config: ResolvedClusterConfig): readonly string[] {
-  const said = patchDocuments(config).map(({ patch, content }) => ({ patch, value: valueAt(content, API_ACCESS) }));
-  // An earlier patch can delete the shipped list. With a backup the access cannot be restricted.
-  const isDeleted = said.some(({ value }) => valueAt(value, ["$patch"]) === "delete");
-  if (isDeleted || backsUp(config)) return [];
-  return said
-    .filter(({ value }) => valueAt(value, ["allowedKubernetesNamespaces"]) !== undefined)
-    .map(
-      ({ patch }) =>
-        `${patch.source}: pods of kube-system keep their access to the Talos API, since Talos appends to lists; to allow only these namespaces, delete kubernetesTalosAPIAccess with $patch in an earlier patch`,
-    );
-}
-
 /** Rules about patches. */
 export const PATCH_RULES: readonly Rule[] = [
   patchUnknownNode,
@@ -330,5 +244,4 @@ export const PATCH_RULES: readonly Rule[] = [
   patchRbac,
   patchKubeProxy,
   patchDirective,
-  patchValue,
 ];

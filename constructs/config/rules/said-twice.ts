@@ -2,7 +2,7 @@
 import type { ResolvedClusterConfig } from "../cluster";
 import { allPools, poolPath } from "../nodes";
 import { formatPath, type KeyPath, valueAt } from "../reader/key-path";
-import { at, patchRule } from "./patches";
+import { at, type PatchDocument, patchDocuments, patchRule } from "./patches";
 import { type Rule, rule } from "./rule";
 
 /** Place in a machine config that a key of the cluster file sets. */
@@ -13,12 +13,14 @@ interface Said {
   readonly path: KeyPath;
   /** Name of the document, if there can be several of its kind. */
   readonly name?: string;
+  /** True if a patch simply replaces the value, so that the node works: a warning instead of an error. */
+  readonly isReplaced?: boolean;
 }
 
 const SECTIONS = ["talos", "kubernetes", "registries", "controlPlane", "workers"] as const;
 type Sections = Pick<ResolvedClusterConfig, (typeof SECTIONS)[number]>;
 
-function* saidBy({ talos, kubernetes, registries, ...pools }: Sections) {
+function* saidBy({ talos, kubernetes, registries, ...pools }: Sections): Iterable<Said> {
   const main = (key: string, ...path: KeyPath): Said => ({ key, kind: "", path });
   if (talos.timeServers.length > 0) {
     yield main("talos.timeServers", "machine", "time", "servers");
@@ -50,12 +52,14 @@ function* saidBy({ talos, kubernetes, registries, ...pools }: Sections) {
       kind: "VolumeConfig",
       path: ["provisioning", "diskSelector"],
       name: "ETCD",
+      isReplaced: true,
     };
   }
   for (const { host, mirrors, credentialsFile } of registries) {
     const key = formatPath(["registries", host]);
     for (const secret of credentialsFile === undefined ? [] : ["username", "password", "auth"]) {
-      yield { key, kind: "RegistryAuthConfig", path: [secret], name: host };
+      // Talos refuses a user name beside the `auth` that the file becomes.
+      yield { key, kind: "RegistryAuthConfig", path: [secret], name: host, isReplaced: secret !== "username" };
     }
     if (mirrors.length === 0) continue;
     yield main(key, "machine", "registries", "mirrors", host);
@@ -63,19 +67,29 @@ function* saidBy({ talos, kubernetes, registries, ...pools }: Sections) {
   }
 }
 
+/** Places that both a document and the cluster file set. */
+const saidIn = ({ content }: PatchDocument, config: Sections): readonly Said[] =>
+  [...saidBy(config)].filter(
+    ({ kind, name = content["name"], path }) =>
+      kind === (content["kind"] ?? "") && name === content["name"] && valueAt(content, path) !== undefined,
+  );
+
+const keepOne = ({ key }: Said): string => `is also set by ${key} of the cluster file; keep one of them`;
+
 const saidTwice = patchRule(
   "said-twice",
-  function* (document, config: Sections) {
-    const { kind = "", name } = document.content;
-    for (const said of saidBy(config)) {
-      const isOf = said.kind === kind && (said.name === undefined || said.name === name);
-      if (isOf && valueAt(document.content, said.path) !== undefined) {
-        yield at(document, said.path, `is also set by ${said.key} of the cluster file; keep one of them`);
-      }
-    }
-  },
+  (document, config: Sections) =>
+    saidIn(document, config).flatMap((said) =>
+      said.isReplaced === true ? [] : [at(document, said.path, keepOne(said))],
+    ),
   SECTIONS,
 );
+
+/** Warnings about patches that replace what a key of the cluster file sets. */
+export const replacedSettings = (config: ResolvedClusterConfig): readonly string[] =>
+  patchDocuments(config).flatMap((document) =>
+    saidIn(document, config).map((said) => `${document.patch.source}: ${formatPath(said.path)} ${keepOne(said)}`),
+  );
 
 const proxyNetwork = rule({
   id: "proxy-network",

@@ -91,9 +91,9 @@ const backupSchedule: SectionRule<unknown, ResolvedBackup> = {
   },
 };
 
-/** True for `*`, a number or a range, each with an optional step. */
+/** True for `*`, a number or a range, each with an optional step. Kubernetes reads `*-5` as `*`. */
 function isWithin(part: string, least: number, most: number): boolean {
-  const found = /^(?:\*|(\d+)(?:-(\d+))?)(?:\/(\d+))?$/.exec(part);
+  const found = /^(?:\*(?:-\d*)?|(\d+)(?:-(\d+))?)(?:\/(\d+))?$/.exec(part);
   if (found === null) return false;
   const [, first = least, last = first, step = 1] = found;
   return Number(first) >= least && Number(last) >= Number(first) && Number(last) <= most && Number(step) > 0;
