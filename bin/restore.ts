@@ -92,7 +92,7 @@ starts etcd from SNAPSHOT: a file, the name of a snapshot in the store of backup
 tofu shows its plan and asks before it changes anything.
 Needs the cluster's secrets.yaml. docs/backup.md has all steps.`,
     example: "npm run restore -- latest",
-    options: { to: "only writes the snapshot to this file, for an apply with RESTORE_FROM" },
+    options: { to: "only writes the snapshot to this file, for one apply with RESTORE_FROM" },
     environment: { ...CLUSTER_VARIABLES, OS_CLOUD: "the cloud, or other OS_* variables, as for tofu" },
     takes: [1, 1],
   },

@@ -1,8 +1,10 @@
 import { request } from "node:https";
 import { type Answer, all, known, orFail, unknown, type Yes, YES } from "./answer";
 import { Cluster, type ClusterInput } from "./cluster/cluster";
+import { hasJoinedWorker, needOnlyCluster } from "./cluster/earlier-cluster";
 import { isEtcdMember } from "./cluster/etcd";
 import type { ClusterNode } from "./cluster/nodes";
+import { noteRestore } from "./cluster/revision";
 import { snapshotKind, transferLimit } from "./cluster/snapshot";
 import { needOpentofu } from "./guard";
 import { Failure, say } from "./operator";
@@ -20,9 +22,6 @@ export interface BootstrapInput extends ClusterInput {
   readonly kubernetesApiSeconds: number;
 }
 
-/** Number of workers checked for traces of an earlier cluster. */
-const WITNESSES = 10;
-
 /**
  * Bootstraps etcd on the first control plane, and waits for the Kubernetes API.
  *
@@ -36,7 +35,7 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
   const [first] = cluster.controlPlanes;
   if (first === undefined) throw new Failure("the cluster has no control plane");
   const member = await findMember(cluster, input);
-  let revision: string | undefined;
+  let warning: string | undefined;
   if (member !== undefined) {
     if (recovery.length > 0) {
       throw new Failure(
@@ -45,7 +44,8 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
     }
     say(`${member.name} is already a member of etcd: nothing to bootstrap`);
   } else {
-    if (restoreFrom === "") await needNewCluster(cluster, input.whole);
+    await needOnlyCluster(cluster, first, input.talosApiSeconds);
+    if (restoreFrom === "") await needNewCluster(cluster, first, input);
     say(`etcd begins on ${first.name}${recovery.length > 0 ? " with the snapshot" : ""}`);
     const said = orFail(
       await waitFor(input.talosApiSeconds, `the bootstrap of etcd on ${first.name}`, () =>
@@ -54,23 +54,19 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
       (reason) =>
         `etcd cannot be bootstrapped on ${first.name} after ${input.talosApiSeconds}s: ${reason}. See 'talosctl --talosconfig ${input.talosconfig} -n ${first.address} dmesg', then apply again; timeouts.talosApi is the bound`,
     );
-    // Output: recovering from snapshot "…": hash …, revision 2000000000, total keys …
-    revision = /revision (\d+),/.exec(said)?.[1] ?? "unknown";
+    if (recovery.length > 0) warning = noteRestore(said, input.talosconfig);
   }
   const { loadBalancer, kubernetesApiSeconds: seconds, talosconfig } = input;
+  const serving = await waitFor(seconds, `the Kubernetes API on https://${loadBalancer}:6443`, () =>
+    serves(cluster, first, loadBalancer),
+  );
+  // Also after a timeout: the next apply finds a running etcd, and knows nothing of the restore.
+  if (warning !== undefined) say(warning);
   orFail(
-    await waitFor(seconds, `the Kubernetes API on https://${loadBalancer}:6443`, () =>
-      serves(cluster, first, loadBalancer),
-    ),
+    serving,
     (reason) =>
       `https://${loadBalancer}:6443 does not answer 200 or 401 after ${seconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi is the bound`,
   );
-  // `npm run restore` raises the snapshot's revision, so that clients with an open watch list all objects again.
-  if (recovery.length > 0 && revision?.endsWith("000000000") === false) {
-    say(
-      `warning: the revision of this snapshot was not raised (npm run restore -- --to FILE does that), so clients with an open watch on the Kubernetes API miss changes. Restart the kubelet of each worker (talosctl --talosconfig ${talosconfig} -n ADDRESS service kubelet restart), then all pods that kept running, such as those of the pod network and your operators`,
-    );
-  }
 }
 
 /** Options of `talosctl bootstrap` for a snapshot or a copied database file. */
@@ -115,33 +111,24 @@ async function findMember(
  * Fails if the cluster had an etcd before. An empty one would take its place after an interrupted restore or the loss of all control
  * planes, and its backups would push the good snapshots out of the store.
  */
-async function needNewCluster(cluster: Cluster, whole: string): Promise<void> {
+async function needNewCluster(
+  cluster: Cluster,
+  first: ClusterNode,
+  { whole, talosApiSeconds }: BootstrapInput,
+): Promise<void> {
   const anew = "RESTORE_FROM=nothing tofu apply";
   const stored = whole === "" ? known(false) : await waitFor(60, "the state", () => isInState(whole));
   // With a long TF_STATE_PERSIST_INTERVAL, OpenTofu stores the first state of a cluster only when the apply ends.
   const isFirst = !stored.known && NO_STATE.test(stored.reason);
+  const notKnown = (reason: string) =>
+    `no control plane has data of etcd, and it is not known whether the cluster had any before: ${reason}. Apply again. If the cluster is new: ${anew}`;
   const hadEtcd =
-    !isFirst &&
-    orFail(
-      stored,
-      (reason) =>
-        `no control plane has data of etcd, and it is not known whether the cluster had any before: ${reason}. Apply again. If the cluster is new: ${anew}`,
-    );
-  if (!hadEtcd && !(await hasJoinedWorker(cluster))) return;
+    (!isFirst && orFail(stored, notKnown)) ||
+    orFail(await waitFor(talosApiSeconds, "the workers", () => hasJoinedWorker(cluster, first)), notKnown);
+  if (!hadEtcd) return;
   throw new Failure(
     `no control plane has data of etcd, but the cluster had an etcd before, and an empty one would replace it. To restore a snapshot, or to continue an interrupted restore: npm run restore -- SNAPSHOT. To start with an empty cluster: ${anew}`,
   );
-}
-
-/**
- * True if a worker has joined a cluster before, which tells an old cluster from a new one if the state was lost. A new worker has a
- * key without a certificate, or does not answer yet because its Talos API may need the Kubernetes API.
- */
-async function hasJoinedWorker({ talos, workers }: Cluster): Promise<boolean> {
-  const certificates = await Promise.all(
-    workers.slice(0, WITNESSES).map(({ address }) => talos.names(address, "/var/lib/kubelet/pki")),
-  );
-  return certificates.some((names) => names.known && names.value.includes("kubelet-client-current.pem"));
 }
 
 async function bootstrapEtcd(

@@ -172,6 +172,156 @@ describe("when all control planes are new", () => {
     );
   });
 
+  describe("and the snapshot was prepared", () => {
+    const prepared = (secondsAgo: number) => `${Math.floor(Date.now() / 1000) - secondsAgo}000000`;
+    const restore = async (revision: string) => {
+      cluster.operator.write("good.snapshot", snapshotOf());
+      cluster.answers.unshift([
+        " bootstrap",
+        `recovering from snapshot: hash 1f, revision ${revision}, total keys 9\n`,
+      ]);
+      return (await restoreFrom("good.snapshot")).said;
+    };
+
+    test("just now, there is no warning, nor when it is prepared again for the next restore", async () => {
+      expect(await restore(prepared(600))).not.toContain("open watch");
+      expect(await restore(prepared(60))).not.toContain("open watch");
+    });
+
+    test("once and is restored twice, the second restore warns of clients that miss changes", async () => {
+      const revision = prepared(60);
+      await restore(revision);
+      expect(await restore(revision)).toMatch(
+        /warning: this snapshot, .* was restored before .*, so clients with an open/,
+      );
+    });
+
+    test.each([
+      ["yesterday", prepared(86_400)],
+      ["by a release that did not look at the time", "2000000000"],
+    ])("%s, the warning depends on earlier restores, which this machine cannot know", async (_name, revision) => {
+      expect(await restore(revision)).toMatch(
+        /not prepared within the last hour .* If the cluster has been restored before, clients/,
+      );
+    });
+
+    test("but talosctl prints no revision, the warning does not claim that it is too low", async () => {
+      expect(await restore("")).toContain("warning: talosctl has not printed the revision");
+    });
+
+    test("by nobody, the warning comes even if the Kubernetes API does not", async () => {
+      answer = 503;
+      expect(await restore("1234")).toContain("the revision of this snapshot was not raised");
+    });
+  });
+
+  describe("and a call for a worker's certificate fails", () => {
+    const W_1 = "--nodes 10.0.0.21 list";
+    const LOAD_BALANCER = refusal("dial tcp 192.0.2.1:50000: connect: connection refused");
+    beforeEach(() => {
+      cluster.node("w-1").files["/var/lib/kubelet/pki"] = ["kubelet-client-current.pem"];
+    });
+
+    test.each([
+      ["at the load balancer", LOAD_BALANCER],
+      ["by its time limit", { status: "late" as const }],
+    ])("once, %s, the worker is asked again", async (_name, failure) => {
+      const failures = [failure];
+      cluster.answers.push([W_1, () => failures.pop()]);
+      expect((await run()).failure).toMatch(HAD_ETCD);
+    });
+
+    test("by its time limit for good, no empty etcd starts", async () => {
+      cluster.answers.push([W_1, { status: "late" }]);
+      expect((await run()).failure).toMatch(/not known whether .*: w-1 does not answer: .*RESTORE_FROM=nothing/);
+      expect(bootstraps()).toEqual([]);
+    });
+
+    test("because the load balancer has just gone, no empty etcd starts", async () => {
+      const isGone = () => cluster.operator.calls.some((call) => call.includes("list /var/lib/kubelet"));
+      cluster.answers.push([" --nodes ", () => (isGone() ? LOAD_BALANCER : undefined)]);
+      expect((await run()).failure).toMatch(/not known whether .*connection refused/);
+      expect(bootstraps()).toEqual([]);
+    });
+
+    test.each([
+      ["Talos API", "dial tcp 10.0.0.21:50000: connect: connection refused"],
+      ["directory of the kubelet", "lstat /var/lib/kubelet/pki: no such file or directory"],
+    ])("because a new worker has no %s yet, etcd starts without a wait", async (_name, reason) => {
+      cluster.answers.push([W_1, refusal(reason)]);
+      expect([(await run()).failure, cluster.operator.seconds]).toEqual([undefined, 0]);
+    });
+  });
+
+  describe("and discovery", () => {
+    const OTHER = "--nodes 10.9.0.5 ";
+    const discover = (type: string, spec: object = {}) => {
+      const own = { hostname: "cp-0", machineType: "controlplane", addresses: ["10.0.0.10", "10.1.0.10"] };
+      const other = { nodeId: "old", hostname: "old-0", machineType: "controlplane", addresses: ["10.9.0.5"], ...spec };
+      const listed = [own, other].map((one, id) => JSON.stringify({ metadata: { id }, spec: one }));
+      cluster.answers.push([`get ${type}`, listed.join("\n")]);
+    };
+
+    test.each([
+      ["a first apply", ""],
+      ["an empty etcd on request", "nothing"],
+      ["a restore", "good.snapshot"],
+    ])("knows a running control plane that is not in the file, %s is refused", async (_name, from) => {
+      cluster.operator.write("good.snapshot", snapshotOf());
+      discover("members");
+      expect((await restoreFrom(from)).failure).toMatch(
+        /^etcd is not started: .*secrets\.yaml: old-0 \(10\.9\.0\.5\)\. /,
+      );
+      expect(bootstraps()).toEqual([]);
+    });
+
+    test("knows one with the name of one of ours, as after a copied directory, no etcd starts", async () => {
+      discover("affiliates", { hostname: "cp-0" });
+      expect((await run()).failure).toContain(": cp-0 (10.9.0.5). ");
+    });
+
+    test("knows one, and the first call to it fails, no etcd starts", async () => {
+      const failures = [refusal("connection reset by peer")];
+      cluster.answers.push([OTHER, () => failures.pop()]);
+      discover("members");
+      expect((await run()).failure).toContain("old-0 (10.9.0.5)");
+    });
+
+    test.each([
+      ["that is deleted", {}, refusal("dial tcp 10.9.0.5:50000: connect: no route to host")],
+      [
+        "whose address another node has now",
+        {},
+        JSON.stringify({ metadata: { id: "local" }, spec: { nodeId: "new" } }),
+      ],
+      ["that is a worker", { machineType: "worker" }, ""],
+      ["that had the port of one of ours", { addresses: ["10.0.0.11"] }, ""],
+    ])("knows a node %s, etcd starts without a wait or a warning", async (_name, spec, reply) => {
+      cluster.answers.push([OTHER, reply]);
+      discover("members", spec);
+      const { failure, said } = await run();
+      expect([failure, cluster.operator.seconds, said.includes("warning: Talos")]).toEqual([undefined, 0, false]);
+    });
+
+    test("knows a control plane whose calls time out, etcd starts with a warning that names it", async () => {
+      cluster.answers.push([OTHER, { status: "late" }]);
+      discover("members");
+      expect((await run()).said).toContain("warning: Talos' discovery lists the control plane old-0 (10.9.0.5)");
+      expect(bootstraps()).toHaveLength(1);
+    });
+
+    test("is off or knows nobody, etcd starts without a wait", async () => {
+      cluster.answers.push(["get members", ""], ["get affiliates", ""]);
+      expect([(await run()).failure, cluster.operator.seconds]).toEqual([undefined, 0]);
+    });
+
+    test("cannot be read, no etcd starts", async () => {
+      cluster.answers.push(["get members", { status: "late" }]);
+      expect((await run()).failure).toMatch(/^etcd is not started, since it is not known whether another cluster/);
+      expect(bootstraps()).toEqual([]);
+    });
+  });
+
   test("a damaged snapshot is refused before anything is done", async () => {
     const damaged = snapshotOf();
     damaged.write("x", 100);

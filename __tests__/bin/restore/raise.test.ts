@@ -23,11 +23,16 @@ function withHole(): Buffer {
  */
 const ACCEPTED = "94f580858ffc630dc712a5b77a7e1636885715c39ef96923ab5be10518fe8505";
 
+const setClock = (seconds: number) => jest.spyOn(Date, "now").mockReturnValue(seconds * 1000);
+
 let directory: string;
 beforeEach(() => {
+  // The time of the revision in ACCEPTED.
+  setClock(2000);
   directory = mkdtempSync(join(tmpdir(), "snapshot-"));
 });
 afterEach(() => {
+  jest.restoreAllMocks();
   rmSync(directory, { recursive: true });
 });
 
@@ -51,9 +56,41 @@ test("a database that was copied from a control plane gets the sum that it lacks
   expect(copy.subarray(-32).equals(sha256(copy.subarray(0, -32)))).toBe(true);
 });
 
-test("each restore goes further ahead", async () => {
-  writeFileSync(file("first"), await raised(SNAPSHOT));
-  expect(await raiseRevision(file("first"), file("second"))).toBe(4_000_000_000n);
+describe("the revision of a later restore is above all that clients have seen since an earlier one:", () => {
+  const NOW = 1_800_000_000;
+  const restoreAt = (seconds: number, from: string, to: string) => {
+    setClock(seconds);
+    return raiseRevision(file(from), file(to));
+  };
+  let first: bigint;
+  beforeEach(async () => {
+    writeFileSync(file("snapshot"), SNAPSHOT);
+    first = await restoreAt(NOW, "snapshot", "first");
+  });
+
+  test.each([
+    ["the same snapshot", "snapshot"],
+    ["the file that was prepared for the earlier one", "first"],
+  ])("with %s, a minute later", async (_name, from) => {
+    expect((await restoreAt(NOW + 60, from, "second")) - first).toBe(60_000_000n);
+  });
+
+  test("with an older snapshot, after a file was prepared and restored at once", async () => {
+    const second = await restoreAt(NOW, "first", "second");
+    expect([second - first, (await restoreAt(NOW + 60, "snapshot", "third")) - second]).toEqual([
+      1_000_000n,
+      59_000_000n,
+    ]);
+  });
+
+  test("with a newer snapshot, on a machine whose clock is behind", async () => {
+    expect((await restoreAt(NOW - 86_400, "first", "second")) - first).toBe(2_000_000_000n);
+  });
+
+  test("after restores that added two billion each, as earlier releases did", () => {
+    expect(first).toBeGreaterThan(1000n * 2_000_000_000n);
+    expect(first).toBeLessThan(Number.MAX_SAFE_INTEGER);
+  });
 });
 
 test.each([

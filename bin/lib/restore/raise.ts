@@ -12,13 +12,25 @@ import {
 } from "node:fs";
 import { copyFile, chmod } from "node:fs/promises";
 import { join } from "node:path";
+import { PER_SECOND } from "../../../steps/cluster/revision";
 import { messageOf } from "../../../steps/operator";
 import { BoltFile } from "./bolt";
 
-/** More changes than a large cluster makes in weeks. The bootstrap step recognizes a raised revision as a multiple of it. */
+/** More changes than a large cluster makes in weeks. */
 const AHEAD = 1_000_000_000n;
 
 const SUM = 32;
+
+/**
+ * Revision for a snapshot that ends with `last`. It follows the clock, since clients may have seen an earlier restore, of which the
+ * snapshot knows nothing. The bootstrap step recognizes it as a multiple of `PER_SECOND`.
+ */
+function revisionAfter(last: bigint): bigint {
+  const [now, then] = [BigInt(Math.floor(Date.now() / 1000)), last / PER_SECOND];
+  // The clock of this machine is behind that of an earlier restore.
+  if (now < then) return (last / AHEAD + 2n) * AHEAD;
+  return (now > then ? now : then + 1n) * PER_SECOND;
+}
 
 /** Key of a revision in etcd: its number, and the index of the change within a transaction. */
 function revisionKey(revision: bigint): Buffer {
@@ -76,7 +88,7 @@ async function raise(path: string): Promise<bigint> {
     database.check();
     const last = database.lastKey("key");
     if (last === undefined) throw new Error("it is empty");
-    const revision = (last.readBigUInt64BE() / AHEAD + 2n) * AHEAD;
+    const revision = revisionAfter(last.readBigUInt64BE());
     database.put("key", revisionKey(revision), Buffer.alloc(0));
     database.put("meta", Buffer.from("scheduledCompactRev"), revisionKey(revision));
     const end = database.commit();
