@@ -10,6 +10,7 @@ import { command } from "./lib/cli/command";
 import { asCalled } from "./lib/cli/as-called";
 import { type Cloud, StackCloud } from "./lib/openstack/resources/cloud";
 import { type Leftover, leftovers } from "./lib/openstack/resources/leftovers";
+import { type Namesake, NAMESAKE_ADVICE, namesakes } from "./lib/openstack/resources/namesakes";
 import { type State, without } from "./lib/tofu/stack";
 import { StackDirectory } from "./lib/tofu/stack-directory";
 
@@ -55,6 +56,12 @@ function reportOthers({ theirs, absent }: Found): void {
     for (const resource of theirs) console.log(line(resource));
   }
   if (absent.length > 0) console.log(`Missing in OpenStack too, to be created by the next apply: ${absent.length}.`);
+}
+
+function reportNamesakes(servers: readonly Namesake[]): void {
+  if (servers.length === 0) return;
+  console.log(`These servers have the name of one of the cluster's, but not its port; ${NAMESAKE_ADVICE}:`);
+  for (const { name, id } of servers) console.log(`  server ${name}: ${id}`);
 }
 
 /** Resources of the cluster that later ones have replaced. */
@@ -113,6 +120,11 @@ async function main(_: readonly string[], option: (name: string) => readonly str
   const gone = state === undefined || state.resources.length === 0 ? new Set<string>() : await directory.gone();
   const found = await find(stack, without(state, gone), cloud, new Set(option("also")));
   const { adopted, superfluous, ambiguous, unfinished, failed, unproven } = found;
+  const matches = [adopted, superfluous, ...ambiguous, unfinished, failed].flat();
+  const foreign = (await namesakes(stack, without(state, gone), cloud)).filter(
+    ({ id }) => !matches.some(({ cloudId }) => cloudId === id),
+  );
+  reportNamesakes(foreign);
   reportTrouble(found);
   if ([failed, unfinished, ambiguous, unproven].some(({ length }) => length > 0)) {
     console.log("The state is unchanged.");
@@ -130,7 +142,9 @@ async function main(_: readonly string[], option: (name: string) => readonly str
     for (const address of mended) console.log(`No longer marked for replacement, since it is complete: ${address}`);
     if (kept !== undefined) console.log(`The previous state is saved in ${kept}.`);
   } else console.log("The state lacks nothing that is in OpenStack.");
-  const left = await leftovers(stack, without(after, gone), cloud);
+  const left = (await leftovers(stack, without(after, gone), cloud)).filter(
+    ({ id }) => !foreign.some((server) => server.id === id),
+  );
   const others = superfluous.filter(({ cloudId }) => !left.some(({ id }) => id === cloudId));
   if (others.length > 0) {
     console.log(
@@ -159,7 +173,8 @@ void command(
     clusterFile: "argument",
     does: `Adds resources of the cluster to the state that exist only in OpenStack: those that a killed apply made in its
 last seconds, or all of them if the state is lost. The previous state is saved in a file.
-Takes only resources that have the cluster's tag, or that belong to one that has it.
+Takes only resources that have the cluster's tag, or that belong to one that has it: it cannot take over a cluster
+that another tool has made.
 Changes nothing in OpenStack. Needs tofu, and an initialized stack.`,
     example: "npm run adopt -- blue.yaml",
     options: { also: "ID of a resource that belongs to this cluster although only its name matches; repeatable" },

@@ -146,6 +146,23 @@ test("resources with tags of another owner are listed, and stay unchanged", asyn
   expect(shell.exists("pushed")).toBe(false);
 });
 
+test.each([
+  ["without metadata", {}],
+  ["with the cluster's name in its metadata, and tags", { metadata: { cluster: "demo" }, tags: ["team=payments"] }],
+])(
+  "a server with a node's name but not its port is named, and neither adopted nor offered for deletion: %s",
+  async (_name, more) => {
+    shell.write("state", state());
+    haveServers({ ...server("theirs"), ...more });
+    cloud.answers.set("/network/v2.0/ports", { ports: [{ id: "p9", name: "", device_id: "theirs" }] });
+    const { stdout } = await adopt("--also", "theirs");
+    expect(stdout).toMatch(
+      /^These servers have the name of .*, but not its port; .*secrets\.yaml:\n {2}server demo-node-0: theirs\n/,
+    );
+    expect([stdout.includes("server delete"), shell.exists("pushed")]).toEqual([false, false]);
+  },
+);
+
 const drift = (message: object) => `OpenTofu v1.12.6\n${JSON.stringify({ "@level": "info", ...message })}\n`;
 
 test("what replaces something that is gone takes its place in the state", async () => {

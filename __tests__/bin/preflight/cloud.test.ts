@@ -476,6 +476,17 @@ describe("resources of earlier applies", () => {
     );
   });
 
+  test.each([
+    ["that Nova has made", "", "but not its port: demo-control-plane-0 (s1)", "second cluster"],
+    ["of that node", "demo-control-plane-0", "not in its state: server demo-control-plane-0 (s1)", "npm run adopt"],
+  ])("a server with the name of a node, on a port %s", async (_name, name, text, remedy) => {
+    const server = { id: "s1", name: "demo-control-plane-0", metadata: { cluster: "demo" } };
+    const addresses = { nodes: [{ addr: "10.0.0.7" }] };
+    ground.cloud.answers.set("/compute/servers/detail", { servers: [{ ...server, addresses }] });
+    ground.cloud.answers.set("/network/v2.0/ports", { ports: [{ id: "p8", name, device_id: "s1" }] });
+    expect(await check("earlier applies")).toEqual(attention(text, remedy));
+  });
+
   test("a port that the state has", async () => {
     ground.cloud.answers.set("/network/v2.0/ports", { ports: [port] });
     const resources = [{ mode: "managed", type: "t", name: "n", instances: [{ attributes: { id: "p7" } }] }];

@@ -1,27 +1,39 @@
 import { verdict } from "../cluster/trouble";
 import { StackCloud } from "../openstack/resources/cloud";
 import { leftovers } from "../openstack/resources/leftovers";
+import { NAMESAKE_ADVICE, namesakes } from "../openstack/resources/namesakes";
 import type { CloudCheck } from "./check";
 
-/** Finds resources of a killed apply: the next one would create them again, and a destroy would leave them behind. */
+/**
+ * Finds resources of a killed apply: the next one would create them again, and a destroy would leave them behind. Also finds servers of
+ * another tool with the names of this cluster's.
+ */
 export const leftoversCheck: CloudCheck = {
   name: "earlier applies",
   ask: async ({ config, stack, state }, cloud) => {
     if (state !== undefined && "reason" in state) throw new Error("the state cannot be read");
-    const found = await leftovers(stack, state, () => Promise.resolve(new StackCloud(cloud)));
+    const lists = Promise.resolve(new StackCloud(cloud));
+    const found = await leftovers(stack, state, () => lists);
+    const foreign = await namesakes(stack, state, () => lists);
     // The owner of resources that match only by name is unknown.
-    const ours = found.filter(({ proven }) => proven);
-    const names = ours.map(({ what, name, id }) => `${what} ${name} (${id})`);
+    const ours = found.filter(({ proven, id }) => proven && !foreign.some((server) => server.id === id));
+    const troubles = [
+      {
+        about: ours.map(({ what, name, id }) => `${what} ${name} (${id})`),
+        text: `OpenStack has resources of cluster ${config.name} that are not in its state`,
+        remedy:
+          "npm run adopt adds them to the state, or says how to delete them; to remove the cluster, run tofu destroy afterwards",
+      },
+      {
+        about: foreign.map(({ name, id }) => `${name} (${id})`),
+        text: `servers have the name of one of cluster ${config.name}, but not its port`,
+        remedy: NAMESAKE_ADVICE,
+      },
+    ];
     return verdict(
-      ours.length === 0
-        ? []
-        : [
-            {
-              text: `OpenStack has resources of cluster ${config.name} that are not in its state: ${names.join(", ")}`,
-              remedy:
-                "npm run adopt adds them to the state, or says how to delete them; to remove the cluster, run tofu destroy afterwards",
-            },
-          ],
+      troubles.flatMap(({ about, text, remedy }) =>
+        about.length === 0 ? [] : [{ text: `${text}: ${about.join(", ")}`, remedy }],
+      ),
       "all resources of the cluster in OpenStack are in its state",
     );
   },

@@ -19,7 +19,8 @@ const servers: Kind["find"] = async (wanted, cloud, known) => {
 export const clusterOf = (metadata: Json | undefined): Json =>
   (metadata as JsonObject | undefined)?.["cluster"] ?? null;
 
-function addressesOf({ addresses: networks = {} }: Row): readonly Json[] {
+/** Addresses of a server, in all its networks. */
+export function addressesOf({ addresses: networks = {} }: Row): readonly Json[] {
   return Object.values(networks as Readonly<Record<string, Json>>)
     .flatMap(objects)
     .map(({ addr }) => addr ?? null);
