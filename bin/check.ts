@@ -1,3 +1,4 @@
+import { nodeNames } from "../constructs/config/nodes";
 import { loadConfig } from "../constructs/load";
 import { Cluster } from "../steps/cluster/cluster";
 import { checkCluster, screen } from "./lib/check/check";
@@ -24,7 +25,7 @@ void command(
     usage: "npm run check [-- FILE]",
     clusterFile: "argument",
     does: `Uses a running cluster as people do, and prints a remedy for each thing that does not work: pods on each node,
-kubectl logs and exec, the pod network, Services, DNS, the way out, volumes and load balancers.
+kubectl logs and exec, the pod network, Services, DNS, the way out, volumes, load balancers and metrics.
 Works in a namespace of its own, and removes it with everything that it has created.`,
     example: "npm run check -- blue.yaml",
     options: {
@@ -48,7 +49,9 @@ Works in a namespace of its own, and removes it with everything that it has crea
     const image = value("image") ?? "docker.io/library/busybox:1";
     const seconds = Number(value("timeout") ?? 180);
     const { kubernetes } = await Cluster.open(await reachOf(config, await controlPlaneRows(config)));
-    const check = await checkCluster(config, kubernetes, { targets, image, seconds });
+    const nodes = nodeNames(config);
+    const metrics = config.manifests.metricsServer;
+    const check = await checkCluster(config, kubernetes, { targets, image, seconds, nodes, metrics });
     console.log(option("json").length > 0 ? JSON.stringify(check, undefined, 2) : asCalled(screen(check)));
     process.exitCode = EXIT_STATUS[check.status];
   },

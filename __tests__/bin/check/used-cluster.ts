@@ -1,7 +1,7 @@
 import type { Ended } from "../../../steps/program";
 import { YES } from "../../../steps/answer";
 import { Kubernetes } from "../../../steps/cluster/kubernetes";
-import { checkCluster, type ClusterCheck } from "../../../bin/lib/check/check";
+import { checkCluster, type CheckOptions, type ClusterCheck } from "../../../bin/lib/check/check";
 import { targetsOf } from "../../../bin/lib/check/targets";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { Operator } from "../../support/operator";
@@ -42,6 +42,7 @@ export class UsedCluster {
     egress: "connected",
   };
   public readonly created: KubernetesObject[] = [];
+  public options: Partial<CheckOptions> = {};
   public namespace = "";
   public isRemoved = false;
 
@@ -54,6 +55,7 @@ export class UsedCluster {
     const resolved = config(changes);
     return checkCluster(resolved, new Kubernetes("kubeconfig", () => Promise.resolve(YES)), {
       ...{ targets: targetsOf(resolved, outside, egress), image: "docker.io/library/busybox:1", seconds: 180 },
+      ...this.options,
     });
   }
 

@@ -2,9 +2,10 @@ import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { Kubernetes, KubernetesNode } from "../../../steps/cluster/kubernetes";
 import { messageOf } from "../../../steps/operator";
 import { clock } from "../../../steps/wait";
+import { some } from "../cli/format";
 import { attention, type CheckResult, checkTable, told, worst } from "../cluster/checks";
 import { checkLoadBalancers } from "./load-balancers";
-import { beforeSignals, TestNamespace } from "./namespace";
+import { beforeSignals, TestNamespace, until } from "./namespace";
 import { checkNetwork } from "./network";
 import { nodeObjects, podsOnNodes } from "./pods";
 import type { Targets } from "./targets";
@@ -27,6 +28,10 @@ export interface CheckOptions {
   readonly image: string;
   /** Time limit, without the removal. */
   readonly seconds: number;
+  /** Names of the nodes that the cluster must have. */
+  readonly nodes?: readonly string[];
+  /** True if the cluster must have metrics-server. */
+  readonly metrics?: boolean;
 }
 
 /** Seconds until everything has to be removed. */
@@ -50,7 +55,7 @@ async function useCluster(
   config: ResolvedClusterConfig,
   kubernetes: Kubernetes,
   nodes: readonly KubernetesNode[],
-  { targets, image, seconds }: CheckOptions,
+  { targets, image, seconds, nodes: wanted = [], metrics = false }: CheckOptions,
 ): Promise<readonly CheckResult[]> {
   const end = clock.now() + seconds;
   const namespace = new TestNamespace(kubernetes);
@@ -58,14 +63,15 @@ async function useCluster(
   const checkNodes = async () => {
     // The last third of the time is for the checks from these pods.
     const { running, result } = await podsOnNodes(namespace, nodes, end - seconds / 3);
-    return [result, ...(await checkNetwork(namespace, running, targets, end))];
+    return [...missingNodes(wanted, nodes), result, ...(await checkNetwork(namespace, running, targets, end))];
   };
   const created = await namespace.create(nodeObjects(namespace, image));
   const checks = created.known
     ? await Promise.all([
         guarded("pods", checkNodes),
-        guarded("volumes", async () => [await checkVolumes(namespace, image, end)]),
+        guarded("volumes", async () => [await checkVolumes(namespace, config, image, end)]),
         guarded("load balancers", async () => [await checkLoadBalancers(namespace, config, end)]),
+        guarded("metrics", async () => (metrics ? [await checkMetrics(namespace, end)] : [])),
         guarded("removal", () => namespace.removeLeft().then(() => [])),
       ])
     : [[broken(created.reason)]];
@@ -73,6 +79,22 @@ async function useCluster(
   ignoreSignals();
   const remedy = `kubectl describe namespace ${namespace.name}; a later check tries to remove it again`;
   return [...checks.flat(), ...(removed.known ? [] : [attention("removal", [{ text: removed.reason, remedy }])])];
+}
+
+function missingNodes(wanted: readonly string[], nodes: readonly KubernetesNode[]): readonly CheckResult[] {
+  const present = new Set(nodes.map(({ metadata }) => metadata.name));
+  const missing = wanted.filter((name) => !present.has(name));
+  const text = `Kubernetes does not know ${some(missing)} of the cluster file`;
+  const remedy = "apply the cluster file, or see npm run status for nodes that have not joined";
+  return missing.length === 0 ? [] : [attention("nodes", [{ text, remedy }])];
+}
+
+async function checkMetrics(namespace: TestNamespace, end: number): Promise<CheckResult> {
+  const shown = await until(end, () => namespace.call(["top", "nodes"]));
+  if (shown.known) return told("metrics", "well", "kubectl top shows nodes");
+  const remedy =
+    "see whether metrics-server runs, and read its log: kubectl -n kube-system logs -l k8s-app=metrics-server";
+  return attention("metrics", [{ text: `kubectl top fails: ${shown.reason}`, remedy }]);
 }
 
 /** An error makes a check unknown, so that the others and the removal go on. */

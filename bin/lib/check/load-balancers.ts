@@ -35,6 +35,7 @@ export async function checkLoadBalancers(
   const spec = { type: "LoadBalancer", selector: LABELS, ports: [{ port: 80, targetPort: PORT }] };
   const created = await namespace.add([{ apiVersion: "v1", kind: "Service", metadata: { name: "public" }, spec }]);
   if (!created.known) return result("unknown", created.reason);
+  const log = controllerLog(config);
   const begin = clock.now() + BEGIN;
   const given = await until(end, async () => {
     const found = await namespace.find<Service>("service", "public");
@@ -42,24 +43,27 @@ export async function checkLoadBalancers(
     const { metadata, status } = found.value;
     const [address] = status.loadBalancer.ingress ?? [];
     if (address !== undefined) return known(address.ip ?? address.hostname);
-    if (status.conditions?.some(({ reason }) => reason === ALL_IN_USE)) return known(ALL_IN_USE);
+    const isFull = status.conditions?.some(({ reason }) => reason === ALL_IN_USE) === true;
+    if (isFull && config.cloudProvider.loadBalancers === undefined) return known(ALL_IN_USE);
+    const events = await namespace.events("service/public");
+    if (!events.known) return events;
     // Each kind of controller leaves at least one of these.
-    const marks = [
-      ...(await namespace.events("service/public")),
-      ...(status.conditions ?? []),
-      ...(metadata.finalizers ?? []),
-    ];
-    return marks.length === 0 && clock.now() >= begin
-      ? known(undefined)
-      : unknown(status.conditions?.[0]?.message ?? "");
+    const isSeen = [...events.value, ...(status.conditions ?? []), ...(metadata.finalizers ?? [])].length > 0;
+    if (isSeen) return unknown(status.conditions?.[0]?.message ?? "");
+    if (log !== undefined) return unknown("no controller has begun to work on it");
+    return clock.now() >= begin ? known(undefined) : unknown("");
   });
   if (!given.known) {
     const reason = (await namespace.warning("service/public")) ?? given.reason;
-    if (reason === "")
-      return result("unknown", "a Service has no address yet; --timeout gives its controller more time");
+    if (reason === "") {
+      const more = log === undefined ? "" : `, and ${log} shows what that does`;
+      return result("unknown", `a Service has no address yet; --timeout gives its controller more time${more}`);
+    }
     return trouble(
       `a Service gets no address: ${reason}`,
-      "read the log of its controller, for example OpenStack's cloud controller",
+      log === undefined
+        ? "read the log of its controller, for example OpenStack's cloud controller"
+        : `apply cloudProvider.loadBalancers if it is new, or read the log of its controller: ${log}`,
     );
   }
   if (given.value === ALL_IN_USE) {
@@ -75,7 +79,9 @@ export async function checkLoadBalancers(
       "nothing gives Services an address; cloudProvider.loadBalancers does: docs/cloud-provider.md",
     );
   }
-  const address = reservesAddresses(config) ? await outside(namespace, inside) : inside;
+  const pools = reservesAddresses(config) ? await until(end, () => namespace.list<AddressPool>(POOLS)) : known([]);
+  if (!pools.known) return result("unknown", pools.reason);
+  const address = floatingIpOf(pools.value, inside) ?? inside;
   const answer = await until(clock.now() + ANSWER, async () => {
     try {
       const { status, text } = await send("GET", `http://${address}/`, {}, undefined, {}, 5);
@@ -100,14 +106,20 @@ export async function checkLoadBalancers(
 const reservesAddresses = ({ cloudProvider }: ResolvedClusterConfig): boolean =>
   cloudProvider.serviceAddresses !== undefined;
 
-/** Address with which this machine reaches a Service that has one of the cluster file. */
-async function outside(namespace: TestNamespace, address: string): Promise<string> {
-  const pools = await namespace.list<AddressPool>(POOLS);
-  return (pools.known ? floatingIpOf(pools.value, address) : undefined) ?? address;
+/** Command that prints the log of the controller; undefined if the cluster file gives Services no addresses. */
+function controllerLog({ cloudProvider }: ResolvedClusterConfig): string | undefined {
+  if (cloudProvider.loadBalancers !== undefined) return "kubectl -n cloud-controller logs -l app=cloud-controller";
+  const hasAddresses = (cloudProvider.serviceAddresses?.names.length ?? 0) > 0;
+  return hasAddresses ? "kubectl -n kube-system logs -l io.cilium/app=operator" : undefined;
 }
+
+/** True for amphorae with floating IPs: they take any caller, and the nodes admit them without another key. */
+const isPublic = (balancers: ResolvedClusterConfig["cloudProvider"]["loadBalancers"]): boolean =>
+  balancers?.provider === "amphora" && balancers.floatingIpPool !== undefined && balancers.sources.length > 0;
 
 /** True if others than the nodes may use Services: `loadBalancer.ingress` admits them to two node ports only. */
 const admitsCallers = (config: ResolvedClusterConfig): boolean =>
+  isPublic(config.cloudProvider.loadBalancers) ||
   (reservesAddresses(config) && config.access.ingress.length > 0) ||
   config.access.nodePorts.length > 0 ||
   config.access.rules.some(({ from }) => from !== undefined) ||

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { constants } from "node:os";
-import { type Answer, unknown, type Yes, YES } from "../../../steps/answer";
+import { type Answer, known, unknown, type Yes, YES } from "../../../steps/answer";
 import type { Kubernetes, KubernetesObject } from "../../../steps/cluster/kubernetes";
 import { clock } from "../../../steps/wait";
 
@@ -67,16 +67,17 @@ export class TestNamespace {
     return this.#kubernetes.list<T>([kind, "--namespace", this.name]);
   }
 
-  /** Events of an object as "TYPE MESSAGE", oldest first; none if they cannot be read. */
-  public async events(object: string): Promise<readonly string[]> {
+  /** Events of an object as "TYPE MESSAGE", oldest first. */
+  public async events(object: string): Promise<Answer<readonly string[]>> {
     const format = 'jsonpath={range .items[*]}{.type} {.message}{"\\n"}{end}';
     const events = await this.call(["events", "--for", object, "-o", format]);
-    return events.known ? events.value.split("\n").filter(Boolean) : [];
+    return events.known ? known(events.value.split("\n").filter(Boolean)) : events;
   }
 
-  /** Message of the last warning about an object. */
+  /** Message of the last warning about an object, to explain a failure; none if it cannot be read. */
   public async warning(object: string): Promise<string | undefined> {
-    const warnings = (await this.events(object)).filter((event) => event.startsWith("Warning "));
+    const events = await this.events(object);
+    const warnings = (events.known ? events.value : []).filter((event) => event.startsWith("Warning "));
     return warnings.at(-1)?.replace("Warning ", "");
   }
 

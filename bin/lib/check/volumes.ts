@@ -1,3 +1,4 @@
+import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { type Answer, known, unknown } from "../../../steps/answer";
 import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
 import { some } from "../cli/format";
@@ -10,11 +11,35 @@ const DEFAULT = "storageclass.kubernetes.io/is-default-class";
 const REMEDY =
   "look for the pods of the storage driver, and read their logs; npm run preflight shows the quota of volumes";
 
-/** Claims a volume of the default StorageClass, writes to it, and reads that again on another node if one can have the volume. */
-export async function checkVolumes(namespace: TestNamespace, image: string, end: number): Promise<CheckResult> {
+const REAPPLY = "tofu apply -replace=null_resource.cloud_provider creates it";
+
+const OF_CINDER =
+  "read the log of Cinder CSI: kubectl -n cinder-csi logs -l app=controller --all-containers; npm run preflight shows the quota of volumes";
+
+/**
+ * Claims a volume, writes to it, and reads that again on another node if one can have the volume. Its StorageClass is one of the cluster
+ * file, or else the default one.
+ */
+export async function checkVolumes(
+  namespace: TestNamespace,
+  { cloudProvider }: ResolvedClusterConfig,
+  image: string,
+  end: number,
+): Promise<CheckResult> {
   const classes = await namespace.list<KubernetesObject>("storageclasses");
   if (!classes.known) return told("volumes", "unknown", classes.reason);
-  const storage = classes.value.find(({ metadata }) => metadata.annotations?.[DEFAULT] === "true")?.metadata.name;
+  const isDefault = ({ metadata }: KubernetesObject) => metadata.annotations?.[DEFAULT] === "true";
+  const promised = cloudProvider.volumes?.classes ?? [];
+  const troubles = promised.flatMap(({ name, default: shouldBeDefault }) => {
+    const found = classes.value.find(({ metadata }) => metadata.name === name);
+    const what = `the StorageClass ${name} of cloudProvider.volumes`;
+    if (found === undefined) return [{ text: `${what} is missing`, remedy: REAPPLY }];
+    const remedy = `kubectl annotate storageclass ${name} ${DEFAULT}=true --overwrite`;
+    return shouldBeDefault && !isDefault(found) ? [{ text: `${what} is not the default one`, remedy }] : [];
+  });
+  if (troubles.length > 0) return attention("volumes", troubles);
+  const own = promised.find((one) => one.default) ?? promised[0];
+  const storage = own?.name ?? classes.value.find(isDefault)?.metadata.name;
   if (storage === undefined) {
     const names = some(classes.value.map(({ metadata }) => metadata.name));
     const none =
@@ -22,7 +47,11 @@ export async function checkVolumes(namespace: TestNamespace, image: string, end:
     const text = `no StorageClass is the default one; to choose from ${names}: kubectl annotate storageclass NAME ${DEFAULT}=true`;
     return told("volumes", "note", names === "" ? none : text);
   }
-  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const spec = {
+    storageClassName: storage,
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+  };
   const claimed = await namespace.add([
     { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "check" }, spec },
   ]);
@@ -36,7 +65,8 @@ export async function checkVolumes(namespace: TestNamespace, image: string, end:
   const what = written.known
     ? `what was written on ${written.value} cannot be read`
     : "no pod can write to a new volume";
-  return attention("volumes", [{ text: `${storage}: ${what}: ${read.known ? "" : read.reason}`, remedy: REMEDY }]);
+  const remedy = own === undefined ? REMEDY : OF_CINDER;
+  return attention("volumes", [{ text: `${storage}: ${what}: ${read.known ? "" : read.reason}`, remedy }]);
 }
 
 /** Runs a pod with the volume to its end, if possible not on the node `except`; returns its node. */

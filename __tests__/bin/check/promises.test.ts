@@ -1,0 +1,106 @@
+import { screen } from "../../../bin/lib/check/check";
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { send } from "../../../steps/http";
+import { clock } from "../../../steps/wait";
+import { good } from "../../config/good";
+import { refusal } from "../../support/operator";
+import { service, UsedCluster } from "./used-cluster";
+
+jest.mock("../../../steps/http", () => ({ send: jest.fn() }));
+
+let cluster: UsedCluster;
+beforeEach(() => {
+  cluster = new UsedCluster();
+  jest.mocked(send).mockImplementation(() => Promise.resolve({ status: 200, headers: {}, text: cluster.namespace }));
+});
+afterEach(() => {
+  cluster.operator.leave();
+});
+
+const network = { name: "nodes", cidr: "10.0.0.0/24" };
+const OCTAVIA: Partial<ClusterFile> = { network, cloudProvider: { loadBalancers: { floatingIpPool: "public" } } };
+const CILIUM: Partial<ClusterFile> = {
+  access: { ...good.access, ingress: ["0.0.0.0/0"] },
+  cloudProvider: { loadBalancers: { kind: "cilium" } },
+};
+const said = async (file: Partial<ClusterFile> = {}) => screen(await cluster.check(file));
+
+describe("a Service without an address", () => {
+  beforeEach(() => {
+    cluster.answers.push(["get service public", service({ loadBalancer: {} })]);
+  });
+
+  test.each([
+    ["kubectl -n cloud-controller logs", OCTAVIA],
+    ["kubectl -n kube-system logs -l io.cilium/app=operator", CILIUM],
+  ])("needs attention if the cluster file promises one, with the advice %s", async (log, file) => {
+    const text = await said(file);
+    expect(text).toMatch(/^attention +load balancers +a Service gets no address: no controller has begun/m);
+    expect(text).toContain(log);
+  });
+
+  test("gets the whole time if the cluster file promises one", async () => {
+    void clock.sleep(100).then(() => cluster.answers.pop());
+    expect((await cluster.check(OCTAVIA)).status).toBe("well");
+  });
+
+  test("is a note if the cluster file reserves none", async () => {
+    const file = { cloudProvider: { loadBalancers: { kind: "cilium", addresses: 0 } } } as const;
+    expect(await said(file)).toMatch(/^note +load balancers/m);
+  });
+
+  test("is no note while its events cannot be read", async () => {
+    cluster.answers.push(["events --for service", refusal("connection refused")]);
+    expect(await said()).toMatch(/^attention +load balancers .*connection refused/m);
+  });
+});
+
+test("a floating IP of an amphora has to answer, since the nodes admit it without another key", async () => {
+  jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
+  expect(await said(OCTAVIA)).toMatch(/^attention +load balancers +192.0.2.20 does not answer/m);
+});
+
+test("no address is called while the floating IPs of Services cannot be listed", async () => {
+  cluster.answers.push(["get ciliumloadbalancerippools", refusal("connection refused")]);
+  expect(await said(CILIUM)).toMatch(/^unknown +load balancers +connection refused/m);
+});
+
+describe("StorageClasses of the cluster file", () => {
+  const has = (...names: readonly string[]) =>
+    cluster.answers.push([
+      "get storageclasses",
+      JSON.stringify({ items: names.map((name) => ({ metadata: { name } })) }),
+    ]);
+
+  test.each([
+    ["is missing", []],
+    ["is not the default one", ["cinder"]],
+  ])("need attention if one %s", async (text, names) => {
+    has(...names);
+    expect(await said({ cloudProvider: { volumes: {} } })).toMatch(new RegExp(`^attention +volumes .* ${text}`, "m"));
+  });
+
+  test("are used although none of them is the default one", async () => {
+    has("fast", "slow");
+    const file = { cloudProvider: { volumes: { classes: { fast: {}, slow: {} } } } };
+    expect(await said(file)).toMatch(/^well +volumes +fast: written/m);
+    expect(JSON.stringify(cluster.created)).toContain('"storageClassName":"fast"');
+  });
+
+  test("that give no volume have the log of Cinder CSI as the advice", async () => {
+    cluster.answers.push(["get pod write", JSON.stringify({ metadata: { name: "write" }, spec: {}, status: {} })]);
+    expect(await said({ cloudProvider: { volumes: {} } })).toContain("kubectl -n cinder-csi logs -l app=controller");
+  });
+});
+
+test("a node of the cluster file that Kubernetes does not know needs attention", async () => {
+  cluster.options = { nodes: ["cp-0", "w-0", "w-1", "w-2"] };
+  expect(await said()).toMatch(/^attention +nodes +Kubernetes does not know w-2 /m);
+});
+
+test("metrics have to work if the cluster file installs their server", async () => {
+  cluster.options = { metrics: true };
+  expect(await said()).toMatch(/^well +metrics/m);
+  cluster.answers.push(["top nodes", refusal("error: Metrics API not available")]);
+  expect(await said()).toMatch(/^attention +metrics .*not available\n.*k8s-app=metrics-server/m);
+});
