@@ -5,7 +5,7 @@ import { Cluster, type ClusterInput } from "./cluster/cluster";
 import type { KubernetesObject } from "./cluster/kubernetes";
 import { BACKUP, backUp } from "./cluster/snapshot";
 import { Failure, say } from "./operator";
-import { waitFor } from "./wait";
+import { listed, waitFor } from "./wait";
 
 export interface EtcdBackupInput extends ClusterInput {
   /** Kubernetes objects of the backup, a List in JSON; empty if the cluster takes none. */
@@ -16,6 +16,9 @@ export interface EtcdBackupInput extends ClusterInput {
   readonly seconds: number;
 }
 
+/** Name of the Secret with the keys. */
+const KEYS = "store";
+
 /** Creates, updates or removes the cluster's own backup, and takes one at once. */
 export async function etcdBackup(input: EtcdBackupInput): Promise<void> {
   const { objects, seconds } = input;
@@ -23,6 +26,10 @@ export async function etcdBackup(input: EtcdBackupInput): Promise<void> {
   const { kubernetes } = cluster;
   await cluster.needKubeconfig(120);
   if (objects === "") {
+    if (await isForeign(cluster)) {
+      say(`the cluster file has no backup.etcd; the namespace ${BACKUP} stays, since it has no backup of this program`);
+      return;
+    }
     orFail(
       await kubernetes.do(["delete", "namespace", BACKUP, "--ignore-not-found", "--wait=false"]),
       (reason) => `the namespace ${BACKUP} cannot be deleted: ${reason}. Apply again`,
@@ -43,6 +50,17 @@ export async function etcdBackup(input: EtcdBackupInput): Promise<void> {
   await backUp(cluster, seconds);
 }
 
+interface CronJob extends KubernetesObject {
+  readonly spec: object;
+}
+
+/** True if the namespace exists without the CronJob of an apply, which mounts the Secret with the keys. */
+async function isForeign({ kubernetes }: Cluster): Promise<boolean> {
+  if ((await listed("the namespaces", () => kubernetes.find(["namespace", BACKUP]))) === undefined) return false;
+  const job = await listed("the CronJobs", () => kubernetes.find<CronJob>(["cronjob", BACKUP, "--namespace", BACKUP]));
+  return !JSON.stringify(job?.spec ?? {}).includes(`"secretName":"${KEYS}"`);
+}
+
 /** Secret with the keys, read from files so that no command line, log or annotation holds them. */
 function secretOf({ credentials, encryptionKey }: EtcdBackupInput): string {
   const contentOf = (path: string): string => {
@@ -58,7 +76,7 @@ function secretOf({ credentials, encryptionKey }: EtcdBackupInput): string {
     credentials: contentOf(credentials),
     ...(encryptionKey === "" ? {} : { key: contentOf(encryptionKey) }),
   };
-  return JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "store", namespace: BACKUP }, data });
+  return JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: KEYS, namespace: BACKUP }, data });
 }
 
 /** Check that Talos has made the pod's credentials, which a control plane's machine config must allow. */

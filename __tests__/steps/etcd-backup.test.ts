@@ -107,3 +107,13 @@ test("without backup.etcd, an existing backup is removed", async () => {
   expect(await run({ objects: "", credentials: "" })).toMatchObject({ failure: undefined });
   expect(cluster.changes).toEqual(["delete namespace etcd-backup --ignore-not-found --wait=false"]);
 });
+
+test.each([
+  ["is deleted if it has the CronJob of an apply", "store", 1],
+  ["stays if it has the backup of somebody else", "talos-backup-secrets", 0],
+])("without backup.etcd, the namespace etcd-backup %s", async (_, secretName, deletions) => {
+  const template = { spec: { volumes: [{ secret: { secretName } }] } };
+  cluster.objects.push({ kind: "Namespace", metadata: { name: "etcd-backup" } });
+  cluster.objects.push({ ...CRON_JOB, spec: { jobTemplate: { spec: { template } } } });
+  expect([(await run({ objects: "" })).failure, cluster.changes.length]).toEqual([undefined, deletions]);
+});
