@@ -8,7 +8,7 @@ import { writeTalosconfig } from "./cluster/secrets";
 import { Talos } from "./cluster/talos";
 import { keep, keepCopy } from "./files";
 import { Failure, say } from "./operator";
-import { lastLine, programs } from "./program";
+import { ask, lastLine, programs } from "./program";
 import { awaitNoted, lockRotation, runNoted } from "./rotation/processes";
 import { type Addon, restartInstalled } from "./rotation/restart";
 import { waitFor } from "./wait";
@@ -157,9 +157,16 @@ async function needRefusal(cluster: Cluster, address: string, file: string): Pro
   await writeTalosconfig({ ...cluster.secrets, file }, 24, talosconfig);
   // If it trusted only the old CA, the client itself would refuse the nodes, whatever they accept.
   writeFileSync(talosconfig, readFileSync(talosconfig, "utf8").replace(old.os.crt, now.os.crt));
-  if ((await new Talos(talosconfig, cluster.talosEndpoints).answers(address)).known) {
-    throw new Failure(`${address} still accepts a talosconfig of the old CA. Run this again in a minute`);
-  }
+  const call = new Talos(talosconfig, cluster.talosEndpoints).callOf(address, ["version", "--short"], 30);
+  const isAccepted = orFail(
+    await waitFor(60, `${address} to refuse the old CA`, async () => {
+      const answer = await ask({ ...call, wholeReason: true });
+      // Only an alert of the node is a refusal.
+      return answer.known || answer.reason.includes("remote error: tls:") ? known(answer.known) : answer;
+    }),
+    (reason) => `${address} does not answer, and may still accept the old CA: ${reason}. ${AGAIN}`,
+  );
+  if (isAccepted) throw new Failure(`${address} still accepts a talosconfig of the old CA. Run this again in a minute`);
 }
 
 type Authorities = Readonly<Record<"os" | "k8s", { readonly crt: string }>>;

@@ -248,6 +248,11 @@ describe("what this program has installed", () => {
   });
 });
 
+test("does not take a node that is unreachable for one that refuses the old CA", async () => {
+  cluster.answers.unshift(["/before --endpoints", refusal(`${UNREACHED}"no route to host"`)]);
+  expect((await run()).failure).toMatch(/^10\.0\.0\.10 does not answer, and may still accept the old CA: /);
+});
+
 test("says so when the old CA still opens a node", async () => {
   cluster.answers.unshift(["/before --endpoints", "Talos v1.13.9\n"]);
   expect((await run()).failure).toBe("10.0.0.10 still accepts a talosconfig of the old CA. Run this again in a minute");
