@@ -1,8 +1,8 @@
-import { type Answer, known, unknown, type Yes, YES } from "../answer";
+import { all, type Answer, type Check, isNo, known, no, orFail, unknown, type Yes, YES } from "../answer";
 import { Failure, say } from "../operator";
 import { waitFor } from "../wait";
 import type { Cluster } from "./cluster";
-import { conditionOf, type KubernetesObject, type Pod } from "./kubernetes";
+import { conditionOf, type KubernetesNode, type KubernetesObject, type Pod } from "./kubernetes";
 import { minor } from "./versions";
 
 const INSTALL = "cilium-install";
@@ -19,15 +19,17 @@ interface ConfigMap extends KubernetesObject {
 
 interface DaemonSet extends KubernetesObject {
   readonly metadata: KubernetesObject["metadata"] & { readonly generation: number };
+  readonly spec?: { readonly updateStrategy?: { readonly type?: string } };
   readonly status: {
     readonly observedGeneration?: number;
     readonly desiredNumberScheduled: number;
     readonly updatedNumberScheduled?: number;
+    readonly numberUnavailable?: number;
   };
 }
 
 /** Check that all Jobs that install Cilium have ended. Gives a running one its rights back. */
-async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promise<Yes> {
+async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promise<Check> {
   const open = jobs.find(
     ({ status }) => !["Complete", "Failed"].some((type) => conditionOf(status, type) !== undefined),
   );
@@ -39,12 +41,12 @@ async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promi
     const given = await kubernetes.do(["create", "clusterrolebinding", INSTALL, ...rights]);
     if (!given.known) return given;
   }
-  return unknown(`the Job ${open.metadata.name} is still running`);
+  return no(`the Job ${open.metadata.name} is still running`);
 }
 
 /**
- * Deletes the cluster-admin binding of the Jobs that install Cilium, once they have ended. A delay only causes a message, since
- * the cluster works either way.
+ * Deletes the cluster-admin binding of the Jobs that install Cilium, once they have ended. A Job that is still running only
+ * causes a message, since the cluster works either way.
  *
  * A Job needs all rights, since the Helm chart grants rights of its own. Talos creates the binding with the first Job, and from
  * 1.13 on not again, so a Job for changed values may find none. It retries for two hours and gets the binding here. `talosctl
@@ -52,26 +54,24 @@ async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promi
  */
 export async function endCiliumRights(cluster: Cluster, seconds: number): Promise<void> {
   const { kubernetes } = cluster;
-  const ask = async (): Promise<Answer<readonly Job[]>> => {
-    const jobs = await kubernetes.list<Job>(["jobs", "--namespace", "kube-system"]);
-    return jobs.known ? known(jobs.value.filter(({ metadata }) => metadata.name.startsWith(INSTALL))) : jobs;
-  };
-  const jobs = await ask();
-  if (jobs.known && jobs.value.length === 0) return;
-  let done: Yes = jobs.known ? await isInstalled(cluster, jobs.value) : jobs;
-  if (!done.known) {
-    done = await waitFor(Math.min(seconds, 120), "Cilium to be installed", async () => {
-      const now = await ask();
-      return now.known ? await isInstalled(cluster, now.value) : now;
-    });
-  }
-  if (done.known) done = await kubernetes.do(["delete", "clusterrolebinding", INSTALL, "--ignore-not-found"]);
-  if (!done.known) say(`${INSTALL} keeps its cluster-admin rights until the next apply: ${done.reason}`);
+  const ended: Check = await waitFor(Math.min(seconds, 120), "Cilium to be installed", async () => {
+    const listed = await kubernetes.list<Job>(["jobs", ...IN_SYSTEM]);
+    if (!listed.known) return listed;
+    const jobs = listed.value.filter(({ metadata }) => metadata.name.startsWith(INSTALL));
+    if (jobs.length === 0) return YES;
+    return await all(
+      () => isInstalled(cluster, jobs),
+      () => kubernetes.do(["delete", "clusterrolebinding", INSTALL, "--ignore-not-found"]),
+    );
+  });
+  if (ended.known) return;
+  if (!isNo(ended)) throw new Failure(`${INSTALL} may still have cluster-admin rights: ${ended.reason}. Apply again`);
+  say(`${INSTALL} keeps its cluster-admin rights until the next apply: ${ended.reason}`);
 }
 
 /**
  * Waits until a Job has installed Cilium with its new version or values, and lets agents that are older than their options read them.
- * They restart a few at a time, and the network of their pods stays up.
+ * They restart a few at a time, and the network of their pods stays up. The reason of a failure ends with advice.
  */
 export async function needCilium(cluster: Cluster, name: string, seconds: number): Promise<Yes> {
   const { kubernetes } = cluster;
@@ -82,10 +82,24 @@ export async function needCilium(cluster: Cluster, name: string, seconds: number
     const hasEnded = ["Complete", "Failed"].some((type) => conditionOf(found.value?.status ?? {}, type) !== undefined);
     return hasEnded ? known(found.value) : unknown(await lastWords(cluster, name));
   });
-  if (!job.known) return job;
-  if (conditionOf(job.value.status, "Failed") !== undefined) return unknown(await lastWords(cluster, name));
+  if (!job.known) return unknown(`${job.reason}. Resolve that, or correct cni.cilium, then apply again`);
+  if (conditionOf(job.value.status, "Failed") !== undefined) {
+    return unknown(`${await lastWords(cluster, name)}. Correct cni.cilium, then apply again`);
+  }
   await endCiliumRights(cluster, seconds);
-  await waitForAgents(cluster, seconds);
+  // Agents are replaced two at a time.
+  const limit = seconds + 30 * cluster.nodes.length;
+  const replaced = () => waitFor(limit, "the agents of Cilium to be replaced", () => areReplaced(cluster));
+  const restarted = () => waitFor(60, "the options of Cilium's agents", () => restartOldAgents(cluster));
+  const runs = await all(replaced, restarted, replaced);
+  if (runs.known) return YES;
+  return unknown(
+    `${runs.reason}. See 'kubectl -n kube-system get pods -l k8s-app=cilium' and their logs; resolve that, or correct cni.cilium, then apply again`,
+  );
+}
+
+/** Restarts the agents if any of them is older than its options. */
+async function restartOldAgents({ kubernetes }: Cluster): Promise<Yes> {
   const options = await kubernetes.find<ConfigMap>([
     "configmap",
     "cilium-config",
@@ -99,15 +113,7 @@ export async function needCilium(cluster: Cluster, name: string, seconds: number
   if (!agents.known) return agents;
   if (!agents.value.some(({ status }) => (status.startTime ?? changed) < changed)) return YES;
   say("the agents of Cilium restart for their new options, a few at a time");
-  const restarted = await kubernetes.do([
-    "rollout",
-    "restart",
-    "daemonset/cilium",
-    "deployment/cilium-operator",
-    ...IN_SYSTEM,
-  ]);
-  if (restarted.known) await waitForAgents(cluster, seconds);
-  return restarted;
+  return await kubernetes.do(["rollout", "restart", "daemonset/cilium", "deployment/cilium-operator", ...IN_SYSTEM]);
 }
 
 /** Last line in the log of a Job. */
@@ -116,29 +122,44 @@ async function lastWords({ kubernetes }: Cluster, job: string): Promise<string> 
   return (said.known && said.value.trim()) || `see kubectl describe job/${job} --namespace kube-system`;
 }
 
-/** Waits until the DaemonSet has replaced its agents. A node that is down gets its agent later, so a delay only causes a message. */
-async function waitForAgents({ kubernetes }: Cluster, seconds: number): Promise<void> {
-  const replaced = await waitFor(seconds, "the agents of Cilium to be replaced", async (): Promise<Yes> => {
-    const found = await kubernetes.find<DaemonSet>(["daemonset", "cilium", ...IN_SYSTEM]);
-    if (!found.known || found.value === undefined) return found.known ? YES : found;
-    const { metadata, status } = found.value;
-    const { observedGeneration = 0, desiredNumberScheduled: all, updatedNumberScheduled: done = 0 } = status;
-    return observedGeneration >= metadata.generation && done >= all ? YES : unknown(`${done} of ${all} are new`);
-  });
-  if (!replaced.known) say(`not every agent of Cilium is replaced yet: ${replaced.reason}`);
+/** Check that the DaemonSet has replaced its agents by ready ones. A node that is down gets its agent later. */
+async function areReplaced({ kubernetes }: Cluster): Promise<Yes> {
+  const found = await kubernetes.find<DaemonSet>(["daemonset", "cilium", ...IN_SYSTEM]);
+  if (!found.known || found.value === undefined) return found.known ? YES : found;
+  const { metadata, spec, status } = found.value;
+  const { observedGeneration = 0, desiredNumberScheduled: wanted, updatedNumberScheduled = 0 } = status;
+  if (observedGeneration < metadata.generation) return unknown("Kubernetes has not seen the new agents of Cilium");
+  // With OnDelete, the values ask that agents stay until somebody deletes them.
+  const updated = spec?.updateStrategy?.type === "OnDelete" ? wanted : updatedNumberScheduled;
+  const done = Math.min(updated, wanted - (status.numberUnavailable ?? 0));
+  if (done >= wanted) return YES;
+  const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
+  if (!nodes.known) return nodes;
+  // Not those that report NotReady, which a broken agent may cause.
+  const down = nodes.value.filter((node) => conditionOf(node.status, "Ready")?.status === "Unknown").length;
+  return done >= wanted - down ? YES : unknown(`${done} of ${wanted} agents of Cilium are new and ready`);
 }
 
 const VERSION = "CILIUM_VERSION";
 /** Matches the version in the Job, which a machine config holds as text. */
 const VERSION_LINE = new RegExp(`(name: ${VERSION}\\n\\s*value: *)(\\S+)`, "g");
 
-/** Installed version of Cilium; undefined if there is none, or no release. */
-async function runningVersion({ kubernetes }: Cluster): Promise<string | undefined> {
-  const found = await kubernetes.find<Job>(["daemonset", "cilium", "--namespace", "kube-system"]);
-  const containers = found.known ? found.value?.spec.template.spec.containers : undefined;
+/** Versions in Kubernetes: that of the agents, and that of a Job. Each is undefined if there is none. */
+async function versionsOf(
+  { kubernetes }: Cluster,
+  name: string,
+): Promise<Answer<Readonly<Record<"agents" | "job", string | undefined>>>> {
+  const agents = await kubernetes.find<Job>(["daemonset", "cilium", ...IN_SYSTEM]);
+  if (!agents.known) return agents;
+  const job = await kubernetes.find<Job>(["job", name, ...IN_SYSTEM]);
+  if (!job.known) return job;
   // Image: quay.io/cilium/cilium:v1.20.2@sha256:…
-  const image = containers?.find(({ name }) => name === "cilium-agent")?.image ?? "";
-  return /:v?(\d+\.\d+\.\d+)(@|$)/.exec(image)?.[1];
+  const image = agents.value?.spec.template.spec.containers.find((one) => one.name === "cilium-agent")?.image ?? "";
+  const variables = job.value?.spec.template.spec.containers.flatMap(({ env = [] }) => env);
+  return known({
+    agents: /:v?(\d+\.\d+\.\d+)(@|$)/.exec(image)?.[1],
+    job: variables?.find((one) => one.name === VERSION)?.value,
+  });
 }
 
 /**
@@ -151,13 +172,22 @@ async function runningVersion({ kubernetes }: Cluster): Promise<string | undefin
 export async function keepCilium(cluster: Cluster, version: string, running: string, wanted: string): Promise<string> {
   const job = [...wanted.matchAll(/^ *name: (cilium-install-[0-9a-f]+)$/gm)].at(-1)?.[1];
   if (job === undefined) return wanted;
-  const runs = (await runningVersion(cluster)) ?? [...running.matchAll(VERSION_LINE)].at(-1)?.[2];
+  const configured = [...running.matchAll(VERSION_LINE)].at(-1)?.[2];
+  const seen = await waitFor(10, "the installed version of Cilium", () => versionsOf(cluster, job));
+  // The new config may be what repairs Kubernetes. The old one will do if its Job stays, or if no other node can have installed one.
+  const isEnough = configured !== undefined && (running.includes(job) || cluster.controlPlanes.length === 1);
+  const installed =
+    !seen.known && isEnough
+      ? undefined
+      : orFail(
+          seen,
+          (reason) =>
+            `the installed version of Cilium is unknown: ${reason}. Apply again; to repair Kubernetes, first apply without the change of cni.cilium`,
+        );
+  const runs = installed?.agents ?? configured;
   if (version === "") {
     // An existing Job is immutable, so a changed one would fail an upgrade of Kubernetes.
-    const found = await cluster.kubernetes.find<Job>(["job", job, "--namespace", "kube-system"]);
-    const containers = (found.known && found.value?.spec.template.spec.containers) || [];
-    const installed = containers.flatMap(({ env = [] }) => env).find(({ name }) => name === VERSION)?.value;
-    const kept = installed ?? runs;
+    const kept = installed?.job ?? runs;
     return kept === undefined ? wanted : wanted.replace(VERSION_LINE, (_, before: string) => before + kept);
   }
   const step = runs === undefined ? 0 : minor(version) - minor(runs);

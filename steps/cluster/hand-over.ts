@@ -1,21 +1,6 @@
 import { type Answer, known } from "../answer";
 import type { Cluster } from "./cluster";
-import type { KubernetesObject } from "./kubernetes";
-
-/** Entry of `metadata.managedFields`: who has set which fields. */
-interface FieldManager {
-  readonly manager?: string;
-  readonly operation?: string;
-  readonly apiVersion?: string;
-  readonly subresource?: string;
-}
-
-interface ManagedObject extends KubernetesObject {
-  readonly metadata: KubernetesObject["metadata"] & { readonly managedFields?: readonly FieldManager[] };
-}
-
-/** Names of Talos as a field manager; before 1.13, an upgrade of Kubernetes used that of the program, such as talosctl-linux-amd64. */
-export const isTalos = (manager: string): boolean => /^talos(ctl.*)?$/.test(manager);
+import { isOfTalos, type ManagedObject, reassigned } from "./field-managers";
 
 /** Annotation with which Talos marks the objects that it applies. */
 export const OWNER = "config.k8s.io/owning-inventory";
@@ -41,7 +26,7 @@ export async function handOver(
   const { resourceVersion, annotations = {}, managedFields = [] } = found.value.metadata;
   const changes = [
     ...(managedFields.some(isOfTalos)
-      ? [{ op: "replace", path: "/metadata/managedFields", value: ofKubectl(managedFields) }]
+      ? [{ op: "replace", path: "/metadata/managedFields", value: reassigned(managedFields, { manager: "kubectl" }) }]
       : []),
     ...(OWNER in annotations ? [{ op: "remove", path: `/metadata/annotations/${OWNER.replace("/", "~1")}` }] : []),
   ];
@@ -50,19 +35,4 @@ export async function handOver(
   const patch = JSON.stringify([{ op: "test", path: "/metadata/resourceVersion", value: resourceVersion }, ...changes]);
   const patched = await kubernetes.do(["patch", ...where, "--type", "json", "--patch", patch]);
   return patched.known ? known(true) : patched;
-}
-
-const isOfTalos = ({ manager = "", subresource }: FieldManager): boolean =>
-  isTalos(manager) && subresource === undefined;
-
-/** There must be only one entry for each manager, operation and version. */
-function ofKubectl(entries: readonly FieldManager[]): readonly FieldManager[] {
-  const identity = ({ manager, operation, apiVersion, subresource }: FieldManager) =>
-    [manager, operation, apiVersion, subresource].join(" ");
-  const kept = new Map(entries.filter((entry) => !isOfTalos(entry)).map((entry) => [identity(entry), entry]));
-  for (const entry of entries.filter(isOfTalos)) {
-    const renamed = { ...entry, manager: "kubectl" };
-    if (!kept.has(identity(renamed))) kept.set(identity(renamed), renamed);
-  }
-  return [...kept.values()];
 }

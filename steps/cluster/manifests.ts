@@ -1,7 +1,8 @@
 import { type Answer, known, unknown, type Yes, YES } from "../answer";
 import { say } from "../operator";
 import type { Cluster } from "./cluster";
-import { handOver, isTalos, OWNER } from "./hand-over";
+import { isTalos } from "./field-managers";
+import { handOver, OWNER } from "./hand-over";
 import type { KubernetesObject } from "./kubernetes";
 import type { ClusterNode } from "./nodes";
 
@@ -18,13 +19,14 @@ export interface Manifest extends KubernetesObject {
 }
 
 /** Identity of an object; the kind includes its API group. */
-interface Reference {
+export interface Reference {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
 }
 
-const referenceTo = ({ apiVersion, kind, metadata }: Manifest): Reference => {
+/** Identity of the object of a manifest. */
+export const referenceTo = ({ apiVersion, kind, metadata }: Manifest): Reference => {
   const group = apiVersion.includes("/") ? `.${apiVersion.split("/")[0] ?? ""}` : "";
   return { kind: kind + group, namespace: metadata.namespace ?? "", name: metadata.name };
 };

@@ -1,3 +1,5 @@
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { placeOfUrl } from "../../constructs/config/place-of-url";
 import { type Answer, known, orFail, unknown } from "../answer";
 import {
@@ -13,6 +15,7 @@ import { needCilium } from "../cluster/cilium";
 import type { Cluster } from "../cluster/cluster";
 import { addedManifests, type AddedManifests, forcedManifests, forgetManifests, nameOf } from "../cluster/manifests";
 import type { ClusterNode } from "../cluster/nodes";
+import { keep } from "../files";
 import { complain, Failure, say } from "../operator";
 import { waitFor } from "../wait";
 import type { Rollout } from "./wanted";
@@ -20,20 +23,41 @@ import type { Rollout } from "./wanted";
 /** Time limit in seconds for an answer of Kubernetes, and for control planes to fetch their manifests. */
 const SECONDS = 120;
 
+const NOT_FETCHED = "control planes cannot fetch it. Correct manifests.extra, then apply again";
+const NOT_READ =
+  "control planes cannot read it; 'talosctl logs controller-runtime' says why. Correct it, then apply again";
+
+/** Record of a cluster of which nothing is known, so that every object is applied. */
+const NOTHING: AppliedManifests = { names: [], objects: {} };
+
+/** File that has the first record until Kubernetes takes it. */
+const draftOf = ({ secrets }: Cluster): string => join(dirname(secrets.file), "manifests.before-rollout");
+
+const readDraft = (cluster: Cluster): AppliedManifests | undefined =>
+  existsSync(draftOf(cluster)) ? (JSON.parse(readFileSync(draftOf(cluster), "utf8")) as AppliedManifests) : undefined;
+
 /**
  * Stores the manifests before the first rollout changes them, since only what changes is applied. The cluster may come from an older
- * release without a record; in a new one, Talos has just created the objects.
+ * release without a record; in a new one, Talos has just created the objects. Does not wait for Kubernetes, since the rollout may repair
+ * the node without which it does not answer.
  */
-export async function rememberManifests({ cluster }: Rollout): Promise<void> {
+export async function rememberManifests({ cluster }: Pick<Rollout, "cluster">): Promise<void> {
   const applied = await readApplied(cluster);
-  // The rollout may repair the node without which Kubernetes does not answer.
-  if (!applied.known || applied.value !== undefined) return;
-  const added = await settled(cluster, cluster.controlPlanes.slice(0, 1));
-  const stored = added.known ? await writeApplied(cluster, appliedNow(added.value)) : added;
-  if (!stored.known) say(`the manifests of the cluster cannot be stored: ${stored.reason}`);
+  if (applied.known && applied.value !== undefined) return;
+  const first = readDraft(cluster) ?? (await installed(cluster));
+  if (applied.known && (await writeApplied(cluster, first)).known) return;
+  keep(draftOf(cluster), JSON.stringify(first));
 }
 
-/** Manifests of the first of these control planes, after a wait for those that any of them still fetches. */
+/** What Talos has installed: not the manifests that it has failed to fetch. */
+async function installed(cluster: Cluster): Promise<AppliedManifests> {
+  const added = await settled(cluster, cluster.controlPlanes.slice(0, 1));
+  if (!added.known) return NOTHING;
+  const { names, missing } = added.value;
+  return appliedNow({ ...added.value, names: names.filter((name) => !missing.includes(name)) });
+}
+
+/** Manifests of the first of these control planes, after a wait for those that any of them still fetches; callers must look at `missing`. */
 async function settled(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<Answer<AddedManifests>> {
   let seen: Answer<AddedManifests> = unknown("the cluster has no control plane");
   await waitFor(SECONDS, "control planes to fetch their manifests", async () => {
@@ -52,20 +76,18 @@ async function settled(cluster: Cluster, nodes: readonly ClusterNode[]): Promise
  * leaves those that are gone from the cluster file to their new owners.
  */
 export async function followManifests({ cluster, seconds }: Rollout): Promise<void> {
-  const before = orFail(
+  const stored = orFail(
     await waitFor(SECONDS, "the manifests that were applied last", () => readApplied(cluster)),
     (reason) => `the manifests that were applied last cannot be read: ${reason}. Apply again`,
   );
+  const before = stored ?? readDraft(cluster) ?? NOTHING;
+  if (stored === undefined) await store(cluster, before);
+  rmSync(draftOf(cluster), { force: true });
   const now = orFail(
     await settled(cluster, cluster.controlPlanes),
     (reason) => `the control planes do not list their manifests: ${reason}. Apply again`,
   );
   const wanted = appliedNow(now);
-  if (before === undefined) {
-    say("the manifests count as applied, since they could not be stored before this rollout");
-    await store(cluster, wanted);
-    return;
-  }
   if (isSame(before, wanted) && now.missing.length === 0 && forcedManifests().length === 0) return;
   const failures = new Map<string, string>();
   for (const name of now.missing) {
@@ -74,14 +96,14 @@ export async function followManifests({ cluster, seconds }: Rollout): Promise<vo
       say(
         `warning: what ${placeOfUrl(name)} installs may be missing or outdated, since control planes cannot fetch it; see manifests.extra`,
       );
-    } else failures.set(name, "control planes cannot fetch it. Correct manifests.extra, then apply again");
+    } else failures.set(name, URL.canParse(name) ? NOT_FETCHED : NOT_READ);
   }
   const due = now.objects.filter((object) => !isApplied(before, object) || forcedManifests().includes(nameOf(object)));
   for (const [name, reason] of await applyManifests(cluster, due, before)) failures.set(name, reason);
   const installer = due.find(({ kind, metadata }) => kind === "Job" && metadata.name.startsWith("cilium-install-"));
   if (installer !== undefined && cluster.podNetwork && !failures.has(nameOf(installer))) {
-    const installed = await needCilium(cluster, installer.metadata.name, seconds);
-    if (!installed.known) failures.set(nameOf(installer), `${installed.reason}. Correct cni.cilium, then apply again`);
+    const runs = await needCilium(cluster, installer.metadata.name, seconds);
+    if (!runs.known) failures.set(nameOf(installer), runs.reason);
   }
   orFail(
     await waitFor(SECONDS, "Talos to release objects without a manifest", () => forgetManifests(cluster)),
@@ -101,15 +123,16 @@ export async function followManifests({ cluster, seconds }: Rollout): Promise<vo
 
 const store = async (cluster: Cluster, applied: AppliedManifests): Promise<void> => {
   orFail(
-    await writeApplied(cluster, applied),
+    await waitFor(SECONDS, "Kubernetes to store the applied manifests", () => writeApplied(cluster, applied)),
     (reason) => `the applied manifests cannot be stored: ${reason}. Apply again`,
   );
 };
 
 function fail(failures: ReadonlyMap<string, string>): void {
-  const [first, ...others] = [...failures].map(
-    ([name, reason]) => `${placeOfUrl(name)} does not follow its manifest: ${reason}`,
-  );
+  const [first, ...others] = [...new Set(failures.values())].map((reason) => {
+    const names = [...failures].flatMap(([name, one]) => (one === reason ? [placeOfUrl(name)] : []));
+    return `${names.join(", ")} ${names.length === 1 ? "does not follow its manifest" : "do not follow their manifests"}: ${reason}`;
+  });
   if (first === undefined) return;
   if (others.length === 0) throw new Failure(first);
   for (const text of [first, ...others]) complain(text);

@@ -1,4 +1,5 @@
 import { CONFIG, FakeCluster, type FakeObject } from "../../support/fake-cluster";
+import { refusal } from "../../support/operator";
 import { type RolloutChanges, runRollout } from "../../support/rollout";
 
 let cluster: FakeCluster;
@@ -47,6 +48,12 @@ describe("a control plane's machine config may hold a Job that installs Cilium",
     );
   });
 
+  test.each(["get jobs", "delete clusterrolebinding"])("whose rights fail the apply while %s fails", async (words) => {
+    cluster.objects.push(job("1.20.2"));
+    cluster.answers.push([words, refusal("connection refused")]);
+    expect((await apply("cp-1")).failure).toMatch(/^cilium-install may still have cluster-admin rights: connection/);
+  });
+
   test("of another pod network it has none", async () => {
     await apply("cp-1");
     expect(cluster.changes.filter((change) => change.includes("cilium"))).toEqual([]);
@@ -88,6 +95,19 @@ describe("the Cilium that runs", () => {
     cluster.node("cp-1").config = install("1.19.4");
     expect((await say("", "1.23.1")).failure).toBeUndefined();
     expect(installed()).toBe("1.19.4");
+  });
+
+  test("is not guessed for a new Job while Kubernetes does not answer", async () => {
+    cluster.node("cp-1").config = install("1.19.4").replace(NAME, "cilium-install-ffff");
+    cluster.answers.push(["get daemonset cilium", refusal("connection refused")]);
+    expect((await say("", "1.23.1")).failure).toMatch(/^the installed version of Cilium is unknown: connection/);
+    expect(cluster.changes).toEqual([]);
+  });
+
+  test("does not keep a control plane from its repair while Kubernetes does not answer", async () => {
+    cluster.node("cp-1").config = install("1.19.4");
+    cluster.answers.push(["get daemonset cilium", refusal("connection refused")]);
+    expect([(await say("", "1.23.1")).failure, installed()]).toEqual([undefined, "1.19.4"]);
   });
 
   test.each(["1.21.3", "1.19.9"])(

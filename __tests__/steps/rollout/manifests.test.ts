@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { Cluster } from "../../../steps/cluster/cluster";
 import { fieldOf } from "../../../steps/cluster/field-path";
+import { rememberManifests } from "../../../steps/rollout/manifests";
 import { FakeCluster, type FakeObject } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { type RolloutChanges, runRollout } from "../../support/rollout";
@@ -104,6 +106,77 @@ describe("what is installed follows the manifests of the control planes", () => 
   });
 });
 
+describe("a cluster without a record of its manifests", () => {
+  const remember = () =>
+    cluster.operator.run(async () => {
+      await rememberManifests({ cluster: await Cluster.open(cluster.input) });
+    });
+
+  test.each(["get secret", "--field-manager=talos-openstack"])(
+    "gets what a killed rollout has changed while kubectl failed for %s, and nothing else",
+    async (words) => {
+      cluster.answers.push([words, refusal("connection refused")]);
+      expect([(await remember()).failure, cluster.operator.seconds]).toEqual([undefined, 0]);
+      ship("v0.9.1");
+      await remember();
+      cluster.answers.pop();
+      expect((await roll()).failure).toBeUndefined();
+      expect([running()[0], applied().length]).toEqual(["example.org/metrics:v0.9.1", 1]);
+      expect(cluster.operator.exists("talos/manifests.before-rollout")).toBe(false);
+    },
+  );
+
+  test("gets all objects if Talos did not list them before the rollout", async () => {
+    cluster.answers.push(["get extramanifestsconfig", refusal("no route to host")]);
+    await remember();
+    cluster.answers.pop();
+    ship("v0.9.1");
+    expect([(await roll()).failure, running()[0]]).toEqual([undefined, "example.org/metrics:v0.9.1"]);
+  });
+
+  test.each([
+    ["https://example.org/a.yaml", "cannot fetch it. Correct manifests.extra"],
+    ["shop", "cannot read it; 'talosctl logs controller-runtime' says why"],
+  ])("does not count %s as applied, which Talos has never loaded", async (name, reason) => {
+    cluster.urls = [name];
+    expect((await roll()).failure).toContain(`does not follow its manifest: control planes ${reason}`);
+  });
+});
+
+describe("an object that Talos before 1.13 has created or updated", () => {
+  const entry = (manager: string, operation: string, fieldsV1: object) => ({
+    ...{ manager, operation, apiVersion: "apps/v1", fieldsV1 },
+  });
+  const EDIT = entry("kubectl", "Update", { "f:replicas": {} });
+  beforeEach(async () => {
+    await roll();
+    const managedFields = [
+      entry("talos", "Update", { "f:hostNetwork": {}, "f:env": {} }),
+      entry("talosctl-linux-amd64", "Update", { "f:image": {} }),
+      entry("talos", "Apply", { "f:env": { "f:a": {} } }),
+      EDIT,
+    ];
+    Object.assign(cluster.object("deployment", "metrics")?.metadata ?? {}, { managedFields });
+    ship("v0.9.1");
+  });
+
+  test("has the fields of Talos recorded as applied first, so that it loses those that have left its manifest", async () => {
+    let before: unknown;
+    cluster.refusals["metrics"] = () => {
+      before = cluster.object("deployment", "metrics")?.metadata;
+      return undefined;
+    };
+    expect((await roll()).failure).toBeUndefined();
+    const fields = { "f:hostNetwork": {}, "f:image": {}, "f:env": { ".": {}, "f:a": {} } };
+    expect(before).toHaveProperty("managedFields", [EDIT, entry("talos", "Apply", fields)]);
+  });
+
+  test.each(["get Deployment.apps", "patch Deployment.apps"])("is not applied while %s fails", async (words) => {
+    cluster.answers.push([words, refusal("connection refused")]);
+    expect([(await roll()).failure, applied()]).toEqual([expect.stringContaining("refused. Resolve that"), []]);
+  });
+});
+
 describe("what was edited in Kubernetes", () => {
   /** Somebody has set the number of replicas, which kubectl tells in these words. */
   const scale = (replicas: number) => {
@@ -196,6 +269,50 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
     });
   });
 
+  test.each([
+    ["that exists in another version", "example.org/v1beta1", "Deployment", "metrics"],
+    ["that is new, of a group of Kubernetes itself", "policy/v1beta1", "PodDisruptionBudget", "new"],
+    ["that is new, of a kind that has other versions", "networking.k8s.io/v1beta1", "Ingress", "new"],
+  ])("an object %s fails in a version that the cluster lacks, each time", async (_, apiVersion, kind, name) => {
+    cluster.refusals[name] = () => `error: no matches for kind "${kind}" in version "${apiVersion}"`;
+    cluster.manifests["99-metrics"] = [object(apiVersion, kind, name)];
+    for (const { said, failure } of [await roll(), await roll()]) {
+      expect(failure).toContain(`the cluster has no ${kind} in ${apiVersion}. Correct the manifest`);
+      expect(said).not.toContain("applied: ");
+    }
+  });
+
+  describe("an admission webhook that is down", () => {
+    const DOWN =
+      'Error from server (InternalError): Internal error occurred: failed calling webhook "check.example.org": failed to call webhook: Post "https://none.default.svc:443/?timeout=10s": service "none" not found';
+    const downFor = (seconds: number) => {
+      const end = cluster.operator.seconds + seconds;
+      const objects = ["Namespace", "ConfigMap", "Service"].map((kind) => object("v1", kind, "new"));
+      cluster.manifests["99-new"] = objects;
+      cluster.refusals["new"] = () => (cluster.operator.seconds < end ? DOWN : undefined);
+    };
+
+    test("is waited for once for all objects, and named", async () => {
+      const start = cluster.operator.seconds;
+      downFor(1000);
+      expect((await roll()).failure).toMatch(
+        /new do not follow their manifests: .* Repair the admission webhook "check\.example\.org", or remove/,
+      );
+      expect(cluster.operator.seconds - start).toBeLessThan(150);
+    });
+
+    test("fails nothing if it returns in time", async () => {
+      downFor(60);
+      expect([(await roll()).failure, cluster.object("service", "new")]).toEqual([undefined, expect.anything()]);
+    });
+  });
+
+  test("a definition that Kubernetes does not serve is not applied", async () => {
+    cluster.answers.push(["condition=Established", refusal("error: timed out waiting for the condition")]);
+    cluster.manifests["99-new"] = [object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "a.example.org")];
+    expect((await roll()).failure).toContain("See 'kubectl describe crd a.example.org'");
+  });
+
   test("while Kubernetes does not answer, the apply fails and the next one has it again", async () => {
     cluster.answers.push(["get secret", refusal("connection refused")]);
     expect((await roll()).failure).toMatch(/^the manifests that were applied last cannot be read: connection refused/);
@@ -236,12 +353,12 @@ describe("another value or version of Cilium", () => {
     object("batch/v1", "Job", JOB, {
       status: { conditions: [{ type, status: "True" }] },
     });
-  const daemonSet = object("apps/v1", "DaemonSet", "cilium", {
-    status: { observedGeneration: 2, desiredNumberScheduled: 6, updatedNumberScheduled: 6 },
-  });
   /** Control planes have a new Job, which ends like this; the agents have started then. */
-  const install = async (type: string, started: string) => {
+  const install = async (type: string, started: string, agents: object = {}) => {
     await roll();
+    const daemonSet = object("apps/v1", "DaemonSet", "cilium", {
+      status: { observedGeneration: 2, desiredNumberScheduled: 6, updatedNumberScheduled: 6, ...agents },
+    });
     Object.assign(daemonSet.metadata, { generation: 2 });
     const managedFields = ["2026-12-22T10:00:00Z", "2026-12-01T00:00:00Z"].map((time) => ({ manager: "helm", time }));
     const options = object("v1", "ConfigMap", "cilium-config");
@@ -260,6 +377,16 @@ describe("another value or version of Cilium", () => {
   ])("is %s", async (_, started, count) => {
     expect([(await install("Complete", started)).failure, restarts()]).toEqual([undefined, count]);
   });
+
+  test.each([{ updatedNumberScheduled: 5 }, { numberUnavailable: 1 }])(
+    "fails the apply while its agents have %j, unless that node is down",
+    async (agents) => {
+      const { failure } = await install("Complete", "2026-12-22T10:00:09Z", agents);
+      expect(failure).toContain("5 of 6 agents of Cilium are new and ready. See 'kubectl -n kube-system get pods");
+      cluster.node("w-2").ready = ["Unknown"];
+      expect((await roll()).failure).toBeUndefined();
+    },
+  );
 
   test("fails the apply if Helm refuses it, in the words of Helm", async () => {
     expect((await install("Failed", "2026-12-22T09:00:00Z")).failure).toBe(
