@@ -87,3 +87,11 @@ test("a command on another machine cannot be seen, so it counts as running until
   lock()();
   expect(existsSync(join(directory, "rotate.lock"))).toBe(false);
 });
+
+test("a process that has ended does not count as running while no parent collects it", async () => {
+  const parent = spawn("sh", ["-c", "sleep 1 & echo $!; exec sleep 60"]);
+  commands.push(parent);
+  const pid = Number(String((await once(parent.stdout, "data"))[0]));
+  await until(() => startOf(pid) === "");
+  expect([startOf(pid), parent.exitCode]).toEqual(["", null]);
+});
