@@ -30,8 +30,11 @@ test("it is destroyed before a new network, its subnet and its router", () => {
   ]);
 });
 
-test("an existing network stays, so the step need not free it", () => {
-  expect(made(stackOf({ network: { name: "nodes" } }))["input"]).toMatchObject({ network: "" });
+test("an existing network stays, so the step need not free it, but knows it", () => {
+  expect(made(stackOf({ network: { name: "nodes" } }))["input"]).toMatchObject({
+    network: "",
+    existing_network: expect.stringMatching(/^\$\{data\.openstack_networking_network_v2\..*\.id\}$/) as string,
+  });
 });
 
 test("the step runs in a destroy only, and finds the provider's cloud", () => {
@@ -42,6 +45,7 @@ test("the step runs in a destroy only, and finds the provider's cloud", () => {
     ...{ cluster: "demo", whole: `terraform_data.${nameOf(json, "terraform_data", "whole")}` },
     ...{ cloud: "example", endpoints: { "load-balancer": "https://lb.example.org/v2.0/" } },
     ...{ region: "${self.input.region}", project: "${self.input.project}", network: "${self.input.network}" },
+    ...{ existingNetwork: '${try(self.input.existing_network, "")}', group: '${try(self.input.group, "")}' },
     ...{ keepVolumes: true, seconds: 7 },
   });
 });

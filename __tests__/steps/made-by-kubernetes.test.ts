@@ -9,6 +9,7 @@ const NETWORK = "n7";
 const balancer = (id: string, name: string, changes: object = {}) => ({
   ...{ id, name, description: "", provisioning_status: "ACTIVE", operating_status: "ONLINE", project_id: "p1" },
   ...{ vip_address: "10.0.0.9", vip_port_id: `${id}-port`, vip_network_id: NETWORK, tags: [name], provider: "amphora" },
+  created_at: "2025-06-02T08:00:00",
   ...changes,
 });
 const LB = "11111111-1111-4111-8111-111111111111";
@@ -55,6 +56,13 @@ const run = (changes: Partial<Parameters<typeof removeMadeByKubernetes>[0]> = {}
       ...{ network: NETWORK, keepVolumes: true, seconds: 20, ...changes },
     }),
   );
+
+/** Input for a network that stays, and the security group that tells the age of the cluster. */
+function inExistingNetwork() {
+  const group = { id: "g1", name: "demo-control-plane", description: "", created_at: "2025-06-01T08:00:00Z" };
+  stub.answers.set("/network/v2.0/security-groups", { security_groups: [group] });
+  return { network: "", existingNetwork: NETWORK, group: "g1" };
+}
 
 /** The load balancer of a Service, with its port and its floating IP. */
 function service(id: string, name: string, cluster: string, refuses?: () => number | undefined) {
@@ -153,7 +161,7 @@ describe("a load balancer that Octavia is changing", () => {
 
   test("is only named if the network stays", async () => {
     cloud.add("loadBalancers", balancer(LB, name, { provisioning_status: "PENDING_UPDATE" }));
-    const { said, failure } = await run({ network: "" });
+    const { said, failure } = await run(inExistingNetwork());
     expect(failure).toBeUndefined();
     expect(said).toContain(
       `warning: load balancers that Kubernetes has made may be left in the cloud: ${name} is PENDING_UPDATE\n`,
@@ -183,17 +191,18 @@ test("security groups of the cluster's Services go, and no others", async () => 
 
 test("application credentials that applies made for the cluster go, and no others", async () => {
   const credential = (name: string) => ({ id: name, name, project_id: "p1" });
-  for (const name of ["demo/cinder-csi-north-0123abcd", "other/cinder-csi-north-0123abcd", "demo/mine"]) {
+  const others = ["demo2/cinder-csi-north-0123abcd", "demo-2/cinder-csi-north-0123abcd", "demo/mine"];
+  for (const name of ["demo/cinder-csi-north-0123abcd", ...others]) {
     cloud.add("credentials", credential(name));
   }
   await run();
-  expect(cloud.left).toEqual(["other/cinder-csi-north-0123abcd", "demo/mine"]);
+  expect(cloud.left).toEqual(others);
 });
 
 describe("volumes of claims", () => {
   test("stay, and are listed with their claim and the command that deletes them", async () => {
     cloud.add("volumes", stored("v1", "demo"));
-    cloud.add("volumes", stored("v2", "other"));
+    cloud.add("volumes", stored("v2", "demo-2"));
     cloud.add("snapshots", stored("s1", "demo", { metadata: { "cinder.csi.openstack.org/cluster": "demo" } }));
     const { said } = await run();
     expect(cloud.left).toEqual(["v1", "v2", "s1"]);
@@ -205,7 +214,7 @@ describe("volumes of claims", () => {
 
   test("go after their snapshots if the cluster file says so, and those of other clusters stay", async () => {
     cloud.add("volumes", stored("v1", "demo"), () => (cloud.left.includes("s1") ? 400 : undefined));
-    cloud.add("volumes", stored("v2", "other"));
+    cloud.add("volumes", stored("v2", "demo2"));
     cloud.add("snapshots", stored("s1", "demo"));
     expect((await run({ keepVolumes: false })).failure).toBeUndefined();
     expect(cloud.left).toEqual(["v2"]);
@@ -219,7 +228,8 @@ describe("volumes of claims", () => {
     cloud.add("volumes", stored("v2", "demo"));
     expect((await run({ keepVolumes: false })).failure).toBeUndefined();
     expect(cloud.left).toEqual([]);
-    expect(operator.seconds).toBeLessThan(10);
+    // The first minute shows that nobody uses them.
+    expect(operator.seconds - 60).toBeLessThan(10);
   });
 
   test("that Cinder does not delete are named, and the destroy goes on", async () => {
@@ -247,6 +257,32 @@ test("what the credentials may not do is not tried for long, and does not end th
   expect(said).toContain(
     "warning: load balancers that Kubernetes has made may be left in the cloud: GET load-balancer",
   );
+});
+
+test("kept volumes are named although Octavia refuses the login", async () => {
+  stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 403);
+  cloud.add("volumes", stored("v1", "demo"));
+  expect((await run()).said).toContain("stays: openstack volume delete v1\n");
+});
+
+test("an Octavia that fails ends the destroy only if the network has a load balancer", async () => {
+  stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 503);
+  expect([(await run({ seconds: 1800 })).failure, operator.seconds]).toEqual([undefined, 180]);
+  cloud.add("ports", vip(LB));
+  expect((await run()).failure).toMatch(/^load balancers of cluster demo may be left, .* Run tofu destroy again$/);
+});
+
+test("a network whose ports cannot be listed is not taken for unused", async () => {
+  let asked = 0;
+  stub.answers.set("/network/v2.0/ports", () => (++asked === 1 ? { ports: [] } : 503));
+  expect((await run()).failure).toMatch(
+    /^it is not known whether the network of cluster demo is still in use: .* 503 /,
+  );
+});
+
+test("a port that Octavia has left comes with the command that deletes it", async () => {
+  cloud.add("ports", { id: "left", name: "ovn-lb-hm-s1", device_id: "", device_owner: "ovn-lb-hm:distributed" });
+  expect((await run()).failure).toContain("openstack port delete left");
 });
 
 test.each([
@@ -309,7 +345,7 @@ test("while the cluster lives, nothing is deleted, whatever replaces the resourc
 test("a destroy that ended halfway goes on where it was", async () => {
   const refusals = [500, 409];
   service(LB, "kube_service_demo_default_web", "demo", () => refusals.shift());
-  await run({ seconds: 2, network: "" });
+  await run({ seconds: 2, ...inExistingNetwork() });
   expect(cloud.left).toEqual([LB, `${LB}-port`]);
   expect((await run()).failure).toBeUndefined();
   expect(cloud.left).toEqual([]);

@@ -1,6 +1,6 @@
 import type { CloudStub } from "./cloud-stub";
 
-type Row = Readonly<Record<string, unknown>> & { readonly id: string };
+export type Row = Readonly<Record<string, unknown>> & { readonly id: string };
 
 /** Lists of the cloud with what Kubernetes makes, by their path and key. */
 const LISTS = {
@@ -8,6 +8,7 @@ const LISTS = {
   floatingIps: ["/network/v2.0/floatingips", "floatingips", "/network/v2.0/floatingips"],
   securityGroups: ["/network/v2.0/security-groups", "security_groups", "/network/v2.0/security-groups"],
   ports: ["/network/v2.0/ports", "ports", "/network/v2.0/ports"],
+  subnets: ["/network/v2.0/subnets", "subnets", "/network/v2.0/subnets"],
   credentials: [
     "/identity/v3/users/u1/application_credentials",
     "application_credentials",
@@ -16,7 +17,7 @@ const LISTS = {
   volumes: ["/volume/volumes/detail", "volumes", "/volume/volumes"],
   snapshots: ["/volume/snapshots/detail", "snapshots", "/volume/snapshots"],
 } as const;
-type List = keyof typeof LISTS;
+export type List = keyof typeof LISTS;
 
 /** Objects in a stub cloud that can be deleted, as the services' own code deletes them. */
 export class KubernetesInCloud {
@@ -25,6 +26,7 @@ export class KubernetesInCloud {
     floatingIps: [],
     securityGroups: [],
     ports: [],
+    subnets: [],
     credentials: [],
     volumes: [],
     snapshots: [],
@@ -34,7 +36,11 @@ export class KubernetesInCloud {
   public constructor(stub: CloudStub) {
     this.stub = stub;
     for (const [list, [path, key]] of Object.entries(LISTS) as [List, (typeof LISTS)[List]][]) {
-      stub.answers.set(path, () => ({ [key]: this.rows[list] }));
+      stub.answers.set(path, (url: string) => {
+        const network = /[?&]network_id=([^&]*)/.exec(url)?.[1];
+        const isAsked = ({ network_id: own = network }: Row) => network === undefined || own === network;
+        return { [key]: this.rows[list].filter(isAsked) };
+      });
     }
   }
 
@@ -51,12 +57,42 @@ export class KubernetesInCloud {
   public add(list: List, row: Row, refuses: () => number | undefined = () => undefined): void {
     this.rows[list].push(row);
     const [, , path] = LISTS[list];
-    this.stub.answers.set(`${path}/${row.id}`, () => {
+    this.stub.answers.set(`${path}/${row.id}`, (_url: string, method: string) => {
+      const now = this.rows[list].find(({ id }) => id === row.id);
+      if (now === undefined) return 404;
+      if (method === "GET") return { [LISTS[list][1].slice(0, -1)]: now };
       const status = refuses();
       if (status !== undefined) return status;
       this.drop(list, row.id);
       return 204;
     });
+  }
+
+  /** Gives a load balancer a pool whose members have these addresses. */
+  public addMembers(balancer: string, subnet: string, ...addresses: readonly string[]): void {
+    const id = `${balancer}-pool`;
+    this.change("loadBalancers", balancer, { pools: [{ id }] });
+    const members = addresses.map((address) => ({ address, subnet_id: subnet }));
+    this.stub.answers.set(`/lb/v2.0/lbaas/pools/${id}/members`, { members });
+  }
+
+  /** Adds a living server with its port, whose ID is `<id>-port`. */
+  public addServer(id: string, network: string, subnet: string, address: string, groups: readonly string[] = []): void {
+    this.stub.answers.set(`/compute/servers/${id}`, { server: { id, status: "ACTIVE" } });
+    this.add("ports", {
+      id: `${id}-port`,
+      name: id,
+      network_id: network,
+      device_id: id,
+      device_owner: "compute:nova",
+      fixed_ips: [{ subnet_id: subnet, ip_address: address }],
+      security_groups: groups,
+    });
+  }
+
+  /** Changes fields of an object. */
+  public change(list: List, id: string, changes: object): void {
+    this.rows[list] = this.rows[list].map((row) => (row.id === id ? { ...row, ...changes } : row));
   }
 
   /** Ends an object. Octavia deletes the port of a load balancer with it, and Neutron then frees the floating IP. */

@@ -12,6 +12,12 @@ export interface MadeByKubernetesProps {
   readonly network: INodeNetwork;
   /** Whether the network is destroyed with the cluster. */
   readonly ownsNetwork: boolean;
+  /**
+   * ID of a security group of the cluster; may be a token. What is older than the group was made by another cluster.
+   *
+   * @default - the age of the cluster is that of its own network; in an existing network, nothing is deleted
+   */
+  readonly groupId?: string;
   /** Keep the volumes of claims, and their snapshots. */
   readonly keepVolumes: boolean;
   /** Time limit for the load balancers, in seconds. */
@@ -47,6 +53,9 @@ export class MadeByKubernetes extends Construct {
       region: "${self.input.region}",
       project: "${self.input.project}",
       network: "${self.input.network}",
+      // States of older releases lack these.
+      existingNetwork: '${try(self.input.existing_network, "")}',
+      group: '${try(self.input.group, "")}',
       keepVolumes: props.keepVolumes,
       seconds: props.timeoutSeconds,
     };
@@ -55,6 +64,8 @@ export class MadeByKubernetes extends Construct {
         region: cloud.region,
         project: cloud.projectId,
         network: props.ownsNetwork ? network.networkId : "",
+        existing_network: props.ownsNetwork ? "" : network.networkId,
+        group: props.groupId ?? "",
       },
       provisioners: [step(this, "remove-made-by-kubernetes", input, { when: "destroy" })],
       dependsOn: [...network.subnets, ...network.ready],

@@ -1,8 +1,8 @@
-import { type Answer, known, unknown } from "../answer";
+import { type Check, no, unknown, YES } from "../answer";
 import { messageOf, say } from "../operator";
 import { waitFor } from "../wait";
 import type { OpenStack } from "./client";
-import { Refusal } from "./refusal";
+import { isDenied, Refusal } from "./refusal";
 
 /**
  * Asks a service to delete something, and describes what becomes of it. It may be gone already, or not be deletable yet.
@@ -21,8 +21,8 @@ export async function remove(cloud: OpenStack, what: string, service: string, pa
 }
 
 /**
- * Repeats an attempt until nothing is left; the result is what is left after the time limit, or empty. Ends at once if the cloud
- * does not allow it with these credentials.
+ * Repeats an attempt until nothing is left. The result is no if something is left after the time limit, and at once if the cloud does
+ * not allow it with these credentials; there is no answer if the last attempt has failed.
  *
  * @param attempt - lists what is left, and does what it can to remove it
  */
@@ -30,15 +30,17 @@ export async function untilGone(
   seconds: number,
   what: string,
   attempt: () => Promise<readonly string[]>,
-): Promise<string> {
-  const ended = await waitFor(seconds, `${what} to be deleted`, async (): Promise<Answer<string>> => {
+): Promise<Check> {
+  let outcome: Check = YES;
+  await waitFor(seconds, `${what} to be deleted`, async () => {
     try {
       const left = await attempt();
-      return left.length === 0 ? known("") : unknown(left.join("; "));
+      outcome = left.length === 0 ? YES : no(left.join("; "));
     } catch (error) {
-      const isFinal = error instanceof Refusal && [401, 403].includes(error.status);
-      return isFinal ? known(error.message) : unknown(messageOf(error));
+      outcome = isDenied(error) ? no(error.message) : unknown(messageOf(error));
+      if (isDenied(error)) return YES;
     }
+    return outcome;
   });
-  return ended.known ? ended.value : ended.reason;
+  return outcome;
 }

@@ -6,20 +6,27 @@ import type { OpenStack } from "./client";
  * ingress/controller/controller.go, csi/cinder/controllerserver.go)
  */
 
+/** Anything with the time of its creation; Neutron has it only with an extension. */
+export interface Dated {
+  readonly created_at?: string;
+}
+
 /** Load balancer of Octavia. */
-export interface LoadBalancer {
+export interface LoadBalancer extends Dated {
   readonly id: string;
   readonly name: string;
   readonly provisioning_status: string;
   readonly vip_address: string;
   readonly vip_port_id: string | null;
   readonly vip_network_id: string | null;
+  readonly vip_subnet_id: string | null;
+  readonly pools?: readonly { readonly id: string }[];
   /** Names of all Services that share it; missing before version 2.5 of the API. */
   readonly tags?: readonly string[];
 }
 
 /** Floating IP of Neutron. */
-export interface FloatingIp {
+export interface FloatingIp extends Dated {
   readonly id: string;
   readonly floating_ip_address: string;
   readonly port_id: string | null;
@@ -27,25 +34,56 @@ export interface FloatingIp {
 }
 
 /** Security group of Neutron. */
-export interface SecurityGroup {
+export interface SecurityGroup extends Dated {
   readonly id: string;
   readonly name: string;
   readonly description: string;
 }
 
+/** Port of Neutron. */
+export interface Port {
+  readonly id: string;
+  readonly network_id: string;
+  readonly device_id: string;
+  readonly device_owner?: string;
+  readonly fixed_ips?: readonly { readonly subnet_id: string; readonly ip_address: string }[];
+  readonly security_groups?: readonly string[];
+}
+
 /** Volume or snapshot of Cinder. */
-export interface Stored {
+export interface Stored extends Dated {
   readonly id: string;
   readonly name: string | null;
   /** In GiB. */
   readonly size: number;
   readonly status: string;
   readonly metadata: Readonly<Record<string, string>>;
+  /** Only of a volume. */
+  readonly attachments?: readonly { readonly server_id: string | null }[];
+  /** Only of a snapshot. */
+  readonly volume_id?: string;
 }
 
 /** All load balancers of the project. */
 export const loadBalancers = (cloud: OpenStack): Promise<readonly LoadBalancer[]> =>
   ofProject(cloud, "load-balancer", "/v2.0/lbaas/loadbalancers", "loadbalancers");
+
+/** Addresses to which a load balancer sends connections. A member without a subnet is in that of the load balancer. */
+export async function membersOf(cloud: OpenStack, { pools = [], vip_subnet_id: own }: LoadBalancer) {
+  type Member = { readonly address: string; readonly subnet_id: string | null };
+  const lists = pools.map(({ id }) =>
+    cloud.list<Member>("load-balancer", `/v2.0/lbaas/pools/${id}/members`, "members"),
+  );
+  return (await Promise.all(lists)).flat().map((one) => ({ address: one.address, subnet: one.subnet_id ?? own ?? "" }));
+}
+
+/** All ports of the project. */
+export const ports = (cloud: OpenStack): Promise<readonly Port[]> =>
+  ofProject(cloud, "network", "/v2.0/ports", "ports");
+
+/** All security groups of the project. */
+export const allSecurityGroups = (cloud: OpenStack): Promise<readonly SecurityGroup[]> =>
+  ofProject(cloud, "network", "/v2.0/security-groups", "security_groups");
 
 /** Floating IPs that Kubernetes has made, for all clusters of the project. */
 export const floatingIps = async (cloud: OpenStack): Promise<readonly FloatingIp[]> =>
@@ -53,26 +91,34 @@ export const floatingIps = async (cloud: OpenStack): Promise<readonly FloatingIp
     description.startsWith("Floating IP for Kubernetes "),
   );
 
-/** Security groups that Kubernetes has made for the load balancers of a cluster. */
+/** Security groups that Kubernetes has made for the load balancers of any cluster with this name. */
 export const securityGroups = async (cloud: OpenStack, cluster: string): Promise<readonly SecurityGroup[]> =>
-  (await ofProject<SecurityGroup>(cloud, "network", "/v2.0/security-groups", "security_groups")).filter(
+  (await allSecurityGroups(cloud)).filter(
     ({ description }) =>
       (description.startsWith("Security Group for ") && description.endsWith(` in cluster ${cluster}`)) ||
       (description.startsWith("Security group created for Ingress ") && isFrom(description, cluster)),
   );
 
-/** Volumes of a cluster's claims. */
-export const volumes = (cloud: OpenStack, cluster: string): Promise<readonly Stored[]> =>
-  stored(cloud, cluster, "volumes");
+/** All volumes of the project. */
+export const allVolumes = (cloud: OpenStack): Promise<readonly Stored[]> =>
+  listed(cloud, "volumev3", "/volumes/detail", "volumes");
 
-/** Snapshots that Kubernetes has taken of a cluster's volumes. */
-export const snapshots = (cloud: OpenStack, cluster: string): Promise<readonly Stored[]> =>
-  stored(cloud, cluster, "snapshots");
+/** Snapshots that any cluster with this name has taken. */
+export const snapshots = async (cloud: OpenStack, cluster: string): Promise<readonly Stored[]> =>
+  (await listed<Stored>(cloud, "volumev3", "/snapshots/detail", "snapshots")).filter((one) => isMarked(one, cluster));
+
+/** Whether a cluster with this name has made a volume or a snapshot. */
+export const isMarked = ({ metadata }: Stored, cluster: string): boolean =>
+  metadata["cinder.csi.openstack.org/cluster"] === cluster;
+
+/** IDs of the servers to which a volume is attached. */
+export const serversOf = ({ attachments = [] }: Stored): readonly string[] =>
+  attachments.flatMap(({ server_id: server }) => server ?? []);
 
 /** Whether a load balancer was made for a Service or an Ingress, of any cluster. */
 export const isOfKubernetes = ({ name }: LoadBalancer): boolean => PREFIX.test(name);
 
-/** Whether a load balancer was made for a Service or an Ingress of this cluster. */
+/** Whether a load balancer was made for a Service or an Ingress of a cluster with this name. */
 export const isOf = ({ name }: LoadBalancer, cluster: string): boolean => isServiceOf(name, cluster);
 
 /** Whether Services of this cluster and of others use a load balancer, or Services use one that a person made. */
@@ -82,7 +128,11 @@ export const isShared = ({ name, tags = [] }: LoadBalancer, cluster: string): bo
   return own.length > 0 && (own.length < users.length || !PREFIX.test(name));
 };
 
-/** Whether a floating IP was made for this cluster. */
+/** Whether a load balancer has a floating IP, and a cluster of the same name has made both. */
+export const isMadeFor = ({ port_id: port, description }: FloatingIp, one: LoadBalancer): boolean =>
+  port !== null && port === one.vip_port_id && isOf(one, description.split(" from cluster ").at(-1) ?? "");
+
+/** Whether a floating IP was made for a cluster with this name. */
 export const isAddressOf = ({ description }: FloatingIp, cluster: string): boolean => isFrom(description, cluster);
 
 /** Namespace and name of a volume's claim or of a snapshot in Kubernetes, if the storage driver notes them. */
@@ -108,11 +158,6 @@ function isServiceOf(name: string, cluster: string): boolean {
 }
 
 const isFrom = (description: string, cluster: string): boolean => description.endsWith(` from cluster ${cluster}`);
-
-const stored = async (cloud: OpenStack, cluster: string, what: string): Promise<readonly Stored[]> =>
-  (await listed<Stored>(cloud, "volumev3", `/${what}/detail`, what)).filter(
-    ({ metadata }) => metadata["cinder.csi.openstack.org/cluster"] === cluster,
-  );
 
 /** An administrator would see the entries of all projects. */
 const ofProject = <T>(cloud: OpenStack, service: string, path: string, key: string): Promise<readonly T[]> =>

@@ -7,6 +7,9 @@ interface Port {
   readonly device_owner: string;
 }
 
+/** Name of the port with a load balancer's address, which contains the load balancer's ID. */
+const BALANCER = /^(?:octavia-lb|ovn-lb-vip)-([0-9a-f]{8}-[0-9a-f-]{27})$/;
+
 /** What keeps Neutron from deleting a network. */
 export interface NetworkUser {
   /** Whether it is a load balancer, or a part of one. */
@@ -21,21 +24,25 @@ export interface NetworkUser {
  */
 export async function usersOf(cloud: OpenStack, network: string): Promise<readonly NetworkUser[]> {
   const ports = await cloud.list<Port>("network", `/v2.0/ports?network_id=${network}`, "ports");
-  return ports.filter(({ device_owner: owner }) => !owner.startsWith("network:")).map(userOf);
+  const hasBalancer = ports.some(({ name }) => BALANCER.test(name));
+  return ports
+    .filter(({ device_owner: owner }) => !owner.startsWith("network:"))
+    .map((one) => userOf(one, hasBalancer));
 }
 
 /**
  * Octavia names its ports, and so does its driver for OVN; the port of an amphora belongs to Nova once it is attached:
  * https://github.com/openstack/octavia/blob/000b577f3e9c/octavia/network/drivers/neutron/allowed_address_pairs.py
  */
-function userOf({ id, name, device_id: device, device_owner: owner }: Port): NetworkUser {
-  const balancer = /^(?:octavia-lb|ovn-lb-vip)-([0-9a-f]{8}-[0-9a-f-]{27})$/.exec(name)?.[1];
+function userOf({ id, name, device_id: device, device_owner: owner }: Port, hasBalancer: boolean): NetworkUser {
+  const balancer = BALANCER.exec(name)?.[1];
   if (balancer !== undefined) {
     const removal = `openstack loadbalancer delete --cascade ${balancer}`;
     return { isLoadBalancer: true, text: `load balancer ${balancer} (${removal})` };
   }
   if (owner === "Octavia" || /^(octavia|ovn)-lb-/.test(name)) {
-    return { isLoadBalancer: true, text: `port ${name || id} of a load balancer` };
+    const removal = hasBalancer ? "" : ` (if that is gone: openstack port delete ${id})`;
+    return { isLoadBalancer: true, text: `port ${name || id} of a load balancer${removal}` };
   }
   const text = owner.startsWith("compute:")
     ? `server ${device} (openstack server delete ${device})`

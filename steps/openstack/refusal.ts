@@ -12,6 +12,17 @@ export class Refusal extends Failure {
   }
 }
 
+/** True if a service does not allow a request with these credentials, so that asking again is useless. */
+export const isDenied = (error: unknown): error is Refusal =>
+  error instanceof Refusal && [401, 403].includes(error.status);
+
+/** A list; empty if these credentials may not read it. */
+export const unlessDenied = <T>(list: Promise<readonly T[]>): Promise<readonly T[]> =>
+  list.catch((error: unknown) => {
+    if (isDenied(error)) return [];
+    throw error;
+  });
+
 /** Explanations of some HTTP statuses. */
 const MEANINGS: Readonly<Record<number, string>> = {
   401: "the login has expired, or this service does not accept it",

@@ -76,7 +76,11 @@ describe("a cluster whose Kubernetes API is down", () => {
 
   test("and what it has made in the cloud is listed all the same", async () => {
     const name = "kube_service_demo_default_web";
-    const balancer = { id: "l1", name, provisioning_status: "ACTIVE", vip_address: "10.0.0.9" };
+    const group = { id: "g1", name: "demo-nodes", created_at: "2025-06-01T08:00:00Z" };
+    cloud.answers.set("/network/v2.0/security-groups", { security_groups: [group] });
+    cloud.answers.set("/network/v2.0/ports", { ports: [{ network_id: "n2", security_groups: ["g1"] }] });
+    const place = { vip_address: "10.0.0.9", vip_network_id: "n2", created_at: "2025-06-02T08:00:00" };
+    const balancer = { id: "l1", name, provisioning_status: "ACTIVE", ...place };
     const others = { ...balancer, id: "l2", name: "kube_service_other_default_web" };
     cloud.answers.set("/lb/v2.0/lbaas/loadbalancers", { loadbalancers: [balancer, others] });
     const metadata = { "cinder.csi.openstack.org/cluster": "demo" };

@@ -1,14 +1,17 @@
 import type { OpenStack } from "../../../steps/openstack/client";
 import {
+  allVolumes,
   claimOf,
+  type Dated,
   floatingIps,
   isAddressOf,
+  isMarked,
   isOf,
-  loadBalancers,
+  serversOf,
   snapshots,
   type Stored,
-  volumes,
 } from "../../../steps/openstack/made-by-kubernetes";
+import { examine, livingClusters, mayPredate, NOWHERE } from "../../../steps/openstack/ownership";
 
 /** What Kubernetes has made in the cloud for a cluster, which the state does not have. */
 export interface MadeByKubernetes {
@@ -32,28 +35,40 @@ interface StoredInCinder {
   readonly claim: string | null;
 }
 
-/** Asks OpenStack what Kubernetes has made for a cluster; null if it does not tell. */
+/** Asks OpenStack what Kubernetes has made for a cluster, and not for another one of its name; null if it does not tell. */
 export async function askMadeByKubernetes(
   login: Promise<OpenStack>,
   cluster: string,
 ): Promise<MadeByKubernetes | null> {
   try {
     const cloud = await login;
-    const [balancers, addresses, disks, copies] = await Promise.all([
-      loadBalancers(cloud),
+    const [footprint = NOWHERE, ...namesakes] = await livingClusters(cloud, cluster);
+    if (namesakes.length > 0) return null;
+    const [named, addresses, disks, copies] = await Promise.all([
+      examine(cloud, footprint, (one) => isOf(one, cluster)),
       floatingIps(cloud),
-      volumes(cloud, cluster),
+      allVolumes(cloud),
       snapshots(cloud, cluster),
     ]);
+    const balancers = named.filter(({ doubt }) => doubt === undefined);
+    const isNew = (one: Dated) => !mayPredate(one, footprint.since);
+    const isNode = (server: string) => footprint.ports.some(({ device_id: own }) => own === server);
+    // A cluster that was restored from a backup uses volumes that are older than it.
+    const isOwn = (one: Stored) => (serversOf(one).length === 0 ? isNew(one) : serversOf(one).some(isNode));
+    const isOfOwn = ({ volume_id: source }: Stored) => disks.every((one) => one.id !== source || isOwn(one));
     return {
-      loadBalancers: balancers
-        .filter((one) => isOf(one, cluster))
-        .map(({ id, name, provisioning_status: status, vip_address: address }) => ({ id, name, status, address })),
+      loadBalancers: balancers.map(({ id, name, provisioning_status: status, vip_address: address }) => ({
+        id,
+        name,
+        status,
+        address,
+      })),
       floatingIps: addresses
         .filter((one) => isAddressOf(one, cluster))
+        .filter((one) => (one.port_id === null ? isNew(one) : balancers.some((own) => own.vip_port_id === one.port_id)))
         .map(({ id, floating_ip_address: address }) => ({ id, address })),
-      volumes: disks.map(inCinder),
-      snapshots: copies.map(inCinder),
+      volumes: disks.filter((one) => isMarked(one, cluster) && isOwn(one)).map(inCinder),
+      snapshots: copies.filter((one) => isNew(one) && isOfOwn(one)).map(inCinder),
     };
   } catch {
     return null;

@@ -1,0 +1,61 @@
+import { createHash } from "node:crypto";
+import { applyName } from "../../steps/guard";
+import { send } from "../../steps/http";
+import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes";
+import { Operator } from "../support/operator";
+import { CloudWorld } from "./cloud";
+
+jest.mock("../../steps/http", () => ({ ...jest.requireActual<object>("../../steps/http"), send: jest.fn() }));
+
+let operator: Operator;
+beforeEach(() => {
+  operator = new Operator();
+  operator.write(`.destroying-demo.${applyName()}`);
+});
+afterEach(() => {
+  operator.leave();
+});
+
+function worldOf(seed: number): CloudWorld {
+  let draws = 0;
+  const random = () => createHash("sha256").update(`${seed} ${draws++}`).digest().readUInt32BE() / 2 ** 32;
+  const world = new CloudWorld(random, () => operator.seconds);
+  operator.export(world.environment);
+  return world;
+}
+
+/** Runs the step, and cuts it off from the cloud after a number of deletions. */
+function destroy(world: CloudWorld, keepVolumes: boolean, deletions = Infinity) {
+  let left = deletions;
+  jest.mocked(send).mockImplementation((method, url, headers, body) => {
+    if (left <= 0) return Promise.reject(new Error("no answer"));
+    if (method === "DELETE") left--;
+    return Promise.resolve(world.respond(method, url, headers, body));
+  });
+  return operator.run(() => removeMadeByKubernetes({ ...world.input(keepVolumes), whole: "terraform_data.whole" }));
+}
+
+const SEEDS = Array.from({ length: 12 }, (_, seed) => seed);
+
+test.each(SEEDS)(
+  "a destroy deletes what is the cluster's and nothing else, in the project of seed %i",
+  async (seed) => {
+    const [world, keepVolumes] = [worldOf(seed), seed % 4 === 0];
+    expect(world.left(keepVolumes)).not.toEqual([]);
+    const { failure } = await destroy(world, keepVolumes);
+    expect([failure, world.broken(keepVolumes), world.left(keepVolumes)]).toEqual([undefined, undefined, []]);
+  },
+);
+
+test.each(SEEDS)("a destroy that is cut off after a deletion resumes, in the project of seed %i", async (seed) => {
+  const world = worldOf(seed);
+  expect((await destroy(world, false, 1 + (seed % 3))).failure).toMatch(/Run tofu destroy again$/);
+  const { failure } = await destroy(world, false);
+  expect([failure, world.broken(false), world.left(false)]).toEqual([undefined, undefined, []]);
+});
+
+test("the world notices the deletion of a neighbour's floating IP", () => {
+  const world = worldOf(0);
+  world.respond("DELETE", "/network/v2.0/floatingips/demo2-web0-ip");
+  expect(world.broken(false)).toBe("floating IP demo2-web0-ip belongs to others, and was deleted");
+});

@@ -1,0 +1,286 @@
+import { askMadeByKubernetes } from "../../bin/lib/status/made-by-kubernetes";
+import { applyName } from "../../steps/guard";
+import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes";
+import { OpenStack } from "../../steps/openstack/client";
+import { credentials } from "../../steps/openstack/clouds";
+import { CloudStub } from "../support/cloud-stub";
+import { KubernetesInCloud } from "../support/kubernetes-in-cloud";
+import { Operator } from "../support/operator";
+
+/** Times before and after the creation of the cluster, as Octavia and Cinder write them. */
+const [BEFORE, BIRTH, AFTER] = ["2025-06-01T11:59:00", "2025-06-01T12:00:00Z", "2025-06-01T12:01:00"];
+const EXISTING = { network: "", existingNetwork: "home" };
+/** What every test's project has. */
+const GROUND = ["home-subnet", "group"];
+
+let stub: CloudStub;
+let operator: Operator;
+let cloud: KubernetesInCloud;
+beforeEach(async () => {
+  stub = await new CloudStub().start();
+  operator = new Operator();
+  operator.export(stub.environment);
+  operator.write(`.destroying-demo.${applyName()}`);
+  cloud = new KubernetesInCloud(stub);
+  cloud.add("subnets", { id: "home-subnet", network_id: "home", created_at: BIRTH });
+  cloud.add("securityGroups", { id: "group", name: "demo-nodes", description: "", created_at: BIRTH });
+});
+afterEach(() => {
+  operator.leave();
+  stub.close();
+});
+
+const destroy = (changes: Partial<Parameters<typeof removeMadeByKubernetes>[0]> = {}) =>
+  operator.run(() =>
+    removeMadeByKubernetes({
+      ...{ cluster: "demo", whole: "terraform_data.whole", cloud: "", region: "", endpoints: {}, project: "p1" },
+      ...{ network: "home", group: "group", keepVolumes: false, seconds: 20, ...changes },
+    }),
+  );
+const left = () => cloud.left.filter((id) => !GROUND.includes(id));
+
+/** The load balancer of the Service default/<id>, with the floating IP `<id>-ip`. */
+function service(id: string, network: string, made = AFTER, cluster = "demo") {
+  const name = `kube_service_${cluster}_default_${id}`;
+  const place = { vip_port_id: `${id}-port`, vip_network_id: network, vip_subnet_id: `${network}-subnet` };
+  cloud.add("loadBalancers", { id, name, tags: [name], provisioning_status: "ACTIVE", created_at: made, ...place });
+  const description = `Floating IP for Kubernetes external service default/${id} from cluster ${cluster}`;
+  const address = { port_id: `${id}-port`, floating_ip_address: "198.51.100.80", description };
+  cloud.add("floatingIps", { id: `${id}-ip`, created_at: `${made}Z`, ...address });
+}
+
+function stored(list: "volumes" | "snapshots", id: string, changes: object = {}, cluster = "demo") {
+  const metadata = { "cinder.csi.openstack.org/cluster": cluster };
+  cloud.add(list, { id, name: id, size: 1, status: "available", created_at: AFTER, metadata, ...changes });
+}
+const on = (server: string) => ({ status: "in-use", attachments: [{ server_id: server }] });
+
+/** Lets the volume be attached to a server while a condition on the seconds holds. */
+function attach(id: string, server: string, when: (seconds: number) => boolean) {
+  stub.answers.set("/volume/volumes/detail", () => {
+    cloud.change("volumes", id, when(operator.seconds) ? on(server) : { status: "available", attachments: [] });
+    return { volumes: cloud.rows.volumes };
+  });
+}
+
+describe("a load balancer with the cluster's name", () => {
+  test.each([
+    ["a new network", {}],
+    ["an existing network", EXISTING],
+    ["a state of an older release", { group: "" }],
+  ])("in another network stays with its floating IP, for %s", async (_, input) => {
+    service("web", "theirs");
+    const { said, failure } = await destroy(input);
+    expect([failure, left()]).toEqual([undefined, ["web", "web-ip"]]);
+    expect(said).toBe(
+      "load balancer kube_service_demo_default_web stays, since it is in another network\n" +
+        "floating IP 198.51.100.80 stays, since port web-port has it\n",
+    );
+  });
+
+  test("in an existing network goes if it is younger than the cluster, and those of demo2 and demo-2 stay", async () => {
+    service("web", "home");
+    cloud.addMembers("web", "home-subnet", "10.0.0.20");
+    cloud.addServer("same-address-elsewhere", "theirs", "theirs-subnet", "10.0.0.20");
+    service("a", "home", AFTER, "demo2");
+    service("b", "home", AFTER, "demo-2");
+    await destroy(EXISTING);
+    expect(left()).toEqual(["a", "b", "a-ip", "b-ip", "same-address-elsewhere-port"]);
+  });
+
+  test.each([
+    ["is older than the cluster", BEFORE, EXISTING, "it is older than the cluster; if no other cluster needs it: "],
+    ["the age of the cluster is unknown", AFTER, { ...EXISTING, group: "" }, "it may be older than the cluster"],
+    ["an older state lacks the network", AFTER, { network: "", group: "" }, "the network of the cluster is unknown"],
+  ])("in an existing network stays if %s", async (_, made, input, reason) => {
+    service("web", "home", made);
+    expect((await destroy(input)).said).toContain(`kube_service_demo_default_web stays, since ${reason}`);
+    expect(left()).toEqual(["web", "web-ip"]);
+  });
+
+  test("stays if it serves a living server, and so does one that has no members yet", async () => {
+    service("web", "home");
+    service("new", "home");
+    cloud.addMembers("web", "home-subnet", "10.0.0.99");
+    cloud.addServer("theirs", "home", "home-subnet", "10.0.0.99");
+    expect((await destroy(EXISTING)).said).toContain("web stays, since it sends connections to server theirs\n");
+    expect(left()).toEqual(["web", "new", "web-ip", "new-ip", "theirs-port"]);
+  });
+
+  test.each([
+    ["goes if the cluster has made it", AFTER, []],
+    ["stays if the cluster has taken it over", BEFORE, ["web", "web-ip"]],
+  ])("whose members alone are in the cluster's network %s", async (_, made, expected) => {
+    service("web", "front", made);
+    cloud.addMembers("web", "home-subnet", "10.0.0.20");
+    await destroy();
+    expect(left()).toEqual(expected);
+  });
+
+  test("stays while its members cannot be listed, and the destroy fails", async () => {
+    service("web", "home");
+    cloud.addMembers("web", "home-subnet", "10.0.0.20");
+    stub.answers.set("/lb/v2.0/lbaas/pools/web-pool/members", 503);
+    expect((await destroy(EXISTING)).failure).toBe(
+      "load balancers of cluster demo may be left, since the cloud fails. Run tofu destroy again",
+    );
+    expect(left()).toEqual(["web", "web-ip"]);
+  });
+
+  test.each([
+    ["is older than the cluster", { created_at: `${BEFORE}Z` }],
+    ["demo2 has made", { description: "Floating IP for Kubernetes external service default/web from cluster demo2" }],
+  ])("goes without a floating IP that %s", async (_, changes) => {
+    service("web", "home");
+    cloud.change("floatingIps", "web-ip", changes);
+    await destroy();
+    expect(left()).toEqual(["web-ip"]);
+  });
+});
+
+test("security groups stay if they are old, in use, of a load balancer that stays, or of demo2 or demo-2", async () => {
+  const group = (id: string, made = AFTER, cluster = "demo") => {
+    const description = `Security Group for default/${id} Service LoadBalancer in cluster ${cluster}`;
+    cloud.add("securityGroups", { id: `${id}-group`, name: id, description, created_at: `${made}Z` });
+  };
+  for (const id of ["own", "used", "web"]) group(id);
+  group("old", BEFORE);
+  for (const cluster of ["demo2", "demo-2"]) group(cluster, AFTER, cluster);
+  service("web", "theirs");
+  cloud.addServer("theirs", "theirs", "theirs-subnet", "10.9.0.5", ["used-group"]);
+  expect((await destroy()).said).toContain("security group used stays, since it is in use\n");
+  expect(stub.requests.filter((one) => one.startsWith("DELETE"))).toEqual([
+    "DELETE /network/v2.0/security-groups/own-group",
+  ]);
+});
+
+test("application credentials and volumes stay while another cluster of this program has the name", async () => {
+  cloud.add("credentials", { id: "key", name: "demo/cinder-csi-north-0123abcd", project_id: "p1" });
+  stored("volumes", "data");
+  cloud.add("securityGroups", { id: "twin", name: "demo-nodes", description: "" });
+  cloud.addServer("node", "theirs", "theirs-subnet", "10.9.0.5", ["twin"]);
+  expect((await destroy()).said).toContain("0123abcd stays, since another cluster is called demo\n");
+  expect(left()).toEqual(["twin", "node-port", "key", "data"]);
+});
+
+describe("with keepPersistentVolumes: false", () => {
+  beforeEach(() => {
+    cloud.addServer("next", "theirs", "theirs-subnet", "10.9.0.5");
+    stored("volumes", "own");
+  });
+  const kept = () => [...cloud.rows.volumes, ...cloud.rows.snapshots].map(({ id }) => id);
+
+  test("volumes and snapshots of demo2, demo-2 and dem stay", async () => {
+    const neighbours = ["demo2", "demo-2", "dem"];
+    for (const list of ["volumes", "snapshots"] as const) for (const one of neighbours) stored(list, one, {}, one);
+    expect((await destroy()).said).not.toMatch(/stays/);
+    expect(kept()).toEqual([...neighbours, ...neighbours]);
+  });
+
+  test.each<[string, (seconds: number) => boolean]>([
+    ["all the time", () => true],
+    ["except when the destroy begins", (seconds) => seconds > 20],
+    ["except from the second look on", (seconds) => seconds < 1 || seconds > 59],
+  ])("a volume that a living server has %s stays with its snapshot", async (_, when) => {
+    stored("volumes", "moved");
+    stored("snapshots", "night", { volume_id: "moved" });
+    attach("moved", "next", when);
+    const { said } = await destroy();
+    expect(kept()).toEqual(["moved", "night"]);
+    expect(said).toContain(
+      "snapshot night (1 GiB) stays, since its volume is attached to next\n" +
+        "volume moved (1 GiB) stays, since it is attached to next\n",
+    );
+  });
+
+  test("a volume that is being attached stays, and so does the snapshot of a used volume without the name", async () => {
+    stored("volumes", "reserved", { status: "reserved" });
+    stored("volumes", "static", { ...on("next"), metadata: {} });
+    stored("snapshots", "night", { volume_id: "static" });
+    await destroy();
+    expect(kept()).toEqual(["reserved", "static", "night"]);
+  });
+
+  test("a volume goes once Cinder has detached it from a deleted node", async () => {
+    attach("own", "deleted", (seconds) => seconds < 30);
+    await destroy();
+    expect(kept()).toEqual([]);
+  });
+
+  test("a volume that is older than the cluster stays with its snapshots", async () => {
+    stored("volumes", "earlier", { created_at: `${BEFORE}.000000` });
+    stored("snapshots", "night", { volume_id: "earlier" });
+    expect((await destroy()).said).toContain(
+      "volume earlier (1 GiB) stays, and is older than the cluster: openstack volume delete earlier\n",
+    );
+    expect(kept()).toEqual(["earlier", "night"]);
+  });
+
+  test.each<[string, () => void]>([
+    [
+      "load balancer kube_service_demo_default_web",
+      () => {
+        service("web", "theirs");
+      },
+    ],
+    [
+      "volume old (1 GiB)",
+      () => {
+        stored("volumes", "old", { ...on("next"), created_at: BEFORE });
+      },
+    ],
+    [
+      "volume young (1 GiB)",
+      () => {
+        stub.answers.set("/compute/servers/next", { server: { created: BIRTH } });
+        stored("volumes", "young", on("next"));
+      },
+    ],
+    [
+      "floating IP 198.51.100.80",
+      () => {
+        service("web", "theirs", BEFORE);
+        stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 403);
+      },
+    ],
+  ])("no volume goes if %s shows another cluster of this name", async (sign, arrange) => {
+    arrange();
+    expect((await destroy()).said).toContain(
+      `warning: no volume is deleted, since ${sign} may belong to another cluster called demo\n`,
+    );
+    expect(kept()).toContain("own");
+  });
+
+  test.each(["/lb/v2.0/lbaas/loadbalancers", "/compute/servers/next", "/volume/snapshots/detail"])(
+    "no volume goes while %s fails, and the destroy fails",
+    async (path) => {
+      stored("volumes", "moved", on("next"));
+      stub.answers.set(path, 503);
+      expect((await destroy()).failure).toMatch(/^volumes of cluster demo may be left, .* Run tofu destroy again$/);
+      expect(kept()).toEqual(["own", "moved"]);
+    },
+  );
+});
+
+test("the status lists what the cluster has made, and nothing of a namesake, of demo2 or of demo-2", async () => {
+  cloud.addServer("node", "home", "home-subnet", "10.0.0.20", ["group"]);
+  cloud.addServer("theirs", "home", "home-subnet", "10.0.0.99");
+  for (const [id, member, cluster] of [
+    ["own", "10.0.0.20", "demo"],
+    ["beside", "10.0.0.99", "demo"],
+    ["a", "10.0.0.20", "demo2"],
+    ["b", "10.0.0.20", "demo-2"],
+  ] as const) {
+    service(id, "home", AFTER, cluster);
+    cloud.addMembers(id, "home-subnet", member);
+    stored("volumes", `${id}-volume`, on(id === "beside" ? "theirs" : "node"), cluster);
+    stored("snapshots", `${id}-snapshot`, { volume_id: `${id}-volume` }, cluster);
+  }
+  service("far", "theirs");
+  stored("volumes", "earlier", { created_at: BEFORE });
+  stored("volumes", "restored", { ...on("node"), created_at: BEFORE });
+  const made = await askMadeByKubernetes(OpenStack.login(credentials({}, stub.environment)), "demo");
+  expect([made?.loadBalancers, made?.floatingIps, made?.volumes, made?.snapshots].flat().map((one) => one?.id)).toEqual(
+    ["own", "own-ip", "own-volume", "restored", "own-snapshot"],
+  );
+});
