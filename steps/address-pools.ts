@@ -1,18 +1,24 @@
 import type { Json } from "../constructs/config/json";
-import { OWNED, OWNED_SELECTOR } from "../constructs/machine/owned";
+import { isOwned, OWNED } from "../constructs/machine/owned";
 import { orFail } from "./answer";
-import { poolOf, POOLS, type ServiceAddress } from "./cluster/address-pools";
+import { type AddressPool, poolOf, POOLS, type ServiceAddress } from "./cluster/address-pools";
 import { applyObjects } from "./cluster/apply";
 import { Cluster, type ClusterInput } from "./cluster/cluster";
-import type { KubernetesObject } from "./cluster/kubernetes";
-import { refuseCloudController } from "./cluster/other-controllers";
-import { say } from "./operator";
-import { waitFor } from "./wait";
+import { refuseCloudController, refuseForeignCloudController, refuseServed } from "./cluster/other-controllers";
+import { Failure, say } from "./operator";
+import { listed, waitFor } from "./wait";
 
 export interface AddressPoolsInput extends ClusterInput {
   readonly addresses: readonly ServiceAddress[];
   readonly seconds: number;
 }
+
+const POLICY = "ciliuml2announcementpolicy.cilium.io";
+
+const nameIsTaken = (kind: string, name: string): Failure =>
+  new Failure(
+    `the cluster already has ${kind}/${name}, which cloudProvider.loadBalancers would overwrite: create it again with another name, delete this one, then apply again`,
+  );
 
 /** Lets workers answer for the addresses of Services; the ports of control planes may not use these. */
 const ANNOUNCEMENT = {
@@ -35,15 +41,25 @@ export async function addressPools({ addresses, seconds, ...input }: AddressPool
   if (addresses.length > 0) await refuseCloudController(cluster);
   const { kubernetes } = cluster;
   const present = orFail(
-    await waitFor(seconds, "Cilium to know address pools", () =>
-      kubernetes.list<KubernetesObject>([POOLS, `--selector=${OWNED_SELECTOR}`]),
-    ),
+    await waitFor(seconds, "Cilium to know address pools", () => kubernetes.list<AddressPool>([POOLS])),
     (reason) =>
       `the address pools of Cilium cannot be listed: ${reason}. See whether its pods run, then apply again; timeouts.nodesReady is the bound`,
   );
-  const gone = present
-    .map(({ metadata }) => metadata.name)
-    .filter((name) => !addresses.some((one) => one.name === name));
+  const own = present.filter(({ metadata }) => isOwned(metadata.labels));
+  const policy = await listed("the announcements of Cilium", () =>
+    kubernetes.find([POLICY, ANNOUNCEMENT.metadata.name]),
+  );
+  const isPolicyForeign = policy !== undefined && !isOwned(policy.metadata.labels);
+  if (addresses.length > 0) {
+    const taken = present.find((one) => !own.includes(one) && addresses.some(({ name }) => name === one.metadata.name));
+    if (taken !== undefined) throw nameIsTaken(POOLS, taken.metadata.name);
+    if (isPolicyForeign) throw nameIsTaken(POLICY, policy.metadata.name);
+  }
+  if (addresses.length > 0 && own.length === 0) {
+    await refuseForeignCloudController(cluster);
+    await refuseServed(cluster, "cilium", present);
+  }
+  const gone = own.map(({ metadata }) => metadata.name).filter((name) => !addresses.some((one) => one.name === name));
   const remove = async (kind: string, ...names: readonly string[]) => {
     orFail(
       await waitFor(60, "address pools to be deleted", () =>
@@ -52,8 +68,9 @@ export async function addressPools({ addresses, seconds, ...input }: AddressPool
       (reason) => `${names.join(", ")} cannot be deleted: ${reason}. Apply again`,
     );
   };
-  if (addresses.length === 0) await remove("ciliuml2announcementpolicy.cilium.io", ANNOUNCEMENT.metadata.name);
-  else await applyObjects(cluster, "the address pools", [ANNOUNCEMENT, ...addresses.map((one) => poolOf(one, OWNED))]);
+  const wanted = [ANNOUNCEMENT, ...addresses.map((one) => poolOf(one, OWNED))];
+  if (addresses.length > 0) await applyObjects(cluster, "the address pools", wanted);
+  else if (!isPolicyForeign) await remove(POLICY, ANNOUNCEMENT.metadata.name);
   if (gone.length === 0) return;
   await remove(POOLS, ...gone);
   say(`Services no longer have the addresses of ${gone.join(", ")}`);

@@ -5,8 +5,15 @@ import { orFail } from "./answer";
 import { applyObjects } from "./cluster/apply";
 import { Cluster, type ClusterInput } from "./cluster/cluster";
 import type { KubernetesObject } from "./cluster/kubernetes";
-import { PROGRAMS, refuseSecond, refuseServed } from "./cluster/other-controllers";
-import { applyClasses, refuseSecondDefault, type StorageClass } from "./cluster/storage-classes";
+import { refuseOverwriting, type TypedObject } from "./cluster/foreign-objects";
+import {
+  PROGRAMS,
+  refuseAddressPools,
+  refuseSecond,
+  refuseSecondSnapshotter,
+  refuseServed,
+} from "./cluster/other-controllers";
+import { applyClasses, refuseForeignClasses, refuseSecondDefault, type StorageClass } from "./cluster/storage-classes";
 import { areRolledOut } from "./cluster/workloads";
 import { needOpentofu } from "./guard";
 import {
@@ -17,10 +24,18 @@ import {
 import { type BalancerInput, balancerSettings } from "./openstack/balancer-settings";
 import type { OpenStack } from "./openstack/client";
 import { cloudConf, keyIn, type Settings } from "./openstack/cloud-conf";
-import { type CredentialKey, leastCredential, stillWorks } from "./openstack/consumers";
-import { entriesIn } from "./openstack/entry";
+import {
+  adminRoleOf,
+  type CredentialKey,
+  leastCredential,
+  loginWith,
+  stillWorks,
+  withoutRules,
+} from "./openstack/consumers";
+import { tryCredentialsFile } from "./openstack/credentials-file";
+import { clusterWith, takenBalancers } from "./openstack/ownership";
 import { loginTo, type ProjectInput } from "./openstack/project";
-import { Refusal } from "./openstack/refusal";
+import { isDenied, Refusal } from "./openstack/refusal";
 import { zonesWithoutCinder } from "./openstack/zones";
 import { Failure, messageOf, say } from "./operator";
 import { listed, waitFor } from "./wait";
@@ -58,29 +73,75 @@ const MADE_FOR = "talos-openstack/credential";
 /** Annotation of pods, which start anew when it changes. */
 const SETTINGS = "talos-openstack/settings";
 
-/** Installs or updates the programs that create load balancers and volumes for Kubernetes, each with its own credential. */
+/**
+ * Installs or updates the programs that create load balancers and volumes for Kubernetes, each with its own credential. It looks at what
+ * is there, and tries the operator's credentials, before it changes anything.
+ */
 export async function cloudProvider(input: CloudProviderInput): Promise<void> {
   const { loadBalancers, volumes } = input;
   const cluster = await Cluster.open(input);
   await cluster.needKubeconfig(120);
-  const cloud = await loginTo(input);
-  const place = { input, cluster, cloud };
-  if (loadBalancers !== undefined) {
-    const isInstalled = await refuseSecond(cluster, "cloud-controller", objectsOf(loadBalancers));
-    if (!isInstalled) await refuseServed(cluster);
-    const conf = ["LoadBalancer", await balancerSettings(cloud, input.port, loadBalancers)] as const;
-    await install(place, "cloud-controller", loadBalancers, conf, {});
+  const place = { input, cluster, cloud: await loginTo(input) };
+  const installations = [
+    loadBalancers && (await prepareLoadBalancers(place, loadBalancers)),
+    volumes && (await prepareVolumes(place, volumes)),
+  ];
+  for (const installation of installations) await installation?.();
+}
+
+async function prepareLoadBalancers(place: Place, program: NonNullable<CloudProviderInput["loadBalancers"]>) {
+  const { input, cluster, cloud } = place;
+  const { isInstalled, given } = await inspect(place, "cloud-controller", program);
+  if (!isInstalled) {
+    await refuseServed(cluster, "cloud-controller");
+    await refuseAddressPools(cluster);
+    await refuseNamesake(place, given?.login ?? cloud);
   }
-  if (volumes !== undefined) {
-    await refuseSecond(cluster, "cinder-csi", objectsOf(volumes));
-    const classes = JSON.parse(volumes.classes) as readonly StorageClass[];
-    await refuseSecondDefault(cluster, classes);
-    const { isPaired } = volumes;
-    const conf = ["BlockStorage", isPaired ? { "ignore-volume-az": true } : {}] as const;
-    const topology = isPaired || (await followsZones(cluster, await zonesWithoutCinder(cloud, cluster.nodes)));
-    await install(place, "cinder-csi", volumes, conf, { TOPOLOGY: String(topology) });
+  const conf = ["LoadBalancer", await balancerSettings(cloud, input.port, program)] as const;
+  return () => install(place, "cloud-controller", program, given?.key, conf, {});
+}
+
+async function prepareVolumes(place: Place, program: NonNullable<CloudProviderInput["volumes"]>) {
+  const { cluster, cloud } = place;
+  const { given } = await inspect(place, "cinder-csi", program);
+  await refuseSecondSnapshotter(cluster, objectsOf(program));
+  const classes = JSON.parse(program.classes) as readonly StorageClass[];
+  await refuseForeignClasses(cluster, classes);
+  await refuseSecondDefault(cluster, classes);
+  const { isPaired } = program;
+  const conf = ["BlockStorage", isPaired ? { "ignore-volume-az": true } : {}] as const;
+  const topology = isPaired || (await followsZones(cluster, await zonesWithoutCinder(cloud, cluster.nodes)));
+  return async () => {
+    await install(place, "cinder-csi", program, given?.key, conf, { TOPOLOGY: String(topology) });
     await applyClasses(cluster, classes);
+  };
+}
+
+/** Refuses a program that would fight with or overwrite what others have installed, or whose `credentialsFile` is of no use. */
+async function inspect({ cluster, cloud }: Place, consumer: Consumer, program: Program) {
+  const isInstalled = await refuseSecond(cluster, consumer, objectsOf(program));
+  const secret = isInstalled ? undefined : await findSecret(cluster, consumer);
+  if (secret !== undefined && secret.metadata.annotations?.[MADE_FOR] === undefined) {
+    throw new Failure(
+      `the cluster already has another Secret cloud, which cloudProvider would overwrite: if nothing needs it, run 'kubectl delete secret cloud --namespace ${consumer}'; then apply again`,
+    );
   }
+  if (!isInstalled && secret === undefined) await refuseOverwriting(cluster, objectsOf(program));
+  const { credentialsFile: file } = program;
+  return { isInstalled, given: file === "" ? undefined : await tryCredentialsFile(cloud, consumer, file) };
+}
+
+/** The cloud controller finds the load balancer of a Service by its name, in the whole project. */
+async function refuseNamesake({ input: { cluster, port }, cloud }: Place, login: OpenStack): Promise<void> {
+  const { footprint } = await clusterWith(cloud, cluster, port);
+  const taken = await takenBalancers(login, cluster, footprint).catch((error: unknown) => {
+    const remedy = isDenied(error) ? "Ask the cloud's operator for the role load-balancer_member, then apply" : "Apply";
+    throw new Failure(`the load balancers of the project cannot be listed: ${messageOf(error)}. ${remedy} again`);
+  });
+  if (taken.length === 0) return;
+  throw new Failure(
+    `load balancers of another cluster have the name ${cluster}, and the cloud controller would take them over: ${taken.join(", ")}. If their cluster is gone, delete them with 'openstack loadbalancer delete --cascade NAME'; otherwise remove cloudProvider.loadBalancers from the cluster file, or create this cluster again with another name`,
+  );
 }
 
 /** ConfigMap or Secret. */
@@ -92,7 +153,7 @@ interface PersistentVolume extends KubernetesObject {
   readonly spec: { readonly nodeAffinity?: unknown };
 }
 
-const objectsOf = ({ objects }: Program) => JSON.parse(objects) as readonly KubernetesObject[];
+const objectsOf = ({ objects }: Program) => JSON.parse(objects) as readonly TypedObject[];
 
 /**
  * True if volumes are created in the zone of their node, which needs Cinder to have the zones of all nodes.
@@ -122,23 +183,17 @@ interface Place {
 async function install(
   { input, cluster, cloud }: Place,
   consumer: Consumer,
-  { objects, credentialsFile }: Program,
+  { objects }: Program,
+  given: CredentialKey | undefined,
   conf: readonly [section: string, settings: Settings],
   settings: Readonly<Record<string, string>>,
 ): Promise<void> {
   const documents = JSON.parse(objects) as readonly Json[];
   const metadata = { name: "cloud", namespace: consumer };
-  const findSecret = async () =>
-    orFail(
-      await waitFor(60, `the Secret of ${consumer}`, () =>
-        cluster.kubernetes.find<WithData>(["secret", "cloud", "--namespace", consumer]),
-      ),
-      (reason) => `the Secret of ${consumer} cannot be read: ${reason}. Apply again`,
-    );
   await applyObjects(cluster, `the namespace ${consumer}`, documents.slice(0, 1));
-  const wanted = credentialsFile === "" ? `${input.rights}.${input.renewal}` : "file";
-  const key = credentialsFile === "" ? undefined : keyOf(credentialsFile);
-  const used = key ?? (await credentialFor({ input, cluster, cloud }, consumer, await findSecret(), wanted));
+  const wanted = given === undefined ? `${input.rights}.${input.renewal}` : "file";
+  const secret = await findSecret(cluster, consumer);
+  const used = given ?? (await credentialFor({ input, cluster, cloud }, consumer, secret, wanted));
   const data = {
     "cloud.conf": cloudConf(cloud, used, ...conf),
     "ca.pem": [input.trustedCAs, cloud.credentials.cacert ?? ""].filter((text) => text !== "").join("\n"),
@@ -154,7 +209,7 @@ async function install(
     },
   ]);
   const configMap = { CLUSTER: input.cluster, ...settings };
-  const version = (await findSecret())?.metadata.resourceVersion ?? "";
+  const version = (await findSecret(cluster, consumer))?.metadata.resourceVersion ?? "";
   await applyObjects(cluster, `the objects of ${consumer}`, [
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: consumer }, data: configMap },
     ...restarting(documents, version, JSON.stringify(configMap)),
@@ -164,25 +219,45 @@ async function install(
     (reason) =>
       `${consumer} does not run after ${input.seconds}s: ${reason}. See 'kubectl -n ${consumer} get pods' and their logs, then apply again; timeouts.nodesReady is the bound`,
   );
-  await deleteOthers(cloud, input.cluster, consumer, used);
+  await deleteOthers({ input, cluster, cloud }, consumer, used, storedIn(secret));
 }
 
-/** The credential in the Secret if it is the wanted one and still works, otherwise a new one. */
+const findSecret = async ({ kubernetes }: Cluster, consumer: Consumer): Promise<WithData | undefined> =>
+  orFail(
+    await waitFor(60, `the Secret of ${consumer}`, () =>
+      kubernetes.find<WithData>(["secret", "cloud", "--namespace", consumer]),
+    ),
+    (reason) => `the Secret of ${consumer} cannot be read: ${reason}. Apply again`,
+  );
+
+const storedIn = (secret: WithData | undefined): CredentialKey | undefined =>
+  keyIn(Buffer.from(secret?.data?.["cloud.conf"] ?? "", "base64").toString());
+
+/** The credential in the Secret if it is the wanted one, still works and is not an administrator's, otherwise a new one. */
 async function credentialFor(
   { input, cloud }: Place,
   consumer: Consumer,
   secret: WithData | undefined,
   wanted: string,
 ): Promise<CredentialKey> {
-  const stored = keyIn(Buffer.from(secret?.data?.["cloud.conf"] ?? "", "base64").toString());
+  const stored = storedIn(secret);
   const isWanted = secret?.metadata.annotations?.[MADE_FOR] === wanted;
-  if (stored !== undefined && isWanted && (await stillWorks(cloud, stored))) return stored;
+  if (stored !== undefined && (await stillWorks(cloud, stored))) {
+    const admin = adminRoleOf((await loginWith(cloud.credentials, stored)).roles);
+    if (admin === undefined && isWanted) return stored;
+    if (admin !== undefined) {
+      say(
+        `warning: the application credential ${stored.id} of ${consumer} has the role ${admin}, and must be replaced`,
+      );
+    }
+  }
   try {
     const made = await leastCredential(cloud, input.cluster, consumer);
     say(`made the application credential ${made.name}`);
     return made;
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
+    if (error.status >= 500) throw new Failure(`${consumer} cannot get a credential: ${error.message}. Apply again`);
     const key = `cloudProvider.${PROGRAMS[consumer][1]}.credentialsFile`;
     throw new Failure(
       `no application credential can be made for ${consumer}: ${error.message}. A login that is itself an application credential can make others only if it is unrestricted: log in with a password, or set ${key} to a clouds.yaml with one; then apply again`,
@@ -190,26 +265,29 @@ async function credentialFor(
   }
 }
 
-/** The application credential in a clouds.yaml, as Horizon offers it for download. */
-function keyOf(file: string): CredentialKey {
-  const entries = [...entriesIn(file).values()];
-  const { application_credential_id: id, application_credential_secret: secret } = entries[0]?.auth ?? {};
-  if (entries.length === 1 && id !== undefined && secret !== undefined) return { id, secret };
-  throw new Failure(
-    `${file} must have one entry, with application_credential_id and application_credential_secret; cloudProvider names the file`,
-  );
-}
-
 /** Deletes credentials that the pods no longer use: replaced ones, and those of applies that were killed. */
-async function deleteOthers(cloud: OpenStack, name: string, consumer: Consumer, used: CredentialKey): Promise<void> {
-  const all = await applicationCredentials(cloud, name, [consumer]).catch((error: unknown) => {
+async function deleteOthers(
+  { input, cloud }: Place,
+  consumer: Consumer,
+  used: CredentialKey,
+  replaced: CredentialKey | undefined,
+): Promise<void> {
+  const all = await applicationCredentials(cloud, input.cluster, [consumer]).catch((error: unknown) => {
     // Where nobody may list them, no apply has made one.
-    if (error instanceof Refusal && [403, 404].includes(error.status)) return [];
+    if (error instanceof Refusal && error.status === 403) return [];
     throw new Failure(
       `application credentials that ${consumer} no longer uses may still be valid, since they cannot be listed: ${messageOf(error)}. Apply again`,
     );
   });
-  for (const one of all.filter(({ id }) => id !== used.id)) {
+  const kept = all.find(({ id }) => id === used.id && id === replaced?.id);
+  if (kept !== undefined && (kept.access_rules ?? []).length === 0) say(withoutRules(kept.name));
+  const others = all.filter(({ id }) => id !== used.id);
+  const hasNamesake = others.length > 0 && (await clusterWith(cloud, input.cluster, input.port)).hasNamesake;
+  for (const one of others) {
+    if (hasNamesake && one.id !== replaced?.id) {
+      say(`the application credential ${one.name} stays, since another cluster is called ${input.cluster}`);
+      continue;
+    }
     await needOpentofu(`the application credential ${one.name}`);
     try {
       await deleteApplicationCredential(cloud, one.id);

@@ -21,7 +21,7 @@ import { LoginError } from "./openstack/login";
 import { usersOf } from "./openstack/network-users";
 import { createdAt, examine, type Footprint, footprintIn, livingClusters, mayPredate } from "./openstack/ownership";
 import { loginTo, type ProjectInput } from "./openstack/project";
-import { Refusal, unlessDenied } from "./openstack/refusal";
+import { unlessDenied } from "./openstack/refusal";
 import { removeVolumes } from "./openstack/volume-removal";
 import { waitFor } from "./wait";
 
@@ -187,11 +187,7 @@ const removeSecurityGroups = (cloud: OpenStack, cluster: string, { since }: Foot
 /** Only this program makes credentials with such names, so only a namesake of its own can have them too. */
 const removeCredentials = (cloud: OpenStack, cluster: string): Promise<Check> =>
   untilGone(SOON, "application credentials of the cluster", async () => {
-    const all = await applicationCredentials(cloud, cluster).catch((error: unknown) => {
-      // A Keystone without application credentials has none.
-      if (error instanceof Refusal && error.status === 404) return [];
-      throw error;
-    });
+    const all = await applicationCredentials(cloud, cluster);
     if (all.length > 0 && (await livingClusters(cloud, cluster)).length > 0) {
       for (const { name } of all)
         say(`application credential ${name} stays, since another cluster is called ${cluster}`);

@@ -59,11 +59,68 @@ test("a cloud controller that would give the same Services addresses has to go f
   expect(pools()).toEqual([]);
 });
 
-test("pools of others are not listed, so they stay", async () => {
-  await run(A);
-  expect(cluster.operator.calls.join("\n")).toContain(
-    "get ciliumloadbalancerippools.cilium.io --selector=app.kubernetes.io/managed-by=talos-openstack",
+const foreign = (kind: string, name: string, spec: object = {}) => ({ kind, metadata: { name }, spec });
+const service = (name: string, ip: string, annotations = {}) => ({
+  kind: "Service",
+  metadata: { name, namespace: "shop", annotations },
+  spec: { type: "LoadBalancer" },
+  status: { loadBalancer: { ingress: [{ ip }] } },
+});
+
+test("pools and announcements of others stay when the last address goes", async () => {
+  const others = [
+    foreign("CiliumLoadBalancerIPPool", "site"),
+    foreign("CiliumL2AnnouncementPolicy", "service-addresses"),
+  ];
+  cluster.objects.push(...others);
+  expect([(await run()).failure, cluster.objects]).toEqual([undefined, others]);
+});
+
+test.each([
+  ["CiliumLoadBalancerIPPool", A.name],
+  ["CiliumL2AnnouncementPolicy", "service-addresses"],
+])("a %s of others called %s is not overwritten", async (kind, name) => {
+  cluster.objects.push(foreign(kind, name));
+  expect((await run(A)).failure).toContain(`/${name}, which cloudProvider.loadBalancers would overwrite`);
+  expect(cluster.objects).toEqual([foreign(kind, name)]);
+});
+
+test.each([
+  ["MetalLB", {}],
+  ["a cloud controller that was removed", { "loadbalancer.openstack.org/load-balancer-id": "lb1" }],
+])("a Service keeps its address of %s until the operator lets it change", async (_, annotations) => {
+  cluster.objects.push(service("web", "192.0.2.70", annotations));
+  expect((await run(A)).failure).toMatch(
+    /which Cilium would replace: shop\/web \(192\.0\.2\.70\)\. .* FORCE_SERVICES="shop\/web" tofu apply$/,
   );
+  expect(pools()).toEqual([]);
+  cluster.operator.export({ FORCE_SERVICES: "shop/web" });
+  expect((await run(A)).failure).toBeUndefined();
+});
+
+test("Services with addresses of Cilium's own pools stop no apply", async () => {
+  const site = [{ cidr: "192.0.2.64/28" }, { start: "192.0.2.100", stop: "192.0.2.110" }, { cidr: "2001:db8::/120" }];
+  cluster.objects.push(foreign("CiliumLoadBalancerIPPool", "site", { blocks: site }));
+  cluster.objects.push(service("a", "192.0.2.70"), service("b", "192.0.2.105"), service("c", "2001:db8::5"));
+  expect((await run(A)).failure).toBeUndefined();
+  cluster.objects.push(service("d", A.address));
+  expect((await run(B)).failure).toBeUndefined();
+});
+
+test("a cloud controller of the operator's own stops the apply, unless it is said to make no load balancers", async () => {
+  const containers = [{ name: "it", image: "registry.k8s.io/provider-os/openstack-cloud-controller-manager:v1.35.0" }];
+  const other = { metadata: { name: "occm", namespace: "kube-system" }, spec: { template: { spec: { containers } } } };
+  cluster.answers.push(["get deployments,daemonsets --all-namespaces", JSON.stringify({ items: [other] })]);
+  expect((await run(A)).failure).toMatch(
+    /^the cloud controller kube-system\/occm .*FORCE_SERVICES="kube-system\/occm"/,
+  );
+  cluster.operator.export({ FORCE_SERVICES: "kube-system/occm" });
+  expect((await run(A)).failure).toBeUndefined();
+});
+
+test("Services that cannot be listed are not taken for none", async () => {
+  cluster.answers.push(["get services", { status: 1, stderr: "EOF" }]);
+  expect([(await run(A)).failure, pools()]).toEqual([expect.stringContaining("cannot be listed: EOF"), []]);
 });
 
 test("a Cilium that does not run is named", async () => {

@@ -158,6 +158,7 @@ test("a login that cannot make credentials is told to give one", async () => {
 
 test("a given credential is used as it is, and none is made", async () => {
   const auth = { application_credential_id: "given", application_credential_secret: 'a"b' };
+  cloud.grants.set("given", { roles: [{ id: "r1", name: "member" }] });
   cluster.operator.write("own.yaml", JSON.stringify({ clouds: { openstack: { auth } } }));
   expect((await run({ volumes: { ...volumes(), credentialsFile: "own.yaml" } })).failure).toBeUndefined();
   expect(conf()).toContain('application-credential-id = "given"\napplication-credential-secret = "a\\"b"\n');

@@ -101,6 +101,10 @@ export interface StubResponse {
   readonly text: string;
 }
 
+interface WithCredential {
+  readonly application_credential?: { readonly id?: string; readonly roles?: readonly { readonly id: string }[] };
+}
+
 type Answerer = (url: string, method: string, headers: IncomingHttpHeaders) => unknown;
 
 const reply = (status: number, text = "", headers: StubResponse["headers"] = {}): StubResponse => ({
@@ -134,6 +138,8 @@ export class CloudStub extends LoopbackServer {
     { id: "r0", name: "admin" },
     { id: "r1", name: "member" },
   ];
+  /** Project and roles of application credentials, by ID, where they are not those of every login. New ones enter themselves. */
+  public readonly grants = new Map<string, { readonly project?: object; readonly roles?: readonly object[] }>();
   /** Whether the login is an application credential that must not create others. */
   public isRestricted = false;
   /** By how many seconds the cloud's clock is ahead. */
@@ -166,6 +172,7 @@ export class CloudStub extends LoopbackServer {
     if (path === "/identity/v3/auth/tokens") return this.login(body);
     if (path.startsWith("/s3/")) return this.keep(method, target, headers, body);
     const found = given ?? WELL[path];
+    if (method === "POST" && path.endsWith("/application_credentials")) this.grant(body, found);
     return reply(found === undefined ? 404 : 200, JSON.stringify(found ?? { message: "nothing is here" }));
   }
 
@@ -174,12 +181,22 @@ export class CloudStub extends LoopbackServer {
     response.writeHead(status, headers).end(text);
   }
 
+  /** Keystone gives a new application credential the roles that are asked for, or all if none are. */
+  private grant(request: string, response: unknown): void {
+    const id = (response as WithCredential | undefined)?.application_credential?.id;
+    const asked = (JSON.parse(request) as WithCredential).application_credential?.roles ?? [];
+    const roles = this.roles.filter((role) => asked.length === 0 || asked.some((one) => one.id === role.id));
+    if (id !== undefined) this.grants.set(id, { roles });
+  }
+
   private login(body: string): StubResponse {
-    this.logins.push(JSON.parse(body));
+    const asked = JSON.parse(body) as { readonly auth?: { readonly identity?: WithCredential } };
+    this.logins.push(asked);
     const token = {
       project: PROJECT,
       user: { id: "u1", name: "ops" },
       roles: this.roles,
+      ...this.grants.get(asked.auth?.identity?.application_credential?.id ?? ""),
       ...(this.isRestricted ? { application_credential: { id: "a1", name: "ci", restricted: true } } : {}),
       issued_at: new Date(this.now() + this.clock * 1000).toISOString(),
       expires_at: new Date(this.now() + (this.clock + 600) * 1000).toISOString(),

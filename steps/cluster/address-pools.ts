@@ -1,3 +1,4 @@
+import { BlockList, isIP } from "node:net";
 import type { Json } from "../../constructs/config/json";
 import type { KubernetesObject } from "./kubernetes";
 
@@ -18,7 +19,9 @@ export interface ServiceAddress {
 
 /** Fields of a pool that are read. */
 export interface AddressPool extends KubernetesObject {
-  readonly spec: { readonly blocks?: readonly { readonly cidr?: string }[] };
+  readonly spec: {
+    readonly blocks?: readonly { readonly cidr?: string; readonly start?: string; readonly stop?: string }[];
+  };
 }
 
 /** The pool of one address. */
@@ -31,6 +34,19 @@ export const poolOf = (
   metadata: { name, labels: { ...labels }, annotations: floatingIp === "" ? {} : { [FLOATING_IP]: floatingIp } },
   spec: { blocks: [{ cidr: `${address}/32` }] },
 });
+
+/** True if an address is in one of the pools. */
+export function isInPools(pools: readonly AddressPool[], address: string): boolean {
+  const family = isIP(address) === 6 ? "ipv6" : "ipv4";
+  const list = new BlockList();
+  for (const { cidr = "", start = "", stop = start } of pools.flatMap(({ spec }) => spec.blocks ?? [])) {
+    const [first = "", prefix] = (cidr || start).split("/");
+    if (isIP(first) === 0 || isIP(first) !== isIP(address)) continue;
+    if (prefix === undefined) list.addRange(first, stop || first, family);
+    else list.addSubnet(first, Number(prefix), family);
+  }
+  return list.check(address, family);
+}
 
 /** Floating IP of a Service's address; undefined if it has none. */
 export const floatingIpOf = (pools: readonly AddressPool[], address: string): string | undefined =>

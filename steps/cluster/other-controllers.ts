@@ -1,9 +1,11 @@
 /** Programs of others in a running cluster that do what `cloudProvider` would do, too. */
-import { type Answer, known } from "../answer";
+import { isOwned, OWNED_SELECTOR } from "../../constructs/machine/owned";
 import { Failure, say } from "../operator";
 import { listed } from "../wait";
+import { type AddressPool, isInPools, POOLS } from "./address-pools";
 import type { Cluster } from "./cluster";
-import { idOf, type Kubernetes, type KubernetesObject } from "./kubernetes";
+import { customObjects } from "./foreign-objects";
+import { idOf, type KubernetesObject } from "./kubernetes";
 import { SERVED, type Service } from "./service-balancers";
 import { workloadsWith } from "./workloads";
 
@@ -35,38 +37,69 @@ export async function refuseSecond(
   );
 }
 
-/** Services that the cloud controller would serve as soon as it runs, with the address that another program has given them. */
-async function unserved(kubernetes: Kubernetes): Promise<Answer<ReadonlyMap<string, string>>> {
-  const all = await kubernetes.list<Service>(["services", "--all-namespaces"]);
-  if (!all.known) return all;
-  const wanted = all.value.filter(
-    ({ metadata, spec }) =>
-      spec.type === "LoadBalancer" &&
-      spec.loadBalancerClass === undefined &&
-      metadata.annotations?.[SERVED] === undefined,
+/** Refuses to add a snapshot controller beside another one, whose definitions of resources it would overwrite, too. */
+export async function refuseSecondSnapshotter(
+  { kubernetes }: Cluster,
+  own: readonly KubernetesObject[],
+): Promise<void> {
+  const wanted = own.find(
+    ({ metadata }) => metadata.name === "snapshot-controller" && metadata.namespace !== undefined,
   );
-  return known(
-    new Map(
-      wanted.map((one) => {
-        const [first] = one.status?.loadBalancer?.ingress ?? [];
-        return [idOf(one), first?.ip ?? first?.hostname ?? ""];
-      }),
-    ),
+  if (wanted === undefined) return;
+  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, "snapshot-controller"));
+  const [other] = all;
+  if (other === undefined || all.some((one) => idOf(one) === idOf(wanted))) return;
+  throw new Failure(
+    `the cluster already has a snapshot controller, ${idOf(other)}: set cloudProvider.volumes.snapshotController to false, then apply again`,
   );
 }
 
-/** Refuses to take over Services of another program, whose clients know their addresses. FORCE_SERVICES names those that may change. */
-export async function refuseServed({ kubernetes }: Cluster): Promise<void> {
-  const all = await listed("the Services of the cluster", () => unserved(kubernetes));
-  const allowed = (process.env["FORCE_SERVICES"] ?? "").split(/\s+/);
-  const served = [...all].filter(([name, address]) => address !== "" && !allowed.includes(name));
+const forced = (): readonly string[] => (process.env["FORCE_SERVICES"] ?? "").split(/\s+/);
+
+const forcing = (names: readonly string[]): string => `FORCE_SERVICES="${[...forced(), ...names].join(" ").trim()}"`;
+
+/**
+ * Refuses to take over Services of another program, whose clients know their addresses. FORCE_SERVICES names those that may change.
+ *
+ * The cloud controller keeps the load balancers that one of its kind has made. Cilium takes every address outside of its pools from
+ * a Service without a class: `stripOrImportIngresses` in https://github.com/cilium/cilium/blob/main/operator/pkg/lbipam/lbipam.go
+ */
+export async function refuseServed(
+  { kubernetes }: Cluster,
+  program: "cloud-controller" | "cilium",
+  pools: readonly AddressPool[] = [],
+): Promise<void> {
+  const isCilium = program === "cilium";
+  const all = await listed("the Services of the cluster", () =>
+    kubernetes.list<Service>(["services", "--all-namespaces"]),
+  );
+  const services = all
+    .filter(({ spec }) => spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined)
+    .filter(({ metadata }) => isCilium || metadata.annotations?.[SERVED] === undefined)
+    .map((one) => {
+      const [first] = one.status?.loadBalancer?.ingress ?? [];
+      return { name: idOf(one), address: first?.ip ?? first?.hostname ?? "" };
+    })
+    .filter(({ address }) => !isInPools(pools, address));
+  const served = services.filter(({ name, address }) => address !== "" && !forced().includes(name));
   if (served.length > 0) {
-    const words = served.map(([name, address]) => `${name} (${address})`).join(", ");
+    const words = served.map(({ name, address }) => `${name} (${address})`).join(", ");
+    const [who, how] = isCilium ? ["Cilium", ""] : ["the cloud controller", " which for Cilium is 'addresses: 0',"];
     throw new Failure(
-      `another program has given addresses to Services, which the cloud controller would replace: ${words}. To keep them, remove cloudProvider.loadBalancers from the cluster file; to let them change, remove that program first, which for Cilium is 'addresses: 0', then: FORCE_SERVICES="${served.map(([name]) => name).join(" ")}" tofu apply`,
+      `another program has given addresses to Services, which ${who} would replace: ${words}. To keep them, remove cloudProvider.loadBalancers from the cluster file; to let them change, remove that program first,${how} then: ${forcing(served.map(({ name }) => name))} tofu apply`,
     );
   }
-  if (all.size > 0) say(`these Services get load balancers now: ${[...all.keys()].join(", ")}`);
+  const names = services.map(({ name }) => name).join(", ");
+  if (names !== "") say(`these Services get ${isCilium ? "addresses" : "load balancers"} now: ${names}`);
+}
+
+/** Refuses to start the cloud controller while Cilium gives Services the addresses of an earlier apply. */
+export async function refuseAddressPools(cluster: Cluster): Promise<void> {
+  const pools = await customObjects(cluster, "the address pools of Cilium", POOLS);
+  if (!pools.some(({ metadata }) => isOwned(metadata.labels))) return;
+  throw new Failure(
+    `Cilium still gives Services the addresses of an earlier apply: run 'kubectl delete ${POOLS} --selector=${OWNED_SELECTOR}', then apply again`,
+  );
 }
 
 /** Refuses to give addresses to Services while the cloud controller of an earlier apply does so, too. */
@@ -75,5 +108,16 @@ export async function refuseCloudController({ kubernetes }: Cluster): Promise<vo
   if ((await listed("the programs of the cluster", find)) === undefined) return;
   throw new Failure(
     "the cloud controller of an earlier apply still runs: set the type of its Services to ClusterIP, wait until their load balancers are deleted, run 'kubectl delete namespace cloud-controller', apply again, and set the type back",
+  );
+}
+
+/** The same for a cloud controller of the operator's own. Only its Secret says whether it makes load balancers, so the operator may. */
+export async function refuseForeignCloudController({ kubernetes }: Cluster): Promise<void> {
+  const [image] = PROGRAMS["cloud-controller"];
+  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, image));
+  const other = all.map(idOf).find((name) => !forced().includes(name));
+  if (other === undefined) return;
+  throw new Failure(
+    `the cloud controller ${other} would give addresses to the same Services as Cilium: remove it, or cloudProvider.loadBalancers from the cluster file, then apply again. If it makes no load balancers: ${forcing([other])} tofu apply`,
   );
 }

@@ -6,6 +6,7 @@ import { Failure, say } from "../operator";
 import { listed } from "../wait";
 import { applyObjects } from "./apply";
 import type { Cluster } from "./cluster";
+import { customObjects } from "./foreign-objects";
 import type { KubernetesObject } from "./kubernetes";
 
 /** Fields of a StorageClass that an apply reads. */
@@ -14,6 +15,8 @@ export interface StorageClass extends KubernetesObject {
   readonly parameters?: unknown;
   readonly reclaimPolicy?: string;
   readonly allowedTopologies?: unknown;
+  /** Only of a VolumeSnapshotClass. */
+  readonly driver?: string;
 }
 
 interface Claim extends KubernetesObject {
@@ -32,6 +35,8 @@ const isDefault = ({ metadata: { annotations = {} } }: KubernetesObject): boolea
  */
 export async function applyClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {
   const { kubernetes } = cluster;
+  // Minutes may have passed since the first look.
+  await refuseForeignClasses(cluster, classes);
   const present = await storageClasses(cluster);
   const wantedFor = ({ metadata: { name } }: StorageClass) =>
     classes.find(({ kind, metadata }) => kind === "StorageClass" && metadata.name === name);
@@ -40,11 +45,6 @@ export async function applyClasses(cluster: Cluster, classes: readonly StorageCl
   for (const one of present) {
     const wanted = wantedFor(one);
     const isOurs = isOwned(one.metadata.labels);
-    if (wanted !== undefined && !isOurs) {
-      throw new Failure(
-        `the cluster already has a StorageClass ${one.metadata.name} of somebody else: delete it, which keeps its volumes, or rename that of cloudProvider.volumes.classes; then apply again`,
-      );
-    }
     // Kubernetes allows no change of what a class says about new volumes.
     const fixed = ({ parameters, reclaimPolicy, allowedTopologies }: StorageClass) => [
       parameters,
@@ -66,6 +66,40 @@ export async function applyClasses(cluster: Cluster, classes: readonly StorageCl
 
 const storageClasses = ({ kubernetes }: Cluster) =>
   listed("the StorageClasses", () => kubernetes.list<StorageClass>(["storageclass"]));
+
+/** Marks the class of snapshots that name none; with two for one driver, such snapshots fail. */
+const DEFAULT_OF_SNAPSHOTS = "snapshot.storage.kubernetes.io/is-default-class";
+
+/** Refuses to overwrite a class of somebody else, or to add a second default class of snapshots. */
+export async function refuseForeignClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {
+  const takenAmong = (kind: string, present: readonly StorageClass[]) =>
+    present.find(
+      ({ metadata: { name, labels } }) =>
+        !isOwned(labels) && classes.some((one) => one.kind === kind && one.metadata.name === name),
+    )?.metadata.name;
+  const ofVolumes = takenAmong("StorageClass", await storageClasses(cluster));
+  if (ofVolumes !== undefined) {
+    throw new Failure(
+      `the cluster already has a StorageClass ${ofVolumes} of somebody else: delete it, which keeps its volumes, or rename that of cloudProvider.volumes.classes; then apply again`,
+    );
+  }
+  const present = await customObjects<StorageClass>(cluster, "the VolumeSnapshotClasses", "volumesnapshotclass");
+  const ofSnapshots = takenAmong("VolumeSnapshotClass", present);
+  if (ofSnapshots !== undefined) {
+    throw new Failure(
+      `the cluster already has a VolumeSnapshotClass ${ofSnapshots} of somebody else: create it again with another name and delete this one, which keeps its snapshots; then apply again`,
+    );
+  }
+  const own = classes.find(({ kind }) => kind === "VolumeSnapshotClass");
+  if (own === undefined || present.some(({ metadata }) => metadata.name === own.metadata.name)) return;
+  const other = present.find(
+    ({ driver, metadata }) => driver === own.driver && metadata.annotations?.[DEFAULT_OF_SNAPSHOTS] === "true",
+  )?.metadata.name;
+  if (other === undefined) return;
+  throw new Failure(
+    `snapshots without a class use the VolumeSnapshotClass ${other}, and would fail with ${own.metadata.name} of cloudProvider.volumes as a second default: run 'kubectl annotate volumesnapshotclass ${other} ${DEFAULT_OF_SNAPSHOTS}=false --overwrite', then apply again`,
+  );
+}
 
 /** Refuses to move new claims to another storage than those of today. */
 export async function refuseSecondDefault(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {

@@ -9,6 +9,10 @@ export type Consumer = "cloud-controller" | "cinder-csi";
 export interface ApplicationCredential {
   readonly id: string;
   readonly name: string;
+  /** Only in a list. */
+  readonly roles?: readonly { readonly name: string }[] | undefined;
+  /** Only in a list, and only if it has some. */
+  readonly access_rules?: readonly AccessRule[] | undefined;
 }
 
 /** New application credential. Keystone never shows its secret again. */
@@ -26,7 +30,7 @@ export interface AccessRule {
 
 /** Rights of an application credential. */
 export interface Rights {
-  /** IDs of roles. */
+  /** IDs of roles; Keystone takes an empty list for all roles of the login. */
   readonly roles: readonly string[];
   /** @default - every request that the roles allow */
   readonly rules?: readonly AccessRule[];
@@ -50,16 +54,20 @@ export async function applicationCredentials(
   cluster: string,
   consumers: readonly Consumer[] = ["cloud-controller", "cinder-csi"],
 ): Promise<readonly ApplicationCredential[]> {
-  const all = await cloud.list<ApplicationCredential & { readonly project_id: string }>(
-    ...(["identity", pathOf(cloud), "application_credentials"] as const),
-  );
+  const all = await cloud
+    .list<ApplicationCredential & { readonly project_id: string }>("identity", pathOf(cloud), "application_credentials")
+    .catch((error: unknown) => {
+      // A Keystone without application credentials has none.
+      if (error instanceof Refusal && error.status === 404) return [];
+      throw error;
+    });
   const begins = consumers.map((consumer) => beginOf(cloud, cluster, consumer));
   return all
     .filter(({ project_id: project }) => project === cloud.project.id)
     .filter(({ name }) =>
       begins.some((begin) => name.startsWith(begin) && /^[0-9a-f]{8}$/.test(name.slice(begin.length))),
     )
-    .map(({ id, name }) => ({ id, name }));
+    .map(({ id, name, roles, access_rules }) => ({ id, name, roles, access_rules }));
 }
 
 /** Creates an application credential, which cannot create or delete others. */

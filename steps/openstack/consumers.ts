@@ -1,15 +1,15 @@
+import { Failure, say } from "../operator";
 import {
   type AccessRule,
   type Consumer,
   createApplicationCredential,
   deleteApplicationCredential,
   type NewApplicationCredential,
-  type Rights,
 } from "./application-credentials";
 import { OpenStack } from "./client";
 import type { Credentials } from "./clouds";
 import { LoginError } from "./login";
-import { Refusal } from "./refusal";
+import { isDenied } from "./refusal";
 
 /** ID and secret of an application credential. */
 export type CredentialKey = Pick<NewApplicationCredential, "id" | "secret">;
@@ -17,6 +17,8 @@ export type CredentialKey = Pick<NewApplicationCredential, "id" | "secret">;
 interface Needs {
   /** Roles by their usual names; the login may lack some of them. */
   readonly roles: readonly string[];
+  /** Those of them that it needs with the default policies of OpenStack. */
+  readonly required: readonly string[];
   /** Requests by service: methods and path, as patterns of Keystone. */
   readonly requests: Readonly<Record<string, readonly (readonly [methods: string, path: string])[]>>;
   /** A request to each service that must be there, which tests a new credential. What it asks for need not exist. */
@@ -33,6 +35,7 @@ const EVERYTHING = [["GET POST PUT DELETE", "/**"]] as const;
 const NEEDS: Readonly<Record<Consumer, Needs>> = {
   "cloud-controller": {
     roles: ["member", "_member_", "load-balancer_member"],
+    required: ["member", "load-balancer_member"],
     requests: {
       "load-balancer": EVERYTHING,
       network: [
@@ -49,6 +52,7 @@ const NEEDS: Readonly<Record<Consumer, Needs>> = {
   "cinder-csi": {
     // Cinder and Nova ask Barbican for the keys of encrypted volumes, with the rights of the caller.
     roles: ["member", "_member_", "creator"],
+    required: ["member"],
     requests: {
       volumev3: EVERYTHING,
       compute: [
@@ -65,37 +69,119 @@ const NEEDS: Readonly<Record<Consumer, Needs>> = {
   },
 };
 
+/** A credential that a program cannot get, or must not get. */
+export class UnfitCredential extends Failure {
+  public readonly text: string;
+  public readonly remedy: string;
+
+  public constructor(text: string, remedy: string) {
+    super(`${text}: ${remedy}; then apply again`);
+    this.text = text;
+    this.remedy = remedy;
+  }
+}
+
+type Roles = readonly { readonly name: string }[];
+
+/** Roles that count in every project by the default policies, which ignore the case. */
+const isAdmin = ({ name }: Roles[number]): boolean =>
+  ["admin", "load-balancer_admin", "service"].includes(name.toLowerCase());
+
+/** Name of a role that never goes into a cluster; undefined if there is none. */
+export const adminRoleOf = (roles: Roles): string | undefined => roles.find(isAdmin)?.name;
+
+/** False for roles that pass every test, since these only read, and can do nothing else. */
+export const mayWrite = (roles: Roles): boolean => roles.some(({ name }) => name.toLowerCase() !== "reader");
+
+/** Roles that a program needs with the default policies of OpenStack. */
+export const usualRoles = (consumer: Consumer): readonly string[] => NEEDS[consumer].required;
+
+const namesOf = (roles: Roles): string => roles.map(({ name }) => name).join(", ");
+
+function askForRoles(cloud: OpenStack, consumer: Consumer): string {
+  const missing = usualRoles(consumer).filter((role) => !cloud.roles.some(({ name }) => name.toLowerCase() === role));
+  const wanted = missing.length === 0 ? "a role that may do this" : `the role ${missing.join(" and the role ")}`;
+  return `ask the cloud's operator for ${wanted} in project ${cloud.project.name}`;
+}
+
 /**
- * Creates an application credential with the least rights that the cloud can grant.
+ * Roles of the login that a program may get.
+ *
+ * @throws {UnfitCredential} if they are of no use to it
+ */
+export function grantableRoles(cloud: OpenStack, consumer: Consumer): OpenStack["roles"] {
+  const roles = cloud.roles.filter((role) => !isAdmin(role));
+  if (mayWrite(roles)) return roles;
+  throw new UnfitCredential(
+    `this login has only the roles ${namesOf(cloud.roles)}, and ${consumer} needs one that may write and is not an administrator's`,
+    askForRoles(cloud, consumer),
+  );
+}
+
+/** The first test request of a program that the cloud denies to a login; undefined if it denies none. */
+export async function denialOf(login: OpenStack, consumer: Consumer): Promise<string | undefined> {
+  try {
+    for (const [service, path] of NEEDS[consumer].tests) await login.find(service, path);
+    return undefined;
+  } catch (error) {
+    if (isDenied(error)) return error.message;
+    throw error;
+  }
+}
+
+/**
+ * Creates an application credential with the least rights that the cloud can grant, and warns if these are more than the usual ones.
  *
  * A cloud may lack the usual roles, and its services may refuse every credential with access rules: they have to know their own
  * type in the catalogue. https://docs.openstack.org/keystone/latest/user/application_credentials.html#access-rules
  *
- * @throws {Failure} if the credential cannot use the services
+ * @throws {UnfitCredential} if only an administrator could use the services
  */
 export async function leastCredential(
   cloud: OpenStack,
   cluster: string,
   consumer: Consumer,
 ): Promise<NewApplicationCredential> {
-  const { roles, tests } = NEEDS[consumer];
-  const usual = cloud.roles.filter(({ name }) => roles.includes(name.toLowerCase())).map(({ id }) => id);
-  const all = cloud.roles.map(({ id }) => id);
-  const few = usual.length === 0 ? all : usual;
-  const attempts: readonly Rights[] = [{ roles: few, rules: rulesOf(cloud, consumer) }, { roles: few }, { roles: all }];
-  for (const [i, rights] of attempts.entries()) {
-    const made = await createApplicationCredential(cloud, cluster, consumer, rights);
-    try {
-      const test = await loginWith(cloud.credentials, made);
-      for (const [service, path] of tests) await test.find(service, path);
-      return made;
-    } catch (error) {
-      await deleteApplicationCredential(cloud, made.id);
-      const isRefused = error instanceof Refusal && [401, 403].includes(error.status);
-      if (!isRefused || i === attempts.length - 1) throw error;
+  const all = grantableRoles(cloud, consumer);
+  const usual = all.filter(({ name }) => NEEDS[consumer].roles.includes(name.toLowerCase()));
+  let denial = "the login has none of the usual ones";
+  for (const roles of usual.length === 0 || usual.length === all.length ? [all] : [usual, all]) {
+    const forRoles = denial;
+    for (const rules of [{ rules: rulesOf(cloud, consumer) }, {}]) {
+      const rights = { roles: roles.map(({ id }) => id), ...rules };
+      const made = await createApplicationCredential(cloud, cluster, consumer, rights);
+      const denied = await tryNew(cloud, consumer, made);
+      if (denied === undefined) {
+        if (roles.length > usual.length) say(`warning: ${made.name} has the roles ${namesOf(roles)}: ${forRoles}`);
+        if (!("rules" in rules)) say(`${withoutRules(made.name)}. With them, it was refused: ${denial}`);
+        return made;
+      }
+      denial = denied;
     }
   }
-  throw new Error("no rights are left to try");
+  const admin = adminRoleOf(cloud.roles);
+  throw new UnfitCredential(
+    `with the roles ${namesOf(all)}, ${consumer} is refused (${denial})${admin === undefined ? "" : `, and the role ${admin} never goes into a cluster`}`,
+    askForRoles(cloud, consumer),
+  );
+}
+
+/** Warning about a credential without access rules. */
+export const withoutRules = (name: string): string =>
+  `warning: ${name} has no access rules, so it may do all that its roles allow, such as deleting servers`;
+
+/** Why a new credential cannot be used; undefined if it can. It is deleted unless it can. */
+async function tryNew(cloud: OpenStack, consumer: Consumer, made: CredentialKey): Promise<string | undefined> {
+  let isFit = false;
+  try {
+    const login = await loginWith(cloud.credentials, made);
+    const admin = adminRoleOf(login.roles);
+    const denial = admin === undefined ? await denialOf(login, consumer) : `one of them implies the role ${admin}`;
+    isFit = denial === undefined;
+    return denial;
+  } finally {
+    if (!isFit) await deleteApplicationCredential(cloud, made.id);
+  }
 }
 
 const rulesOf = (cloud: OpenStack, consumer: Consumer): readonly AccessRule[] =>
@@ -108,18 +194,21 @@ const rulesOf = (cloud: OpenStack, consumer: Consumer): readonly AccessRule[] =>
   );
 
 /** Logs in with an application credential, to the same cloud and region. */
-const loginWith = (credentials: Credentials, { id, secret }: CredentialKey): Promise<OpenStack> => {
+export const loginWith = (credentials: Credentials, { id, secret }: CredentialKey): Promise<OpenStack> => {
   const identity = { methods: ["application_credential"], application_credential: { id, secret } };
   return OpenStack.login({ ...credentials, login: { isToken: false, body: { auth: { identity } } }, overruling: [] });
 };
+
+/** True if Keystone has refused a credential. Any other failure says nothing about it. */
+export const isRejected = (error: unknown): error is LoginError =>
+  error instanceof LoginError && [401, 403, 404].includes(error.status ?? 0);
 
 /** True if an application credential still logs in to the project of `cloud`. */
 export async function stillWorks(cloud: OpenStack, key: CredentialKey): Promise<boolean> {
   try {
     return (await loginWith(cloud.credentials, key)).project.id === cloud.project.id;
   } catch (error) {
-    // Any other failure says nothing about the credential.
-    if (error instanceof LoginError && [401, 403, 404].includes(error.status ?? 0)) return false;
+    if (isRejected(error)) return false;
     throw error;
   }
 }

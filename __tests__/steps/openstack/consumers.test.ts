@@ -2,16 +2,20 @@ import { OpenStack } from "../../../steps/openstack/client";
 import { credentials } from "../../../steps/openstack/clouds";
 import { leastCredential, stillWorks } from "../../../steps/openstack/consumers";
 import { CloudStub } from "../../support/cloud-stub";
+import { Operator } from "../../support/operator";
 
 const PATH = "/identity/v3/users/u1/application_credentials";
 
 let stub: CloudStub;
+let operator: Operator;
 beforeEach(async () => {
   stub = await new CloudStub().start();
+  operator = new Operator();
   stub.answers.set(PATH, { application_credential: { id: "a", name: "n", secret: "s" } });
   stub.answers.set(`${PATH}/a`, {});
 });
 afterEach(() => {
+  operator.leave();
   stub.close();
 });
 
@@ -44,17 +48,63 @@ test("a credential has no role of administrators, and only the requests of its p
   expect(first?.rules).not.toContainEqual(expect.objectContaining({ service: "compute", path: "/**" }));
 });
 
+const make = (consumer: "cinder-csi" | "cloud-controller" = "cinder-csi") =>
+  operator.run(async () => {
+    await leastCredential(await login(), "demo", consumer);
+  });
+const rolesCalled = (...names: readonly string[]) => names.map((name) => ({ id: name, name }));
+const deletions = () => stub.requests.filter((request) => request === `DELETE ${PATH}/a`).length;
+
 // keystonemiddleware answers 401 if the service does not know its own type.
-test("where services refuse access rules, it has none; where roles are not enough, it has all of the login", async () => {
-  const answers = [401, 401];
-  stub.answers.set("/volume/volumes", () => answers.shift() ?? { volumes: [] });
-  await leastCredential(await login(), "demo", "cinder-csi");
-  expect(asked().map(({ roles, rules }) => [roles, rules === undefined])).toEqual([
-    [["r1"], false],
-    [["r1"], true],
-    [["r0", "r1"], true],
-  ]);
-  expect(stub.requests.filter((request) => request === `DELETE ${PATH}/a`)).toHaveLength(2);
+test("where a service refuses access rules, the credential has none, and a warning names the service", async () => {
+  stub.answers.set("/volume/volumes", () => (asked().at(-1)?.rules === undefined ? { volumes: [] } : 401));
+  expect((await make()).said).toMatch(
+    /^warning: n has no access rules, .* deleting servers\. With them, it was refused: GET volumev3\/volumes.*: 401 .*\n$/,
+  );
+  expect([asked().at(-1), deletions()]).toEqual([{ roles: ["r1"], rules: undefined }, 1]);
+});
+
+test("where the usual roles are not enough, it keeps its rules and gets the others but admin, with a warning", async () => {
+  stub.roles = rolesCalled("admin", "member", "storage");
+  stub.answers.set("/volume/volumes", () => (asked().at(-1)?.roles.includes("storage") ? { volumes: [] } : 403));
+  expect((await make()).said).toMatch(/^warning: n has the roles member, storage: GET volumev3\/volumes.*: 403 .*\n$/);
+  expect(asked().at(-1)).toEqual({ roles: ["member", "storage"], rules: expect.any(Array) as unknown });
+});
+
+test("a login without the usual roles hands on its others, with a warning", async () => {
+  stub.roles = rolesCalled("admin", "tenant");
+  expect((await make()).said).toBe("warning: n has the roles tenant: the login has none of the usual ones\n");
+});
+
+test.each(["admin", "Admin", "load-balancer_admin"])(
+  "where only %s would do, no credential is left, and the missing role is named",
+  async (admin) => {
+    stub.roles = rolesCalled(admin, "member", "reader");
+    stub.answers.set("/lb/v2.0/lbaas/loadbalancers", () => (asked().at(-1)?.roles.includes(admin) ? undefined : 403));
+    expect((await make("cloud-controller")).failure).toContain(
+      `and the role ${admin} never goes into a cluster: ask the cloud's operator for the role load-balancer_member in project prod`,
+    );
+    expect(asked().flatMap(({ roles }) => roles)).not.toContain(admin);
+    expect(deletions()).toBe(asked().length);
+  },
+);
+
+test.each([[["admin"]], [["admin", "reader"]]])("a login with only the roles %j makes no credential", async (names) => {
+  stub.roles = rolesCalled(...names);
+  expect((await make()).failure).toMatch(/^this login has only the roles admin.* for the role member in project prod/);
+  expect(asked()).toEqual([]);
+});
+
+test("a credential whose role implies admin is deleted", async () => {
+  stub.answers.set("/identity/v3/auth/tokens", () => void stub.grants.delete("a"));
+  expect((await make()).failure).toContain("one of them implies the role admin");
+  expect(deletions()).toBe(asked().length);
+});
+
+test("a service that fails costs no access rules", async () => {
+  stub.answers.set("/volume/volumes", 503);
+  expect((await make()).failure).toContain(": 503 ");
+  expect([asked().length, deletions()]).toEqual([1, 1]);
 });
 
 test("a credential that Keystone refuses no longer works; without an answer, that is unknown", async () => {

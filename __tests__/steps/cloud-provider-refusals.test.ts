@@ -1,0 +1,236 @@
+import { cinderCsi, cloudController, volumeClasses } from "../../constructs/machine/cloud-provider";
+import { OWNED } from "../../constructs/machine/owned";
+import { cloudProvider } from "../../steps/cloud-provider";
+import { CloudStub } from "../support/cloud-stub";
+import { FakeCluster, type FakeObject } from "../support/fake-cluster";
+import { KubernetesInCloud } from "../support/kubernetes-in-cloud";
+import { refusal } from "../support/operator";
+import { config } from "../support/synth";
+
+const PATH = "/identity/v3/users/u1/application_credentials";
+const [ADMIN, MEMBER] = [
+  { id: "r0", name: "admin" },
+  { id: "r1", name: "member" },
+];
+const RESOLVED = config({
+  network: { create: { externalNetwork: "public" } },
+  cloudProvider: { loadBalancers: {}, volumes: {} },
+});
+
+let cluster: FakeCluster;
+let stub: CloudStub;
+let cloud: KubernetesInCloud;
+beforeEach(async () => {
+  cluster = new FakeCluster();
+  stub = await new CloudStub().start();
+  cluster.operator.export(stub.environment);
+  cloud = new KubernetesInCloud(stub);
+  cloud.add("securityGroups", { id: "group", name: "demo-nodes", description: "" });
+  cloud.addServer("node", "home", "home-subnet", "10.0.0.20", ["group"]);
+  let made = 0;
+  stub.answers.set(PATH, (_url: string, method: string) => {
+    if (method === "GET") return { application_credentials: cloud.rows.credentials };
+    const { application_credential: asked } = JSON.parse(stub.bodies.at(-1) ?? "") as Record<string, object>;
+    const row = { ...asked, id: `c${++made}`, project_id: "p1" };
+    cloud.add("credentials", row);
+    return { application_credential: { ...row, secret: "hunter2" } };
+  });
+});
+afterEach(() => {
+  stub.close();
+  cluster.operator.leave();
+});
+
+const loadBalancers = {
+  objects: JSON.stringify(cloudController(RESOLVED)),
+  credentialsFile: "",
+  floatingIpPool: "",
+  floatingSubnet: "",
+  provider: "amphora" as const,
+  flavor: "",
+  zone: "",
+};
+const volumes = {
+  objects: JSON.stringify(cinderCsi(RESOLVED)),
+  credentialsFile: "",
+  classes: JSON.stringify(volumeClasses(RESOLVED)),
+  isPaired: false,
+};
+const apply = (changes: Partial<Parameters<typeof cloudProvider>[0]>) =>
+  cluster.operator.run(() =>
+    cloudProvider({
+      ...{ ...cluster.input, cloud: "", region: "", endpoints: {}, project: "p1", port: "node-port" },
+      ...{ trustedCAs: "", rights: 1, renewal: 0, seconds: 60, ...changes },
+    }),
+  );
+
+/** ID of the credential in the Secret. */
+function inSecret(): string | undefined {
+  const data = cluster.object("secret", "cloud")?.["data"] as Readonly<Record<string, string>> | undefined;
+  return /credential-id = "(.*)"/.exec(Buffer.from(data?.["cloud.conf"] ?? "", "base64").toString())?.[1];
+}
+const inKeystone = () => cloud.rows.credentials.map(({ id }) => id);
+
+describe("a credentialsFile", () => {
+  const given = () => {
+    const auth = { application_credential_id: "given", application_credential_secret: "swordfish" };
+    const credentialsFile = cluster.operator.write("own.yaml", JSON.stringify({ clouds: { own: { auth } } }));
+    return { ...volumes, credentialsFile };
+  };
+  const loginGets = (status: number) => () =>
+    stub.answers.set("/identity/v3/auth/tokens", () => (stub.bodies.at(-1)?.includes("given") ? status : undefined));
+  beforeEach(() => {
+    stub.grants.set("given", { roles: [MEMBER] });
+  });
+
+  test.each<[string, () => unknown]>([
+    ["cannot log in", loginGets(401)],
+    [": 503 ", loginGets(503)],
+    ["is for project test (p2)", () => stub.grants.set("given", { project: { id: "p2", name: "test" } })],
+    ["has the role admin", () => stub.grants.set("given", { roles: [MEMBER, ADMIN] })],
+    ["has no role that may create anything", () => stub.grants.set("given", { roles: [{ name: "reader" }] })],
+    ["is refused (GET volumev3/volumes", () => stub.answers.set("/volume/volumes", 403)],
+  ])("does not replace the credential that works if the apply says: %s", async (text, arrange) => {
+    await apply({ volumes });
+    arrange();
+    const { failure, said } = await apply({ volumes: given() });
+    expect([failure, inSecret(), inKeystone()]).toEqual([expect.stringContaining(text), "c1", ["c1"]]);
+    expect(`${said} ${failure}`).not.toContain("swordfish");
+  });
+
+  test("replaces it if it works", async () => {
+    await apply({ volumes });
+    expect([(await apply({ volumes: given() })).failure, inSecret(), inKeystone()]).toEqual([undefined, "given", []]);
+  });
+
+  test("of one program is tried before the other program is installed", async () => {
+    loginGets(401)();
+    expect((await apply({ loadBalancers, volumes: given() })).failure).toContain("cannot log in");
+    expect([cluster.objects, inKeystone()]).toEqual([[], []]);
+  });
+});
+
+describe("the credential of an earlier apply", () => {
+  beforeEach(() => apply({ volumes }));
+
+  test("is kept without a word if it has the usual rights", async () => {
+    expect([await apply({ volumes }), inSecret()]).toEqual([{ said: "", failure: undefined }, "c1"]);
+  });
+
+  test("is replaced and deleted if it has the role admin", async () => {
+    stub.grants.set("c1", { roles: [ADMIN, MEMBER] });
+    expect((await apply({ volumes })).said).toContain("c1 of cinder-csi has the role admin, and must be replaced");
+    expect([inSecret(), inKeystone()]).toEqual(["c2", ["c2"]]);
+  });
+
+  test("fails the apply if it has the role admin and no other role works", async () => {
+    stub.grants.set("c1", { roles: [ADMIN] });
+    stub.roles = [ADMIN];
+    expect((await apply({ volumes })).failure).toContain("ask the cloud's operator for the role member");
+  });
+
+  test("is kept with a warning if it has no access rules", async () => {
+    cloud.change("credentials", "c1", { access_rules: undefined });
+    expect((await apply({ volumes })).said).toMatch(/^warning: demo\/cinder-csi-north-\w+ has no access rules/);
+  });
+
+  test("is the only one that a renewal deletes while another cluster of this program has the name", async () => {
+    cloud.add("securityGroups", { id: "twin", name: "demo-nodes", description: "" });
+    cloud.addServer("other", "theirs", "theirs-subnet", "10.9.0.5", ["twin"]);
+    cloud.add("credentials", { id: "theirs", name: "demo/cinder-csi-north-0123abcd", project_id: "p1" });
+    await apply({ volumes, renewal: 1 });
+    expect(inKeystone()).toEqual(["theirs", "c2"]);
+  });
+});
+
+describe("the first installation of the cloud controller", () => {
+  const balancer = (name: string, network: string, member?: string) => {
+    cloud.add("loadBalancers", { id: name, name: `kube_service_${name}_shop_web`, vip_network_id: network });
+    if (member !== undefined) cloud.addMembers(name, `${network}-subnet`, member);
+  };
+
+  test.each(["theirs", "home"])("stops at a load balancer of a living namesake in the network %s", async (network) => {
+    cloud.addServer("other", network, `${network}-subnet`, "10.0.0.99");
+    balancer("demo", network, "10.0.0.99");
+    expect((await apply({ loadBalancers })).failure).toContain("would take them over: kube_service_demo_shop_web.");
+    expect([cluster.objects, inKeystone()]).toEqual([[], []]);
+  });
+
+  test.each([
+    ["its own nodes", "demo", "home", "10.0.0.20"],
+    ["a namesake whose servers are gone", "demo", "theirs", "10.0.0.99"],
+    ["demo2", "demo2", "theirs", undefined],
+    ["demo-2", "demo-2", "theirs", undefined],
+  ])("goes on beside a load balancer of %s", async (_, name, network, member) => {
+    balancer(name, network, member);
+    expect((await apply({ loadBalancers })).failure).toBeUndefined();
+  });
+
+  test.each([
+    [403, "Ask the cloud's operator for the role load-balancer_member, then apply again"],
+    [503, ". Apply again"],
+  ])("stops if Octavia answers %i", async (status, advice) => {
+    stub.answers.set("/lb/v2.0/lbaas/loadbalancers", status);
+    expect([(await apply({ loadBalancers })).failure, cluster.objects]).toEqual([expect.stringContaining(advice), []]);
+  });
+
+  test("stops while Cilium has the address pools of an earlier apply", async () => {
+    const metadata = { name: "demo-service-a", labels: OWNED };
+    cluster.objects.push({ kind: "CiliumLoadBalancerIPPool", metadata });
+    expect((await apply({ loadBalancers })).failure).toMatch(/^Cilium still gives Services the addresses/);
+  });
+});
+
+describe("objects of others", () => {
+  const named = (kind: string, name: string, rest: object = {}, more: object = {}): FakeObject => ({
+    kind,
+    metadata: { name, ...more },
+    ...rest,
+  });
+  const [driver, inNamespace] = ["cinder.csi.openstack.org", { namespace: "cinder-csi" }];
+  const asDefault = { annotations: { "snapshot.storage.kubernetes.io/is-default-class": "true" } };
+
+  test.each([
+    named("VolumeSnapshotClass", "cinder", { driver, deletionPolicy: "Retain" }),
+    named("VolumeSnapshotClass", "nightly", { driver }, asDefault),
+    named("StorageClass", "cinder"),
+    named("CSIDriver", driver, { spec: { podInfoOnMount: true } }),
+    named("ClusterRole", "snapshot-controller", { rules: [{ verbs: ["get"] }] }),
+    named("ClusterRoleBinding", "cinder-csi-controller", { subjects: [{ namespace: "kube-system" }] }),
+    named("Namespace", "cinder-csi", {}, { labels: { "pod-security.kubernetes.io/enforce": "restricted" } }),
+    named("Secret", "cloud", { data: {} }, inNamespace),
+  ])("stop the apply before it changes anything: $kind $metadata.name", async (object) => {
+    cluster.objects.push(object);
+    expect((await apply({ volumes })).failure).toContain(`${object.kind} ${object.metadata.name}`);
+    expect([cluster.objects, inKeystone()]).toEqual([[object], []]);
+  });
+
+  test("stop nothing if they say the same, or are the default class of another driver", async () => {
+    const same = (JSON.parse(volumes.objects) as FakeObject[]).filter(({ metadata }) => !("namespace" in metadata));
+    cluster.objects.push(
+      ...same,
+      named("VolumeSnapshotClass", "longhorn", { driver: "driver.longhorn.io" }, asDefault),
+    );
+    expect((await apply({ volumes })).failure).toBeUndefined();
+  });
+
+  test("include a snapshot controller, beside which none is installed", async () => {
+    const containers = [{ name: "it", image: "registry.k8s.io/sig-storage/snapshot-controller:v8.2.0" }];
+    const other = named(
+      "Deployment",
+      "snapshots",
+      { spec: { template: { spec: { containers } } } },
+      { namespace: "x" },
+    );
+    cluster.answers.push(["get deployments,daemonsets --all-namespaces", JSON.stringify({ items: [other] })]);
+    expect((await apply({ volumes })).failure).toContain("x/snapshots: set cloudProvider.volumes.snapshotController");
+  });
+
+  test("are none of a kind that the cluster does not know, and unknown without an answer", async () => {
+    let answer = refusal("EOF");
+    cluster.answers.push(["get volumesnapshotclass", () => answer]);
+    expect((await apply({ volumes })).failure).toBe("the VolumeSnapshotClasses cannot be listed: EOF. Apply again");
+    answer = refusal(`error: the server doesn't have a resource type "volumesnapshotclass"`);
+    expect((await apply({ volumes })).failure).toBeUndefined();
+  });
+});
