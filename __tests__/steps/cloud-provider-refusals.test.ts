@@ -214,6 +214,13 @@ describe("objects of others", () => {
     expect((await apply({ volumes })).failure).toBeUndefined();
   });
 
+  test("that appear while the pods start are not overwritten", async () => {
+    const theirs = named("VolumeSnapshotClass", "cinder", { driver, deletionPolicy: "Retain" });
+    cluster.answers.push(["get deployments,daemonsets --namespace", () => void cluster.objects.push(theirs)]);
+    expect((await apply({ volumes })).failure).toContain("VolumeSnapshotClass cinder of somebody else");
+    expect(cluster.object("VolumeSnapshotClass", "cinder")).toBe(theirs);
+  });
+
   test("include a snapshot controller, beside which none is installed", async () => {
     const containers = [{ name: "it", image: "registry.k8s.io/sig-storage/snapshot-controller:v8.2.0" }];
     const other = named(

@@ -1,12 +1,21 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
+import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import { type Inventory, inventory } from "../support/inventory";
 import { servers } from "../support/nova";
 import { story } from "../support/story";
 import { applyWell } from "./support/apply";
+import { existingNetwork } from "./support/existing-network";
 import { switchOff } from "./support/machines";
-import { makeClaim, makePlace, makeService, placeOf } from "./support/made-by-kubernetes";
+import {
+  deleteService,
+  type MadeService,
+  makeClaim,
+  makePlace,
+  makeService,
+  placeOf,
+} from "./support/made-by-kubernetes";
 import { report, secondsSince } from "./support/report";
 
 /** Its name begins like the cluster's. */
@@ -19,6 +28,9 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let before: Inventory;
+  /** The Service of another installer's cluster with the same name, and the project without it. */
+  let namesake: MadeService;
+  let withoutNamesake: Inventory;
 
   const expectLeft = async (volumes: readonly string[], snapshots: readonly string[]) => {
     expect(await inventory(run.project.cloud)).toEqual({
@@ -40,6 +52,13 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
     const { cloud } = run.project;
     await makeService(cloud, NEIGHBOUR, await makePlace(cloud, "neighbour"));
     await makeClaim(cloud, NEIGHBOUR, "neighbour");
+  });
+
+  step("another installer's cluster of the same name has a load balancer with a floating IP", async () => {
+    const { cloud } = run.project;
+    const { subnetId } = await existingNetwork(cloud, "namesake", OPERATOR);
+    withoutNamesake = await inventory(cloud);
+    namesake = await makeService(cloud, CLUSTER, { subnetId, isRouted: true }, "ingress");
     before = await inventory(cloud);
   });
 
@@ -62,27 +81,44 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
   step("a destroy of the running cluster keeps its volume and its snapshot, and says how to delete them", async () => {
     const said = await destroy("the cluster runs");
     expect(said).toMatch(/volume kept-volume \(1 GiB, default\/data\) stays: openstack volume delete /);
+    expect(said).toContain(`kube_service_${CLUSTER}_default_ingress stays, since it is in another network`);
     // Without a load balancer, nothing tells whose floating IP and security group of a cluster "kubernetes" these are.
     await removeOfKubernetes();
     await expectLeft(["kept-volume"], ["kept-snapshot"]);
   });
 
-  step("a destroy of a dead cluster also deletes them, if the cluster file says so", async () => {
-    await run.first.prepare({ ...file, openstack: { ...file.openstack, keepPersistentVolumes: false } });
-    await applyWell(run.project, run.first);
+  step("the load balancer of the same name has survived, and still has its floating IP", async () => {
     const { cloud } = run.project;
-    await makeService(cloud, CLUSTER, await placeOf(cloud, CLUSTER));
-    await makeClaim(cloud, CLUSTER, "deleted");
-    for (const name of (await servers(cloud)).keys()) await switchOff(cloud, name);
-    await destroy("all servers are off");
-    await expectLeft([], []);
-    report(
-      "left-by-kubernetes",
-      file,
-      "One control plane, a load balancer with a floating IP, a volume and a snapshot, made with the names and the metadata of OpenStack's cloud controller and of Cinder's storage driver.",
-      { head: ["`tofu destroy` while", "s"], rows },
-    );
+    expect(await cloud.get("load-balancer", `/v2/lbaas/loadbalancers/${namesake.loadBalancer}`)).toMatchObject({
+      loadbalancer: { provisioning_status: "ACTIVE" },
+    });
+    expect(await cloud.get("network", `/v2.0/floatingips/${namesake.floatingIp}`)).toMatchObject({
+      floatingip: { port_id: namesake.port },
+    });
+    // Beside it, the next destroy would delete no volume.
+    await deleteService(cloud, namesake);
+    before = withoutNamesake;
   });
+
+  step(
+    "a destroy of a dead cluster deletes its volume if the file says so, and not that of the earlier one",
+    async () => {
+      await run.first.prepare({ ...file, openstack: { ...file.openstack, keepPersistentVolumes: false } });
+      await applyWell(run.project, run.first);
+      const { cloud } = run.project;
+      await makeService(cloud, CLUSTER, await placeOf(cloud, CLUSTER));
+      await makeClaim(cloud, CLUSTER, "deleted");
+      for (const name of (await servers(cloud)).keys()) await switchOff(cloud, name);
+      await destroy("all servers are off");
+      await expectLeft(["kept-volume"], ["kept-snapshot"]);
+      report(
+        "left-by-kubernetes",
+        file,
+        "One control plane, a load balancer with a floating IP, a volume and a snapshot, made with the names and the metadata of OpenStack's cloud controller and of Cinder's storage driver.",
+        { head: ["`tofu destroy` while", "s"], rows },
+      );
+    },
+  );
 
   /** Deletes what the destroy may not touch. */
   const removeOfKubernetes = async () => {

@@ -66,10 +66,10 @@ const forcing = (names: readonly string[]): string => `FORCE_SERVICES="${[...for
  */
 export async function refuseServed(
   { kubernetes }: Cluster,
-  program: "cloud-controller" | "cilium",
+  taker: "cloud-controller" | "cilium",
   pools: readonly AddressPool[] = [],
 ): Promise<void> {
-  const isCilium = program === "cilium";
+  const isCilium = taker === "cilium";
   const all = await listed("the Services of the cluster", () =>
     kubernetes.list<Service>(["services", "--all-namespaces"]),
   );

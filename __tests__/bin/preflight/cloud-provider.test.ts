@@ -73,6 +73,9 @@ test.each([
 test("a credentialsFile that does not exist needs attention", async () => {
   const volumes = { credentialsFile: join(directory, "missing.yaml") };
   expect(await check("Kubernetes", { cloudProvider: { volumes } })).toEqual(attention("missing.yaml cannot be read"));
+  expect(await check("files", { cloudProvider: { volumes } })).toEqual(
+    attention("missing.yaml is not on this machine", "cloudProvider.volumes.credentialsFile"),
+  );
 });
 
 test("a login whose only role is admin needs attention", async () => {

@@ -9,6 +9,10 @@ const namedFiles = ({ config }: Pick<CheckContext, "config">): readonly (readonl
   ...config.registries.flatMap(({ host, credentialsFile: file }) =>
     file === undefined ? [] : [[`registries["${host}"].credentialsFile`, file] as const],
   ),
+  ...(["loadBalancers", "volumes"] as const).flatMap((part) => {
+    const file = config.cloudProvider[part]?.credentialsFile;
+    return file === undefined ? [] : [[`cloudProvider.${part}.credentialsFile`, file] as const];
+  }),
 ];
 
 /** Checks that the files that the apply reads are on this machine. */

@@ -15,9 +15,22 @@ export const placeOf = async (cloud: Cloud, cluster: string): Promise<Place> => 
   isRouted: true,
 });
 
+/** IDs of what a cloud controller has made for a Service. */
+export interface MadeService {
+  readonly loadBalancer: string;
+  readonly port: string;
+  readonly floatingIp: string;
+  readonly securityGroup: string;
+}
+
 /** Makes what the cloud controller of a cluster makes for a Service, in the order and with the names of its release 1.36. */
-export async function makeService(cloud: Cloud, cluster: string, { subnetId, isRouted }: Place): Promise<void> {
-  const name = `kube_service_${cluster}_default_web`;
+export async function makeService(
+  cloud: Cloud,
+  cluster: string,
+  { subnetId, isRouted }: Place,
+  service = "web",
+): Promise<MadeService> {
+  const name = `kube_service_${cluster}_default_${service}`;
   const { loadbalancer } = await cloud.send<{ loadbalancer: { id: string; vip_port_id: string } }>(
     ...(["POST", "load-balancer", "/v2/lbaas/loadbalancers"] as const),
     { loadbalancer: { name, vip_subnet_id: subnetId, tags: [name] } },
@@ -30,18 +43,30 @@ export async function makeService(cloud: Cloud, cluster: string, { subnetId, isR
   await make(cloud, "load-balancer", "/v2/lbaas/listeners", {
     listener: { name: `listener_0_${name}`, loadbalancer_id: loadbalancer.id, protocol: "TCP", protocol_port: 80 },
   });
-  await make(cloud, "network", "/v2.0/floatingips", {
+  const floatingIp = await make(cloud, "network", "/v2.0/floatingips", {
     floatingip: {
       floating_network_id: await externalNetwork(cloud),
       ...(isRouted ? { port_id: loadbalancer.vip_port_id } : {}),
-      description: `Floating IP for Kubernetes external service default/web from cluster ${cluster}`,
+      description: `Floating IP for Kubernetes external service default/${service} from cluster ${cluster}`,
     },
   });
-  await make(cloud, "network", "/v2.0/security-groups", {
+  const securityGroup = await make(cloud, "network", "/v2.0/security-groups", {
     security_group: {
-      name: `lb-sg-${cluster}-default-web`,
-      description: `Security Group for default/web Service LoadBalancer in cluster ${cluster}`,
+      name: `lb-sg-${cluster}-default-${service}`,
+      description: `Security Group for default/${service} Service LoadBalancer in cluster ${cluster}`,
     },
+  });
+  return { loadBalancer: loadbalancer.id, port: loadbalancer.vip_port_id, floatingIp, securityGroup };
+}
+
+/** Deletes what `makeService` has made. */
+export async function deleteService(cloud: Cloud, made: MadeService): Promise<void> {
+  await cloud.send("DELETE", "network", `/v2.0/floatingips/${made.floatingIp}`);
+  await cloud.send("DELETE", "network", `/v2.0/security-groups/${made.securityGroup}`);
+  await cloud.send("DELETE", "load-balancer", `/v2/lbaas/loadbalancers/${made.loadBalancer}?cascade=true`);
+  await waitUntil(`load balancer ${made.loadBalancer} to be deleted`, 300, async () => {
+    const all = await cloud.get<{ loadbalancers: { id: string }[] }>("load-balancer", "/v2/lbaas/loadbalancers");
+    return all.loadbalancers.some(({ id }) => id === made.loadBalancer) ? undefined : true;
   });
 }
 
