@@ -28,8 +28,9 @@ function findings(
   changes: Partial<Sources> = {},
   server: JsonObject = SERVER,
   ofThePool: Parameters<typeof pool>[0] = {},
+  ofTheFile: Partial<ClusterFile> = {},
 ) {
-  const file: Partial<ClusterFile> = { workers: { general: pool({ zones: ["az1"], ...ofThePool }) } };
+  const file: Partial<ClusterFile> = { ...ofTheFile, workers: { general: pool({ zones: ["az1"], ...ofThePool }) } };
   const { config } = fileWith(file);
   const stored = new StoredCluster(config, {
     version: 4,
@@ -97,4 +98,48 @@ test("what a running node keeps when the file changes is a note", () => {
     "note: zone az2; the file says az1 for new nodes",
     "note: root disk of 20 GiB; the file says of the flavor for new nodes",
   ]);
+});
+
+test("disks that only the next server gets are a note", () => {
+  expect(findings({ ...WELL, kept: ["talos.diskEncryption"] })).toEqual([
+    "note: keeps the disks of its first boot; the file says talos.diskEncryption for new nodes",
+  ]);
+});
+
+describe("a node that differs from what the file names needs attention", () => {
+  const file = { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.37.3" } };
+  const ROLL_OUT = "to restore the file's: tofu -chdir=stacks/demo apply -replace=null_resource.rollout";
+  const NEW = { ...WELL, talos: "Talos (v1.14.1)", kubelet: "v1.37.3" };
+  const beside = (said: NodeAnswers, other: NodeAnswers = NEW) => {
+    const nodes = new Map(Object.entries({ [NAME]: said, "demo-control-plane-0": other }));
+    return findings(said, { answers: { changed: [], nodes } }, SERVER, {}, file);
+  };
+
+  test.each([
+    [{ talos: "Talos (v1.13.9)" }, `runs Talos v1.13.9, but the file says v1.14.1; ${ROLL_OUT}`],
+    [{ talos: "Talos (v1.14.2)" }, `runs Talos v1.14.2, but the file says v1.14.1; ${ROLL_OUT}`],
+    [{ kubelet: "v1.36.3" }, `runs Kubernetes v1.36.3, but the file says v1.37.3; ${ROLL_OUT}`],
+    [{ talos: "Talos (v1.12.11)" }, `too old for an upgrade: give ${NAME} a new server with replace`],
+    [{ kubelet: "v1.35.9" }, `too old for an upgrade: give ${NAME} a new server with replace`],
+    [{ talos: "Talos (v1.15.0)" }, "it cannot be downgraded: write v1.15.0 or newer"],
+  ])("with %j", (runs, text) => {
+    expect(beside({ ...NEW, ...runs })).toEqual([expect.stringMatching(/^attention: /)]);
+    expect(beside({ ...NEW, ...runs })[0]).toContain(text);
+  });
+
+  test("but not one that has it", () => {
+    expect(beside(NEW)).toEqual([]);
+  });
+
+  test("and gets the version in between if the others can have it too", () => {
+    const old = { ...NEW, talos: "Talos (v1.12.11)" };
+    expect(beside(old, old)[0]).toContain("write the newest v1.13 first");
+  });
+
+  test("with another schematic", () => {
+    const image = { schematic: { extensions: ["siderolabs/iscsi-tools"] } };
+    expect(findings({ ...WELL, schematic: "376567988ad3" }, {}, SERVER, {}, { image })).toEqual([
+      expect.stringMatching(/^attention: runs schematic 37656798, but the file says \w{8}; to restore/),
+    ]);
+  });
 });
