@@ -103,12 +103,14 @@ test("the addresses of the shipped cluster file", () => {
     terraform_data.access
     terraform_data.cluster_api_turn_5451C5A9
     terraform_data.cluster_guard_control-planes_counted_1BBAB377
+    terraform_data.cluster_guard_control-planes_first-count_139D17D2
     terraform_data.cluster_members_servers_control-plane_0_1CCA2301
     terraform_data.cluster_members_servers_control-plane_1_5977851A
     terraform_data.cluster_members_servers_control-plane_2_3A6C7D54
     terraform_data.cluster_members_servers_general_0_270B04E8
     terraform_data.cluster_members_servers_general_1_CDFC010D
     terraform_data.cluster_members_whole_23BB73A0
+    terraform_data.cluster_unmount_names_62BBD2BC
     terraform_data.facts
     terraform_data.made_by_kubernetes
     terraform_data.members

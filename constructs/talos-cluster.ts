@@ -40,6 +40,7 @@ import { hashOfServerIds } from "./talos/server-ids";
 import { StateCheckpoint } from "./talos/state-checkpoint";
 import { TalosBootstrap } from "./talos/talos-bootstrap";
 import { TalosSecrets } from "./talos/talos-secrets";
+import { UnmountFirst } from "./talos/unmount-first";
 import { warnOfSharedSecrets } from "./talos/shared-secrets";
 import { AddressPools } from "./talos/address-pools";
 
@@ -253,6 +254,7 @@ export class TalosCluster extends Construct {
       servers,
       leaving: [members.controlPlanes],
     });
+    new UnmountFirst(this, "unmount", { config, api, configs, whole, carrier: guard.counted });
     const labelled = new Set(
       allPools(config).flatMap(({ name, labels }) => ("topology.kubernetes.io/zone" in labels ? name : [])),
     );

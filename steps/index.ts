@@ -17,6 +17,7 @@ import { makeSecrets } from "./make-secrets";
 import { nodesReady } from "./nodes-ready";
 import { rollOut } from "./rollout/rollout";
 import { registerSchematic } from "./schematic";
+import { unmountVolumes } from "./unmount-volumes";
 
 /** Steps of an apply, by name. */
 export const STEPS = {
@@ -38,6 +39,7 @@ export const STEPS = {
   "cloud-provider": cloudProvider,
   "address-pools": addressPools,
   "roll-out": rollOut,
+  "unmount-volumes": unmountVolumes,
   "leave-cluster": leave,
   "note-destroying": noteDestroying,
   "remove-made-by-kubernetes": removeMadeByKubernetes,

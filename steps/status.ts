@@ -21,7 +21,7 @@ export interface NodeAnswers {
   readonly running?: string | undefined;
   readonly wanted?: string | undefined;
   readonly unrendered?: string | undefined;
-  /** Sentences about keys of the file that only its next server gets. */
+  /** Keys of the file that only its next server gets. */
   readonly kept?: readonly string[] | undefined;
   /** Health by the definition that an apply uses. */
   readonly health?: Yes | undefined;
@@ -163,7 +163,7 @@ async function renderWanted(
   };
   try {
     const config = await wantedConfig(cluster, node, { ...wanted, followsCluster: false }, now, pinnedByName);
-    return { wanted: config, kept: keptOf(node.name, wanted, now) };
+    return { wanted: config, kept: keptOf(wanted, now) };
   } catch (error) {
     return { unrendered: messageOf(error) };
   }

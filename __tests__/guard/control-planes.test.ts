@@ -1,7 +1,7 @@
 import { fileWith, nameOf, only, synthCluster } from "../support/synth";
 
 const json = synthCluster(fileWith({ controlPlane: { flavor: "m1.large", count: 5 } }));
-const counted = only(json, "terraform_data", "control-planes");
+const counted = only(json, "terraform_data", "counted");
 
 test("control planes are counted by their ports", () => {
   const group = nameOf(json, "openstack_networking_secgroup_v2", "control-plane");
@@ -24,7 +24,12 @@ test("without tags, they are counted by their group alone", () => {
 
 test("a plan with fewer than there are fails while nothing has them leave etcd, and never after that", () => {
   expect(counted["depends_on"]).toEqual(["terraform_data.members"]);
-  expect(counted["lifecycle"]).toEqual({
+  expect(counted["lifecycle"]).toMatchObject({ ignore_changes: ["input"] });
+  const first = only(json, "terraform_data", "first-count");
+  expect(first["input"]).toEqual({
+    too_many: `\${terraform_data.${nameOf(json, "terraform_data", "counted")}.input.too_many}`,
+  });
+  expect(first["lifecycle"]).toEqual({
     ignore_changes: ["input"],
     postcondition: [
       {

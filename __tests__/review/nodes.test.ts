@@ -89,6 +89,14 @@ test("a change that running nodes take at once needs no reboot", () => {
   expect(happens(PATCHED)).toEqual(WORKERS_PATCHED);
 });
 
+test("a volume that loses its filesystem is unmounted by a reboot", () => {
+  const volume = { name: "data", sizeGiB: 1 };
+  const before = { ...TALOS, workers: { general: pool({ volumes: [{ ...volume, filesystem: "xfs" }] }) } };
+  expect(happens({ workers: { general: pool({ volumes: [volume] }) } }, {}, before)).toEqual(
+    [0, 1].map((n) => `3 demo-general-${n}: gets its machine config, unmounts data, which needs a reboot`),
+  );
+});
+
 test("another version of Talos is an upgrade, and Kubernetes comes last", () => {
   const upgraded = { talos: { version: "v1.13.10" }, kubernetes: { version: "v1.36.4" } };
   const told = happens(upgraded);

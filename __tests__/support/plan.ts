@@ -37,12 +37,17 @@ export function planOf(before: ResolvedFile | undefined, after: ResolvedFile | u
   const [was, is] = [stackOf(before), stackOf(after)];
   const [old, now] = [instancesOf(was), instancesOf(is)];
   const fresh = new Set<string>();
+  const differs = (reference: string) => {
+    const [type, name, attribute = "", key = ""] = reference.split(/\.|\["|"\]/);
+    const [a, b] = [old, now].map((all) => all.get(`${type}.${name}`)?.values[attribute] as Values | undefined);
+    return attribute === "id" ? fresh.has(`${type}.${name}`) : !isEqual(a?.[key], b?.[key]);
+  };
   let changes: ResourceChange[] = [];
   // A replacement gives a new ID, by which others are replaced in turn.
   for (let size = -1; size !== fresh.size;) {
     size = fresh.size;
     changes = [...new Set([...old.keys(), ...now.keys()])].map((address) =>
-      changeOf(old.get(address), now.get(address), fresh, besides),
+      changeOf(old.get(address), now.get(address), fresh, besides, differs),
     );
     for (const { address, change } of changes)
       if (change.actions.includes("create")) fresh.add(address.replace(/\[.*/, ""));
@@ -108,7 +113,13 @@ function eachOf({ for_each: each }: Body): Readonly<Record<string, unknown>> | u
   return Object.fromEntries(keys.map((key) => [key, key]));
 }
 
-function changeOf(old: Instance | undefined, now: Instance | undefined, fresh: ReadonlySet<string>, besides: Besides) {
+function changeOf(
+  old: Instance | undefined,
+  now: Instance | undefined,
+  fresh: ReadonlySet<string>,
+  besides: Besides,
+  differs: (reference: string) => boolean,
+) {
   const { address, type, lifecycle } = (now ?? old) as Instance;
   const isIn = (part: string | undefined) => part !== undefined && address.includes(part);
   const found = Object.entries(besides.found ?? {}).find(([part]) => isIn(part))?.[1] ?? {};
@@ -131,7 +142,7 @@ function changeOf(old: Instance | undefined, now: Instance | undefined, fresh: R
   const changed = keys.filter((key) => unknown[key] !== undefined || !isEqual(values[key], (before as Values)[key]));
   const after = { ...before, ...Object.fromEntries(keys.map((key) => [key, values[key]])) };
   const triggered = ((lifecycle["replace_triggered_by"] ?? []) as readonly string[]).some((by) =>
-    fresh.has(by.split(".").slice(0, 2).join(".")),
+    by.split(".").length > 2 ? differs(by) : fresh.has(by),
   );
   const asked = Object.entries(besides.replaced ?? {}).find(([part]) => isIn(part))?.[1];
   const isFixed = FIXED.includes(type) || changed.includes("triggers_replace");

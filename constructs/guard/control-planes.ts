@@ -22,11 +22,13 @@ export interface ControlPlanesStayProps {
  * The first apply creates these, as does the first apply after an upgrade from an older release.
  *
  * Control planes are counted by their ports in OpenStack, since an OpenTofu condition cannot see what will be deleted.
- * The resource keeps the count of its creation, so that the condition holds from then on.
+ * The first count is kept, so that the condition holds from then on.
  */
 export class ControlPlanesStay extends Construct {
   /** Expression for the number of control planes in OpenStack, without braces. */
   public readonly existing: string;
+  /** Resource that depends on `leaving`; replacing it changes nothing. */
+  public readonly counted: TerraformData;
 
   public constructor(
     scope: Construct,
@@ -40,9 +42,13 @@ export class ControlPlanesStay extends Construct {
       securityGroupIds: [securityGroupId],
     });
     this.existing = `length(${bare(ports.fqn)}.ids)`;
-    new TerraformData(this, "counted", {
+    this.counted = new TerraformData(this, "counted", {
       input: { too_many: `\${${this.existing} - ${count}}` },
       dependsOn: [...leaving],
+      lifecycle: { ignoreChanges: ["input"] },
+    });
+    new TerraformData(this, "first-count", {
+      input: { too_many: `\${${this.counted.address}.input.too_many}` },
       lifecycle: {
         ignoreChanges: ["input"],
         postcondition: [

@@ -32,6 +32,8 @@ export interface ClusterGuardProps {
 /** Conditions that prevent accidents: a plan that violates one fails with an explanation. */
 export class ClusterGuard extends Construct {
   public readonly known: KnownResources & Readonly<Record<"facts", TerraformData>>;
+  /** Resource that depends on `leaving` in the states of all releases; replacing it changes nothing. */
+  public readonly counted: TerraformData;
 
   public constructor(scope: Construct, id: string, props: ClusterGuardProps) {
     super(scope, id);
@@ -51,6 +53,7 @@ export class ClusterGuard extends Construct {
       securityGroupId: props.controlPlaneGroupId,
       leaving: props.leaving,
     });
+    this.counted = controlPlanes.counted;
     const protection = new Protection(this, "protected", {
       ...props,
       projectId: facts.projectId,

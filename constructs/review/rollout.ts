@@ -1,5 +1,6 @@
 import { DEFAULT_VERSIONS, upgradeNotes } from "../config/releases";
-import { changedKeys, mappingOf, type PlannedChange, textOf } from "./changes";
+import { rowsOf } from "../machine/own-patches";
+import { changedKeys, isSet, mappingOf, type PlannedChange, textOf } from "./changes";
 import type { Plan, Values } from "./plan";
 
 /** Change as text. */
@@ -61,7 +62,7 @@ export function nodeRollout(
 ): Told | undefined {
   const isChanged = changed.includes(node);
   const [before, after] = words.map((by) => partsOf(by[node])) as [Parts, Parts];
-  const told = isChanged ? differences(before, after) : [];
+  const told = isChanged ? [...differences(before, after), ...(config ? unmounted(config) : [])] : [];
   if (told.length > 0) {
     const isUpgrade = told.some((text) => /^(Talos|schematic) /.test(text));
     return { what: isUpgrade ? UPGRADED : CONFIGURED, why: told.join(", ") };
@@ -70,6 +71,14 @@ export function nodeRollout(
   if (inputs.length > 0) return { what: CONFIGURED, why: `changed ${inputs.join(", ")}` };
   if (again !== "") return { what: "updated if necessary", why: again };
   return isChanged ? { what: UPGRADED, why: "another version or schematic of Talos" } : undefined;
+}
+
+/** Texts for the data volumes that a node no longer mounts; none while the IDs of its volumes are unknown. */
+function unmounted(config: PlannedChange): readonly string[] {
+  const { before, after, unknown } = triggersOf(config);
+  const namesIn = ({ volumes }: Values) => rowsOf(textOf(volumes)).map(([name = ""]) => name);
+  const gone = isSet(unknown["volumes"]) ? [] : namesIn(before).filter((name) => !namesIn(after).includes(name));
+  return gone.map((name) => `unmounts ${name}, which needs a reboot`);
 }
 
 /** Update of the complete cluster after its nodes; undefined if there is none. */

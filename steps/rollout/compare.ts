@@ -18,6 +18,7 @@ import { waitsForBoot } from "./at-boot";
 import { checkDisks, type Disks, disksOf, existingVolumes } from "./disks";
 import { checkInstaller, installerFor, isWanted, type Release, releaseOf } from "./release";
 import type { Rollout, WantedNode } from "./wanted";
+import { isUnmounting, unmounted } from "./without-volumes";
 
 /** A change of a machine config. */
 export interface ConfigChange {
@@ -99,7 +100,9 @@ export async function missingOf(rollout: Rollout, node: ClusterNode, wanted: Wan
   }
   const config = await wantedConfig(cluster, node, wanted, now);
   const { atBoot, notes } = checkDisks(name, now, config);
-  for (const note of [...keptOf(name, wanted, now), ...notes]) say(note);
+  for (const key of keptOf(wanted, now))
+    say(`${name} keeps the disks of its first boot: it gets ${key} when you replace it`);
+  for (const note of notes) say(note);
   const ignored = ofNewNodes(now.config, wanted.metadataService !== "");
   if (differences(now.config, config, ignored).length === 0) return {};
   return { config: await checkedChange(rollout, node, now, config, atBoot) };
@@ -147,6 +150,7 @@ export async function wantedConfig(
   now: Now,
   pin?: RenderOptions["pin"],
 ): Promise<string> {
+  if (isUnmounting(wanted)) return unmounted(wanted, now.config);
   const older = wanted.followsCluster ? await olderKubernetes(cluster, node, now.kubernetes) : undefined;
   const kubelet = older === undefined ? now.kubelet : now.kubelet.replace(/:[^:]*$/, `:${older}`);
   const config = await renderFor(wanted, { ...now, kubelet, kubernetes: older ?? now.kubernetes }, pin);
@@ -165,13 +169,13 @@ function diskSettings(wanted: WantedNode, now: Now): Pick<WantedNode, "encryptsD
   };
 }
 
-/** Sentences about the keys of the file that only the node's next server gets. */
-export function keptOf(name: string, wanted: WantedNode, now: Now): readonly string[] {
+/** Keys of the file that only the node's next server gets. */
+export function keptOf(wanted: WantedNode, now: Now): readonly string[] {
   const { encryptsDisks, etcdVolume } = diskSettings(wanted, now);
   return [
     ...(encryptsDisks === wanted.encryptsDisks ? [] : ["talos.diskEncryption"]),
     ...(etcdVolume === wanted.etcdVolume ? [] : ["controlPlane.etcdVolume"]),
-  ].map((key) => `${name} keeps the disks of its first boot: it gets ${key} when you replace it`);
+  ];
 }
 
 function renderFor(wanted: WantedNode, now: Now, pin: RenderOptions["pin"]): Promise<string> {

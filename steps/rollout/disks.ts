@@ -82,7 +82,11 @@ export function checkDisks(node: string, now: Now, config: string): DiskChanges 
         `${before.mount} of ${node} is on ${before.name}, and would get the data of ${moved.name}: restore the order of the partitions in machine.disks. ${node} is not touched`,
       );
     }
-    if (after === undefined) continue;
+    if (after === undefined) {
+      // Talos would unmount it at once, but pods keep it open and write to it.
+      if (before.filesystem !== undefined) atBoot.push(`unmounting ${before.name}`);
+      continue;
+    }
     const refused = conflict(node, id, before, after);
     if (refused !== undefined) throw new Failure(`${refused}. ${node} is not touched`);
     if (!isDeepStrictEqual(before.creation, after.creation)) {

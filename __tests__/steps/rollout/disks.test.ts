@@ -154,3 +154,16 @@ test("a node that does not list its volumes is not changed", async () => {
   expect((await change("", data())).failure).toMatch(/does not answer/);
   expect(cluster.changes).toEqual([]);
 });
+
+describe("a volume that loses its filesystem", () => {
+  test("is unmounted by a reboot, after the node's pods have moved", async () => {
+    expect((await change(data(), "", { allowReboots: true })).failure).toBeUndefined();
+    const order = cluster.changes.flatMap((call) => /^(drain|apply-config|reboot)/.exec(call)?.[1] ?? []);
+    expect([order, cluster.node("w-0").config]).toEqual([["drain", "apply-config", "reboot"], CONFIG]);
+  });
+
+  test("stays mounted without talos.allowReboots", async () => {
+    expect((await change(data(), "")).failure).toMatch(/would reboot .*\(unmounting the volume data\)/);
+    expect(cluster.changes).toEqual([]);
+  });
+});

@@ -1,0 +1,40 @@
+import { pool } from "../support/clusters";
+import { all, fileWith, inputOf, localExecOf, nameOf, only, synthCluster } from "../support/synth";
+
+function guardOf(...names: readonly string[]) {
+  const volumes = names.map((name) => ({ name, sizeGiB: 1, filesystem: "xfs" as const }));
+  const json = synthCluster(fileWith({ workers: { db: pool({ count: 1, volumes, replace: { all: 2 } }) } }));
+  const carrier = only(json, "terraform_data", "counted");
+  const { replace_triggered_by: references } = carrier["lifecycle"] as { replace_triggered_by: readonly string[] };
+  const stored = Object.keys(only(json, "terraform_data", "unmount_names")["input"] as object);
+  return { json, carrier, references, stored };
+}
+
+const [mounted, none] = [guardOf("data"), guardOf()];
+
+test("the step runs in a destroy, and refers to nothing that OpenTofu does not allow there", () => {
+  expect(localExecOf(none.carrier)).toMatchObject({ command: "unmount-volumes", when: "destroy" });
+  expect(JSON.stringify(inputOf(mounted.carrier, "unmount-volumes"))).not.toContain("${");
+});
+
+test("the step is told the attachments that stay, the numbers of replace, and its own address", () => {
+  const { json, carrier } = mounted;
+  const type = "openstack_compute_volume_attach_v2";
+  const machineConfig = `null_resource.${nameOf(json, "null_resource", "configs_db_0")}`;
+  expect(only(json, "null_resource", "configs_db_0")["triggers"]).toMatchObject({ replace_pool: "2" });
+  expect(inputOf(carrier, "unmount-volumes")).toMatchObject({
+    attachments: Object.keys(all(json, type)).map((name) => `${type}.${name}`),
+    numbers: [{ node: "demo-db-0", machineConfig, trigger: "replace_pool", value: "2" }],
+    carrier: `terraform_data.${nameOf(json, "terraform_data", "counted")}`,
+  });
+});
+
+test("other names of volumes trigger it, but not the names that a state gets for the first time", () => {
+  const triggers = (before: readonly string[]) => none.references.some((to) => before.includes(to.split(".")[3] ?? ""));
+  expect([triggers(mounted.stored), triggers(none.stored)]).toEqual([true, false]);
+});
+
+test("the mounted volumes in the state of an older release trigger it, also if the file has none left", () => {
+  const machineConfig = nameOf(none.json, "null_resource", "configs_db_0");
+  expect(none.references).toContain(`null_resource.${machineConfig}.triggers["volumes"]`);
+});

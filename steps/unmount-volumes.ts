@@ -1,0 +1,142 @@
+import { documentsIn } from "../constructs/machine/differences";
+import { type Answer, known, orFail } from "./answer";
+import { Cluster, type ClusterInput } from "./cluster/cluster";
+import { isForced } from "./cluster/drain";
+import { Lock } from "./cluster/lock";
+import type { ClusterNode } from "./cluster/nodes";
+import { isBeingDestroyed } from "./destroying";
+import { Failure, say } from "./operator";
+import { changeNode } from "./rollout/node";
+import { withoutVolumes } from "./rollout/without-volumes";
+import { type Instance, instancesInState } from "./stored-instances";
+import { clock, waitFor } from "./wait";
+
+/** Only values of the file: a step in a destroy cannot refer to other resources, so it reads them from the state. */
+export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork" | "sharedAddress"> {
+  /** Pools of the nodes in the file, by the name of the node. */
+  readonly pools: Readonly<Record<string, string>>;
+  /** Addresses of the attachments in the file. */
+  readonly attachments: readonly string[];
+  /** Numbers of `replace`, as triggers of machine configs: another value in the state means a new server. */
+  readonly numbers: readonly Readonly<Record<"node" | "machineConfig" | "trigger" | "value", string>>[];
+  /** Address of the resource that is missing only if the complete cluster is destroyed. */
+  readonly whole: string;
+  /** Address of the resource that runs this step. */
+  readonly carrier: string;
+  readonly allowReboots: boolean;
+  readonly seconds: number;
+  readonly drainSeconds: number;
+}
+
+/**
+ * Unmounts the volumes that this apply detaches from servers that stay. A node is drained and rebooted for it, since pods of DaemonSets
+ * keep a filesystem open after Talos has unmounted it.
+ */
+export async function unmountVolumes(input: UnmountInput): Promise<void> {
+  const { seconds, drainSeconds, allowReboots } = input;
+  const state = orFail(
+    await waitFor(60, "the state", async () => ((await isDestroy(input, 0)) ? known([]) : instancesInState())),
+    (reason) => `the volumes that this apply detaches are unknown: ${reason}. Apply again`,
+  );
+  const members = state.filter(({ key, attributes }) => key !== undefined && attributes.input?.value?.address);
+  const detached = detachedIn(input, state);
+  const [first] = members.filter(({ key = "" }) => detached.has(key));
+  if (first === undefined || (await isDestroy(input, DESTROY_SECONDS))) return;
+  const { endpoint = "", secrets = "" } = first.attributes.input?.value ?? {};
+  // With the nodes that leave in this apply: they are still members of etcd.
+  const rows = members.flatMap(({ key = "", attributes }) => {
+    const { machine_type: type, address, ...of } = attributes.input?.value ?? {};
+    return of.endpoint === endpoint ? [`${key} ${type} ${input.pools[key] ?? "leaving"} ${address}`] : [];
+  });
+  const cluster = await Cluster.open({ ...input, endpoint, secrets, nodes: rows.join("\n") });
+  const work: (readonly [ClusterNode, readonly string[]])[] = [];
+  for (const node of cluster.nodes) {
+    const volumes = await mountedOn(cluster, node, detached.get(node.name) ?? [], seconds);
+    if (volumes.length === 0) continue;
+    if (!allowReboots) {
+      throw new Failure(
+        `${node.name} has ${volumes.join(", ")} mounted, which this apply detaches, and must be drained and rebooted first: set talos.allowReboots: true, then apply again. To keep the volume instead, restore it in the file and run npm run adopt before the next apply. No volume is detached`,
+      );
+    }
+    work.push([node, volumes]);
+  }
+  const rollout = { cluster, lock: new Lock(cluster, seconds), seconds, drainSeconds, allowReboots };
+  for (const [node, volumes] of work) {
+    say(`${node.name} unmounts ${volumes.join(", ")}, which this apply detaches`);
+    await changeNode(rollout, node, withoutVolumes(node, volumes), 0);
+    const left = await mountedOn(cluster, node, detached.get(node.name) ?? [], seconds);
+    if (left.length > 0) throw new Failure(`${node.name} still has ${left.join(", ")} mounted. Apply again`);
+  }
+}
+
+/** Time for the step that notes a destroy, which runs beside this one. */
+const DESTROY_SECONDS = 20;
+
+async function isDestroy({ cluster, whole }: UnmountInput, seconds: number): Promise<boolean> {
+  for (const end = clock.now() + seconds; ;) {
+    const answer = await isBeingDestroyed(cluster, whole);
+    if (answer.known && answer.value) return true;
+    if (clock.now() >= end) return false;
+    await clock.sleep(2);
+  }
+}
+
+/** IDs of the volumes that are detached from servers that stay, by node. Other nodes leave the cluster first. */
+function detachedIn(
+  { pools, attachments, numbers, carrier }: UnmountInput,
+  state: readonly Instance[],
+): ReadonlyMap<string, readonly string[]> {
+  const byId = new Map(state.map((instance) => [instance.attributes.id, instance]));
+  const byAddress = new Map(state.map((instance) => [instance.address, instance]));
+  const replaced = numbers.flatMap(({ node, machineConfig, trigger, value }) => {
+    const stored = byAddress.get(machineConfig);
+    return stored !== undefined && stored.attributes.triggers?.[trigger] !== value ? [node] : [];
+  });
+  const detached = new Map<string, readonly string[]>();
+  // Not the attachments that a program has added itself.
+  for (const address of byAddress.get(carrier)?.dependencies ?? []) {
+    const attributes = byAddress.get(address)?.attributes;
+    if (!address.startsWith("openstack_compute_volume_attach_v2.") || attributes === undefined) continue;
+    // An attachment is replaced if the state has lost its volume.
+    const stays = attachments.includes(address) && byId.has(attributes.volume_id);
+    const node = byId.get(attributes.instance_id)?.attributes.name ?? "";
+    if (stays || !(node in pools) || replaced.includes(node)) continue;
+    detached.set(node, [...(detached.get(node) ?? []), attributes.volume_id ?? ""]);
+  }
+  return detached;
+}
+
+/** Names under which a node mounts volumes of Cinder. */
+async function mountedOn(
+  { talos }: Cluster,
+  node: ClusterNode,
+  ids: readonly string[],
+  seconds: number,
+): Promise<readonly string[]> {
+  if (ids.length === 0) return [];
+  const { name, address } = node;
+  const ask = async (): Promise<Answer<readonly string[]>> => {
+    const config = await talos.get<string>(address, "machineconfig", "v1alpha1");
+    if (!config.known) return config;
+    // The selector has the disk's serial number, which is the beginning of the ID.
+    const selects = (document: unknown) => ids.some((id) => JSON.stringify(document).includes(id.slice(0, 20)));
+    const documents = Object.values(documentsIn(config.value)).filter(({ kind }) => kind === "UserVolumeConfig");
+    const names: string[] = [];
+    for (const volume of documents.filter(selects).map((document) => String(document["name"]))) {
+      const mount = await talos.find(address, "mountstatus", `u-${volume}`);
+      if (!mount.known) return mount;
+      if (mount.value !== undefined) names.push(volume);
+    }
+    return known(names);
+  };
+  const mounted = await waitFor(isForced(node) ? 60 : seconds, `the Talos API of ${name}`, ask);
+  if (!mounted.known && isForced(node)) {
+    say(`${name} does not answer; FORCE_NODES names it, so its volumes are detached as they are`);
+    return [];
+  }
+  return orFail(
+    mounted,
+    (reason) =>
+      `${name} does not say whether it has mounted the volumes that this apply detaches: ${reason}. Repair it, then apply again. If it is down: FORCE_NODES=${name} tofu apply`,
+  );
+}
