@@ -9,11 +9,13 @@ import {
   existsSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { removeWork } from "../../steps/files";
 import { messageOf } from "../../steps/operator";
 import { type Call, type Ended, programs } from "../../steps/program";
 import { clock } from "../../steps/wait";
+
+export { refusal } from "./refusal";
 
 /** What a program does: its output, or how it ends. */
 export type Program = (
@@ -40,6 +42,11 @@ export class Operator {
   private readonly runHere = programs.run;
   private readonly home = process.cwd();
   private readonly sleepers: { readonly at: number; readonly wake: () => void }[] = [];
+  private readonly repeated = new Set<{
+    at: number;
+    readonly seconds: number;
+    readonly task: () => Promise<unknown>;
+  }>();
   private now = 0;
   private said = "";
 
@@ -50,6 +57,11 @@ export class Operator {
     jest.spyOn(programs, "run").mockImplementation((call) => this.call(call));
     jest.spyOn(clock, "now").mockImplementation(() => this.now);
     jest.spyOn(clock, "sleep").mockImplementation((seconds) => this.sleep(seconds));
+    jest.spyOn(clock, "every").mockImplementation((seconds, task) => {
+      const entry = { at: this.now + seconds, seconds, task };
+      this.repeated.add(entry);
+      return () => this.repeated.delete(entry);
+    });
     for (const output of [process.stdout, process.stderr]) {
       jest.spyOn(output, "write").mockImplementation((text) => {
         this.said += String(text);
@@ -83,22 +95,22 @@ export class Operator {
   }
 
   public write(path: string, content: string | Buffer = "", mode = 0o600): string {
-    mkdirSync(dirname(join(this.directory, path)), { recursive: true });
-    writeFileSync(join(this.directory, path), content, { mode });
+    mkdirSync(dirname(resolve(this.directory, path)), { recursive: true });
+    writeFileSync(resolve(this.directory, path), content, { mode });
     return path;
   }
 
   public read(path: string): string {
-    return readFileSync(join(this.directory, path), "utf8");
+    return readFileSync(resolve(this.directory, path), "utf8");
   }
 
   public exists(path: string): boolean {
-    return existsSync(join(this.directory, path));
+    return existsSync(resolve(this.directory, path));
   }
 
   /** Permissions of a file. */
   public mode(path: string): string {
-    return (statSync(join(this.directory, path)).mode & 0o777).toString(8);
+    return (statSync(resolve(this.directory, path)).mode & 0o777).toString(8);
   }
 
   /** Runs a step to its end. */
@@ -110,6 +122,7 @@ export class Operator {
     } catch (error) {
       failure = messageOf(error);
     }
+    this.repeated.clear();
     removeWork();
     return { said: this.said, failure };
   }
@@ -145,11 +158,13 @@ export class Operator {
         this.sleepers.sort((a, b) => b.at - a.at);
         const next = this.sleepers.pop();
         this.now = Math.max(this.now, next?.at ?? 0);
+        // Tasks in the background run while time passes, and let none pass themselves.
+        for (const entry of [...this.repeated].filter(({ at }) => at <= this.now)) {
+          entry.at = this.now + entry.seconds;
+          entry.task().catch(() => undefined);
+        }
         next?.wake();
       });
     });
   }
 }
-
-/** A refusal of a program. */
-export const refusal = (text: string, status = 1): Partial<Ended> => ({ status, stderr: `${text}\n` });

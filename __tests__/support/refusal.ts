@@ -1,0 +1,4 @@
+import type { Ended } from "../../steps/program";
+
+/** A refusal of a program. */
+export const refusal = (text: string, status = 1): Partial<Ended> => ({ status, stderr: `${text}\n` });
