@@ -1,15 +1,18 @@
-import { type Answer, known, orFail, unknown, type Yes, YES } from "./answer";
+import { all, type Check, isNo, no, orFail, unknown, type Yes, YES } from "./answer";
 import { Cluster } from "./cluster/cluster";
-import { drain, isForced } from "./cluster/drain";
+import { BROKEN_AFTER, drain, isForced, LEAVING, uncordon } from "./cluster/drain";
 import { etcdMembers, memberOn } from "./cluster/etcd";
-import { areReady, othersHealthy } from "./cluster/health";
+import { areReady, isReady, notReady, othersHealthy } from "./cluster/health";
 import type { KubernetesNode } from "./cluster/kubernetes";
+import { volumesOnRootDisk } from "./cluster/local-volumes";
 import { Lock } from "./cluster/lock";
-import { CONTROL_PLANE, labelReturned } from "./cluster/node-labels";
-import { type ClusterNode, isControlPlane } from "./cluster/nodes";
+import { labelReturned } from "./cluster/node-labels";
+import { type ClusterNode, isControlPlane, nodesIn } from "./cluster/nodes";
+import { isOnlyVoter, mayStop } from "./cluster/quorum";
 import { isBeingDestroyed } from "./destroying";
+import { needOpentofu } from "./guard";
 import { Failure, say } from "./operator";
-import { waitFor, waitInQueue } from "./wait";
+import { clock, listed, waitFor } from "./wait";
 
 export interface LeaveInput {
   readonly node: string;
@@ -22,10 +25,12 @@ export interface LeaveInput {
   readonly podNetwork: boolean;
   /** True if a new server replaces the node. */
   readonly returns: boolean;
-  /** Number of nodes in the cluster file. */
-  readonly wanted: number;
-  /** Number of other nodes of the pool that may be missing or unhealthy at the same time. */
+  /** Nodes of the cluster file, without addresses: see `nodesIn`. */
+  readonly nodes: string;
+  /** Number of other nodes that may be missing or unhealthy at the same time. */
   readonly besides: number;
+  /** Names of the data volumes that its new server takes over. */
+  readonly volumes?: readonly string[];
   /** State address of a resource that is missing only if the cluster itself is being destroyed. */
   readonly whole: string;
   readonly seconds: number;
@@ -33,222 +38,316 @@ export interface LeaveInput {
   readonly kubernetesApiSeconds: number;
 }
 
-/** Annotation of a drained node that is being shut down, so that a later apply knows why it is down. */
-const LEAVING = "talos-openstack/leaving";
-
-/** Seconds to wait for the Kubernetes API before a node keeps its server: a running API answers soon. */
-const SILENCE = 120;
+/** Seconds to wait for an API before a node keeps its server: a running one answers soon. Less if the operator says that it is lost. */
+const API_TIMEOUT = 120;
+const LOST_API_TIMEOUT = 30;
 
 /** A node that is leaving the cluster. */
 class Leaving {
   readonly #input: LeaveInput;
   readonly #cluster: Cluster;
   readonly #node: ClusterNode;
+  /** The other nodes of the cluster file. */
+  readonly #others: readonly ClusterNode[];
   readonly #lock: Lock;
-  #isKnown = false;
+  /** The nodes of the cluster file that Kubernetes knows, and this one. */
+  #seen: ReadonlyMap<string, KubernetesNode> = new Map();
+  /** Nodes that were missing or not Ready at the last look. */
+  #awaited: readonly string[] = [];
 
   public constructor(input: LeaveInput, cluster: Cluster) {
     this.#input = input;
     this.#cluster = cluster;
     const machineType = input.machineType === "controlplane" ? "controlplane" : "worker";
     this.#node = { name: input.node, address: input.address, pool: "", machineType };
+    this.#others = nodesIn(input.nodes).filter(({ name }) => name !== input.node);
     this.#lock = new Lock(cluster, input.seconds);
   }
 
   public async leave(): Promise<void> {
-    const { node: name, returns, seconds } = this.#input;
+    const { node: name, returns } = this.#input;
     const node = this.#node;
     if (!(await this.#findNodes())) return;
-    if (isControlPlane(node) && this.#cluster.controlPlanes.length === 1) {
-      if (isForced(node)) return;
-      throw new Failure(
-        `${name} is the only control plane, and the cluster would be lost with its server. To lose the cluster: RESTORE_FROM=nothing ${this.#asItIs}`,
-      );
-    }
-    if (!this.#isKnown && !isControlPlane(node)) {
+    if (isControlPlane(node) && (await this.#isOnlyControlPlane())) return;
+    await this.#protectData();
+    if (this.#object === undefined && !isControlPlane(node)) {
       say(`${name} is not in the cluster`);
       return;
     }
-    if (await this.#hasGone()) {
+    if (await this.#isDown()) {
       await this.#forget();
       say(`${name} was down, and has left the cluster`);
       return;
     }
-    // Before taking the lock: a node that is down must leave first, and this one waits for it.
-    await this.#waitUntilFree();
-    await this.#lock.take(node);
-    try {
-      // Another node may have left in the meantime.
-      await this.#waitUntilFree();
-      await this.#lock.check(node);
-      if (this.#isKnown) await drain(this.#cluster, node, this.#input.drainSeconds);
-    } catch (error) {
-      // The node is unchanged, so other nodes need not wait for it.
-      await this.#lock.release(node);
-      throw error;
-    }
-    try {
-      await this.#lock.check(node);
-      orFail(
-        await this.#markLeaving(),
-        (reason) => `${name} is drained, but cannot be annotated as leaving: ${reason}. Apply again`,
-      );
-      await this.#shutDown();
-      await this.#forget();
-      if (isControlPlane(node)) {
-        orFail(
-          await waitFor(seconds, `the control plane to be healthy without ${name}`, () =>
-            othersHealthy(this.#cluster, node),
-          ),
-          (reason) => `the control plane is not healthy without ${name}: ${reason}. Repair that, then apply again`,
-        );
-      }
-      await this.#lock.release(node);
-    } catch (error) {
-      await this.#lock.fail(node);
-      throw error;
-    }
+    // A broken worker takes nothing away, so it waits for no other node, which may be broken too.
+    if (!isControlPlane(node) && (await this.#staysNotReady())) {
+      say(`${name} is not Ready, so its pods are not waited for`);
+      await this.#stop();
+    } else await this.#leaveInTurn();
     say(`${name} has left the cluster${returns ? ", and gets a new server" : ""}`);
   }
 
-  get #asItIs(): string {
+  async #leaveInTurn(): Promise<void> {
+    const { node: name, seconds, drainSeconds } = this.#input;
+    const [cluster, node, lock] = [this.#cluster, this.#node, this.#lock];
+    const refusal = (reason: string) =>
+      `${name} keeps its server, since the cluster is not healthy without it: ${reason}. Repair that, then apply again`;
+    await lock.take(node, { conditions: [{ holds: (_, isBroken) => this.#canDoWithout(isBroken), refusal }] });
+    try {
+      if (this.#object !== undefined) await drain(cluster, node, drainSeconds, lock);
+      // A pod may have got a volume here, or a member may have failed, during the waits.
+      await this.#protectData();
+      if (isControlPlane(node)) {
+        orFail(await waitFor(seconds, `etcd to do without ${name}`, () => mayStop(cluster, node, "leave")), refusal);
+      }
+    } catch (error) {
+      // The node is unchanged, so other nodes need not wait for it.
+      await lock.check(node);
+      const isBack = this.#object === undefined || (await waitFor(60, name, () => uncordon(cluster, node))).known;
+      await (isBack ? lock.release(node) : lock.fail(node));
+      throw error;
+    }
+    try {
+      await lock.check(node);
+      await this.#stop();
+      await lock.release(node);
+    } catch (error) {
+      await lock.fail(node);
+      throw error;
+    }
+  }
+
+  get #object(): KubernetesNode | undefined {
+    return this.#seen.get(this.#input.node);
+  }
+
+  get #forced(): string {
     return `FORCE_NODES=${this.#input.node} tofu apply`;
   }
 
-  /**
-   * Reads the nodes from the Kubernetes API, since a destroy step gets no data about other nodes. False if the node may leave
-   * without any check.
-   */
+  /** Reads the addresses of the nodes, which a destroy step does not get. False if the node has gone without Kubernetes. */
   async #findNodes(): Promise<boolean> {
-    const { node: name, kubernetesApiSeconds } = this.#input;
+    const { node: name, kubernetesApiSeconds, returns } = this.#input;
+    const node = this.#node;
     // During a restore, all control planes are lost and no API can answer.
-    const isRestored = isControlPlane(this.#node) && (process.env["RESTORE_FROM"] ?? "") !== "";
-    const goes = isForced(this.#node) || isRestored;
-    const limit = goes ? 1 : Math.min(kubernetesApiSeconds, SILENCE);
+    const isRestored = isControlPlane(node) && (process.env["RESTORE_FROM"] ?? "") !== "";
+    const limit = Math.min(kubernetesApiSeconds, isRestored ? LOST_API_TIMEOUT : API_TIMEOUT);
     const found = await waitFor(limit, "the Kubernetes API", () => this.#readNodes());
     if (found.known) return true;
-    if (goes) {
-      say(`${name} is removed without draining; the Kubernetes API does not answer: ${found.reason}`);
-      return false;
+    if (!isRestored && !isForced(node)) {
+      // Releases up to c3bdb107 shut a member down before they removed it.
+      const lost = isControlPlane(node)
+        ? ` If its server is shut off, etcd may need it: openstack server start ${name}. If all control planes are lost: npm run restore -- SNAPSHOT.`
+        : "";
+      throw new Failure(
+        `${name} keeps its server, the Kubernetes API does not answer: ${found.reason}. Repair the cluster, then apply again.${lost} To remove the node without draining: ${this.#forced}`,
+      );
     }
-    const lost = isControlPlane(this.#node) ? " If all control planes are lost: npm run restore -- SNAPSHOT." : "";
-    throw new Failure(
-      `${name} keeps its server, the Kubernetes API does not answer: ${found.reason}. Repair the cluster, then apply again.${lost} To remove the node without draining: ${this.#asItIs}`,
-    );
+    // The operator's word covers the pods of a node, not the majority of etcd.
+    if (isControlPlane(node) && !isRestored && !(await this.#isOnlyControlPlane())) await this.#leaveEtcd(true);
+    const object = returns ? "" : `. Its Node object stays; later: kubectl delete node ${name}`;
+    say(`${name} is removed without draining; the Kubernetes API does not answer: ${found.reason}${object}`);
+    return false;
   }
 
-  async #readNodes(): Promise<Answer<readonly KubernetesNode[]>> {
-    const seen = await this.#cluster.kubernetes.list<KubernetesNode>(["nodes"]);
+  /** Reads the nodes of the cluster file; any others in Kubernetes neither count nor block. */
+  async #readNodes(): Promise<Check> {
+    const { returns } = this.#input;
+    const [cluster, node] = [this.#cluster, this.#node];
+    const seen = await cluster.kubernetes.nodes([node, ...this.#others].map(({ name }) => name));
     if (!seen.known) return seen;
-    const nodes = seen.value.map(({ metadata, status }): ClusterNode => {
-      const isMaster =
-        metadata.name === this.#node.name ? isControlPlane(this.#node) : metadata.labels?.[CONTROL_PLANE] !== undefined;
-      const address = (status.addresses ?? []).find(({ type }) => type === "InternalIP")?.address ?? "";
-      return { name: metadata.name, machineType: isMaster ? "controlplane" : "worker", pool: "", address };
+    this.#seen = seen.value;
+    const registered = this.#others.flatMap((other) => {
+      const addresses = seen.value.get(other.name)?.status.addresses ?? [];
+      const address = addresses.find(({ type }) => type === "InternalIP")?.address;
+      return address === undefined ? [] : [{ ...other, address }];
     });
-    this.#isKnown = nodes.some(({ name }) => name === this.#node.name);
-    this.#cluster.nodes = this.#isKnown ? nodes : [...nodes, this.#node];
-    return seen;
+    cluster.nodes = [...registered, node];
+    const isAway = (one: KubernetesNode | undefined) => one === undefined || !isReady(one, cluster.podNetwork);
+    // A control plane waits for no worker: it goes first, and a broken worker may be next.
+    const counted = this.#others.filter((other) => returns && (isControlPlane(other) || !isControlPlane(node)));
+    this.#awaited = counted.flatMap(({ name }) => (isAway(seen.value.get(name)) ? [name] : []));
+    return YES;
   }
 
-  /** True if the node is down and may be removed without draining. */
-  async #hasGone(): Promise<boolean> {
-    const { node: name, address, returns, seconds } = this.#input;
-    const { talos, kubernetes } = this.#cluster;
-    if ((await talos.answers(address)).known) return false;
-    if (isForced(this.#node) || !this.#isKnown) return true;
-    const seen = await kubernetes.node(name);
-    if (seen.known && seen.value.metadata.annotations?.[LEAVING] !== undefined) return true;
-    const limit = Math.min(seconds, 60);
-    if ((await waitFor(limit, `the Talos API of ${name}`, () => talos.answers(address))).known) return false;
-    // Replacing a broken node is allowed: that is the purpose of a replacement.
-    if (returns && !(await areReady(this.#cluster, [this.#node])).known) return true;
+  /** True if the cluster ends with this server and the operator has agreed; fails without that. */
+  async #isOnlyControlPlane(): Promise<boolean> {
+    const { node: name, seconds } = this.#input;
+    const only = await waitFor(Math.min(seconds, API_TIMEOUT), "the members of etcd", () =>
+      isOnlyVoter(this.#cluster, this.#node),
+    );
+    const anew = `To lose the cluster: RESTORE_FROM=nothing ${this.#forced}`;
+    if (only.known && !only.value) return false;
+    if (isForced(this.#node) && (only.known || (process.env["RESTORE_FROM"] ?? "") !== "")) return true;
     throw new Failure(
-      `${name} does not answer, so its pods cannot be moved: repair it, then apply again. To remove it without draining: ${this.#asItIs}`,
+      only.known
+        ? `${name} is the only control plane, and the cluster would be lost with its server. ${anew}`
+        : `${name} keeps its server, since the members of etcd cannot be listed: ${only.reason}. ${NO_MAJORITY}. ${anew}`,
     );
   }
 
-  async #waitUntilFree(): Promise<void> {
-    const { node: name, seconds, wanted } = this.#input;
-    orFail(
-      await waitInQueue(wanted, seconds, `the cluster to be healthy without ${name}`, () => this.#canDoWithout()),
+  /** Fails if the server has data of PersistentVolumes, unless the operator gives it up. */
+  async #protectData(): Promise<void> {
+    const { node: name, volumes } = this.#input;
+    if (isForced(this.#node)) return;
+    const found = await waitFor(60, "the PersistentVolumes", () =>
+      volumesOnRootDisk(this.#cluster, this.#node, volumes),
+    );
+    const lost = orFail(
+      found,
       (reason) =>
-        `${name} keeps its server, since the cluster is not healthy without it: ${reason}. Repair that, then apply again`,
+        `${name} keeps its server, since its PersistentVolumes cannot be checked: ${reason}. Apply again. To delete whatever its root disk has: ${this.#forced}`,
+    );
+    if (lost.length === 0) return;
+    throw new Failure(
+      `${name} keeps its server, whose root disk has the data of these PersistentVolumes: ${lost.join(", ")}. Move the data and delete them, then apply again. To delete the data: ${this.#forced}`,
     );
   }
 
-  /**
-   * Check that the cluster stays healthy without the node: the other control planes are healthy. For a replacement, at most
-   * `besides` other nodes may be missing or unhealthy, so that the nodes replaced before have returned.
-   */
-  async #canDoWithout(): Promise<Yes> {
-    const { returns, wanted, besides } = this.#input;
-    const seen = await this.#readNodes();
-    if (!seen.known) return seen;
-    const labelled = await labelReturned(this.#cluster, seen.value, this.#node);
-    if (!labelled.known) return labelled;
-    if (isControlPlane(this.#node)) {
-      const healthy = await othersHealthy(this.#cluster, this.#node);
-      if (!healthy.known) return healthy;
-    }
-    if (!returns) return YES;
-    const others = this.#cluster.nodes.filter(({ name }) => name !== this.#node.name);
-    const missing = wanted - 1 - others.length;
-    if (missing > besides) return unknown(`${others.length} of ${wanted - 1} other nodes are in the cluster`);
-    return await areReady(this.#cluster, others, besides - Math.max(0, missing));
+  /** True if the node is down and may be removed without draining. Silence alone proves nothing: Kubernetes must miss it too. */
+  async #isDown(): Promise<boolean> {
+    const { node: name, address, returns, seconds } = this.#input;
+    const { talos } = this.#cluster;
+    const isShutDown = this.#object?.metadata.annotations?.[LEAVING] !== undefined;
+    const limit = Math.min(seconds, isShutDown ? 10 : 60);
+    if ((await waitFor(limit, `the Talos API of ${name}`, () => talos.answers(address))).known) return false;
+    if (isForced(this.#node) || isShutDown || this.#object === undefined) return true;
+    // Replacing a broken node is allowed: that is the purpose of a replacement.
+    if (returns && (await listed(`the Node ${name}`, () => notReady(this.#cluster, [name]))).length > 0) return true;
+    throw new Failure(
+      `${name} does not answer, so its pods cannot be moved: repair it, then apply again. To remove it without draining: ${this.#forced}`,
+    );
   }
 
-  #markLeaving(): Promise<Yes> {
-    return this.#isKnown ? this.#cluster.kubernetes.annotate(this.#node.name, LEAVING, "yes") : Promise.resolve(YES);
+  /** True if Kubernetes says for a while that the node is not Ready; one that is just rebooting is drained. */
+  async #staysNotReady(): Promise<boolean> {
+    for (const start = clock.now(); isNo(await areReady(this.#cluster, [this.#node])); await clock.sleep(5)) {
+      if (clock.now() - start >= BROKEN_AFTER) return true;
+    }
+    return false;
+  }
+
+  /** Check that the cluster stays healthy without the node, and that the nodes that were replaced before it have returned. */
+  async #canDoWithout(isBroken: () => Promise<boolean>): Promise<Check> {
+    const [cluster, node] = [this.#cluster, this.#node];
+    if (!isControlPlane(node)) return await this.#haveReturned();
+    const returned = await this.#haveReturned();
+    const healthy = returned.known ? await othersHealthy(cluster, node) : returned;
+    // Two broken control planes must not wait for each other, but each waits for those that are getting a new server.
+    const isMissing = this.#awaited.some((name) => !cluster.nodes.some((other) => other.name === name));
+    const mayGo = healthy.known || (isNo(healthy) && !isMissing && (await isBroken()));
+    return mayGo ? await mayStop(cluster, node, "leave") : healthy;
+  }
+
+  async #haveReturned(): Promise<Check> {
+    const { returns, besides } = this.#input;
+    const cluster = this.#cluster;
+    const fewEnough = (names: readonly string[]): Check => {
+      const isAwaited = (other: ClusterNode) => isControlPlane(other) && names.includes(other.name);
+      const mayLack = this.#others.some(isAwaited) ? 0 : besides;
+      return names.length <= mayLack ? YES : no(`missing or not Ready: ${names.slice(0, 5).join(", ")}`);
+    };
+    if (!returns) return isControlPlane(this.#node) ? await this.#readNodes() : YES;
+    return await all(
+      // All nodes are read again only when those that were in the way have returned.
+      async () => {
+        if (isControlPlane(this.#node)) return YES;
+        const still = await notReady(cluster, this.#awaited);
+        return still.known ? fewEnough(still.value) : still;
+      },
+      () => this.#readNodes(),
+      () => labelReturned(cluster, this.#seen, this.#node),
+      () => Promise.resolve(fewEnough(this.#awaited)),
+    );
+  }
+
+  /** Stops a node that is running. Its member leaves etcd first: once it is down, the others may be no majority. */
+  async #stop(): Promise<void> {
+    const { name } = this.#node;
+    if (this.#object !== undefined) {
+      orFail(
+        await this.#cluster.kubernetes.annotate(name, { [LEAVING]: "yes" }),
+        (reason) => `${name} cannot be annotated as leaving: ${reason}. Apply again`,
+      );
+    }
+    if (isControlPlane(this.#node)) await this.#leaveEtcd(false);
+    await this.#shutDown();
+    await this.#forget();
   }
 
   async #shutDown(): Promise<void> {
     const { talos } = this.#cluster;
     const { name, address } = this.#node;
-    const isDown = async (): Promise<Yes> => ((await talos.answers(address)).known ? unknown("it still answers") : YES);
-    // Without --force, Talos would drain the node again.
-    const told = await talos.call(address, ["shutdown", "--force", "--wait=false"]);
-    if (!told.known && !(await isDown()).known) {
-      throw new Failure(`${name} is drained, but cannot be shut down: ${told.reason}. Apply again`);
+    await needOpentofu(name);
+    let told: Yes = unknown("it has not been asked");
+    const down = await waitFor(180, `${name} to shut down`, async () => {
+      if (!told.known) {
+        // Without --force, Talos would drain the node again.
+        const answer = await talos.call(address, ["shutdown", "--force", "--wait=false"]);
+        told = answer.known ? YES : answer;
+      }
+      if ((await talos.answers(address)).known) return told.known ? no("it still answers") : told;
+      return told.known || isNo(await areReady(this.#cluster, [this.#node])) ? YES : told;
+    });
+    if (down.known) return;
+    if (!isNo(down) && !isForced(this.#node)) {
+      throw new Failure(
+        `${name} cannot be shut down: ${down.reason}. Apply again. To delete its server while it runs: ${this.#forced}`,
+      );
     }
-    const down = await waitFor(180, `${name} to shut down`, isDown);
-    if (!down.known) say(`${name} still answers; deleting its server stops it`);
+    say(`${name} has not shut down, and deleting its server stops it: ${down.reason}`);
   }
 
   async #forget(): Promise<void> {
     const { name } = this.#node;
-    if (isControlPlane(this.#node)) {
-      orFail(
-        await waitFor(180, `${name} to leave etcd`, () => this.#leaveEtcd()),
-        (reason) =>
-          `${name} is still a member of etcd, so its server is kept: ${reason}. Repair etcd, then apply again`,
-      );
-    }
+    // Also after it has left etcd: a control plane that has rebooted since has joined again.
+    if (isControlPlane(this.#node)) await this.#leaveEtcd(true);
     const forgotten = () => this.#cluster.kubernetes.do(["delete", "node", name, "--ignore-not-found"]);
     orFail(
-      await waitFor(60, `the Node object of ${name} to be deleted`, forgotten),
+      await waitFor(API_TIMEOUT, `the Node object of ${name} to be deleted`, forgotten),
       (reason) => `the Node object of ${name} cannot be deleted: ${reason}. Apply again`,
     );
   }
 
+  async #leaveEtcd(isDown: boolean): Promise<void> {
+    const { name } = this.#node;
+    orFail(
+      await waitFor(180, `${name} to leave etcd`, () => this.#removeMember(isDown)),
+      (reason) => `${name} is still a member of etcd, so its server is kept: ${reason}. ${NO_MAJORITY}`,
+    );
+  }
+
   /** One attempt to remove the node's member from etcd; succeeds when none is left. */
-  async #leaveEtcd(): Promise<Answer<true>> {
-    const members = await etcdMembers(this.#cluster, this.#node);
+  async #removeMember(isDown: boolean): Promise<Check> {
+    const [cluster, node] = [this.#cluster, this.#node];
+    const members = await etcdMembers(cluster, node);
     if (!members.known) return members;
-    const member = memberOn(this.#node, members.value);
-    if (member === undefined) return known(true);
-    const [other] = this.#cluster.controlPlanes.filter(({ name }) => name !== this.#node.name);
-    const removed = await this.#cluster.talos.call(other?.address ?? "", ["etcd", "remove-member", member.id]);
-    return removed.known ? unknown(`its member ${member.id} is being removed`) : removed;
+    const member = memberOn(node, members.value);
+    if (member === undefined) return YES;
+    const may = await mayStop(cluster, node, "leave", isDown);
+    if (!may.known) return may;
+    await needOpentofu(node.name);
+    const runs = isDown ? no("it is down") : await cluster.talos.isHealthy(node.address, "etcd");
+    if (!runs.known && !isNo(runs)) return runs;
+    let removed = runs.known ? await cluster.talos.call(node.address, ["etcd", "leave"], 60) : runs;
+    // A member that is down or broken cannot leave by itself.
+    for (const { name, address } of runs.known ? [] : cluster.controlPlanes) {
+      if (name === node.name || removed.known) continue;
+      removed = await cluster.talos.call(address, ["etcd", "remove-member", member.id]);
+    }
+    return removed.known ? no(`its member ${member.id} is being removed`) : removed;
   }
 }
 
+const NO_MAJORITY =
+  "etcd needs a majority of its members for this: start the servers of control planes that are shut off (openstack server start NAME), then apply again. If most of them are lost: npm run restore -- SNAPSHOT";
+
 /**
- * Removes a node from the cluster before its server is deleted: drains it, shuts it down, and removes its etcd member. Safe to
- * interrupt at any point and to run again.
+ * Removes a node from the cluster before its server is deleted: drains it, takes it out of etcd, and shuts it down. Safe to interrupt
+ * at any point and to run again.
  */
 export async function leave(input: LeaveInput): Promise<void> {
-  const isWhole = await isBeingDestroyed(input.cluster, input.whole);
+  const isWhole = await waitFor(10, "the state", () => isBeingDestroyed(input.cluster, input.whole));
   if (isWhole.known && isWhole.value) return;
   // Placeholder until the Kubernetes API has listed the nodes: the load balancer picks a control plane, which answers for itself
   // at 127.0.0.1.

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { all, type Answer, known, orFail, unknown } from "./answer";
 import type { AccessInput } from "./access";
 import { Cluster } from "./cluster/cluster";
+import { Lock } from "./cluster/lock";
 import { writeTalosconfig } from "./cluster/secrets";
 import { Talos } from "./cluster/talos";
 import { keep, keepCopy } from "./files";
@@ -56,6 +57,7 @@ async function rotateCluster(cluster: Cluster, input: RotationInput): Promise<vo
       await rotateBy(cluster, log, talosconfig, options),
       (reason) => `the rotation has failed: ${reason}. ${AGAIN}`,
     );
+  const lock = new Lock(cluster, secondsOf(cluster));
   const printed = printedIn(log);
   if (!existsSync(rotated) && printed !== undefined) {
     // talosctl writes this file after a complete success only.
@@ -74,6 +76,8 @@ async function rotateCluster(cluster: Cluster, input: RotationInput): Promise<vo
       );
     }
     await cluster.needKubeconfig(60);
+    // The lock outlives a failure from here on: an apply would give nodes the old CAs again.
+    orFail(await lock.takeIdle({ name: "all nodes" }, "rotation"), (reason) => `nothing is rotated: ${reason}`);
     keepCopy(before, secrets);
     say("rotating the CA of the Talos API; do not interrupt this");
     await rotate(own, "--kubernetes=false", "--output", rotated);
@@ -94,10 +98,18 @@ async function rotateCluster(cluster: Cluster, input: RotationInput): Promise<vo
   await writeTalosconfig(cluster.secrets, 24, own);
   await cluster.keepTalosconfig(input.talosconfig);
   keep(input.kubeconfig, readFileSync(await cluster.needKubeconfig(120), "utf8"));
-  await needRefusal(cluster, first.address, before);
-  say(`${secrets} has the new CAs: replace every stored copy of it`);
-  const ca = { old: pemOf(old.k8s.crt), now: pemOf(authoritiesIn(secrets).k8s.crt) };
-  await restartInstalled(cluster, ca, input.without ?? []);
+  const unlock = () => waitFor(120, "the lock to be released", () => lock.endRotation());
+  try {
+    await needRefusal(cluster, first.address, before);
+    say(`${secrets} has the new CAs: replace every stored copy of it`);
+    const ca = { old: pemOf(old.k8s.crt), now: pemOf(authoritiesIn(secrets).k8s.crt) };
+    await restartInstalled(cluster, ca, input.without ?? []);
+  } catch (error) {
+    // An apply is safe with the new secrets.yaml, and may be the remedy.
+    await unlock();
+    throw error;
+  }
+  orFail(await unlock(), (reason) => `the lock of the rotation cannot be released: ${reason}. ${AGAIN}`);
   // In this order, since the next rotation would skip what is left here as done.
   for (const left of [rotatedToo, rotated, log]) rmSync(left, { force: true });
   say(

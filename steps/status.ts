@@ -4,7 +4,7 @@ import { etcdAlarm, etcdMembers, memberOn } from "./cluster/etcd";
 import { type Database, databaseOn, quotaIn } from "./cluster/etcd-database";
 import { isHealthy } from "./cluster/health";
 import type { KubernetesNode } from "./cluster/kubernetes";
-import { type ChangedNode, changedNodes } from "./cluster/lock";
+import { type ChangedNode, changedNodes } from "./cluster/lease";
 import { type ClusterNode, isControlPlane } from "./cluster/nodes";
 import { findBackup } from "./cluster/snapshot";
 import { messageOf } from "./operator";

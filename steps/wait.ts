@@ -7,6 +7,20 @@ export const clock = {
   /** Seconds since an arbitrary moment. */
   now: (): number => performance.now() / 1000,
   sleep: (seconds: number): Promise<void> => sleep(seconds * 1000),
+  /** Repeats a task in the background, with a pause before each run, until the returned function is called. */
+  every: (seconds: number, task: () => Promise<unknown>): (() => void) => {
+    let timer: NodeJS.Timeout | undefined;
+    const schedule = () => setTimeout(run, seconds * 1000).unref();
+    const run = () => {
+      const next = () => (timer &&= schedule());
+      task().then(next, next);
+    };
+    timer = schedule();
+    return () => {
+      clearTimeout(timer);
+      timer = undefined;
+    };
+  },
 };
 
 const SECONDS_BETWEEN_PROBES = 2;
@@ -25,7 +39,8 @@ export async function waitFor<T>(seconds: number, what: string, probe: () => Pro
     if (answer.known || passed() >= seconds) return answer;
     if (passed() - told >= SECONDS_BETWEEN_LINES) {
       told = passed();
-      say(`waiting for ${what}: ${told}s of at most ${seconds}s (${answer.reason})`);
+      const limit = seconds === Infinity ? "" : ` of at most ${seconds}s`;
+      say(`waiting for ${what}: ${told}s${limit} (${answer.reason})`);
     }
     await clock.sleep(SECONDS_BETWEEN_PROBES);
   }
@@ -34,21 +49,3 @@ export async function waitFor<T>(seconds: number, what: string, probe: () => Pro
 /** What the cluster lists; fails if it gives no answer within a minute. */
 export const listed = async <T>(what: string, ask: () => Promise<Answer<T>>): Promise<T> =>
   orFail(await waitFor(60, what, ask), (reason) => `${what} cannot be listed: ${reason}. Apply again`);
-
-/** Waits in a queue: the time limit begins again while the reason for waiting changes, at most `length` times. */
-export async function waitInQueue<T>(
-  length: number,
-  seconds: number,
-  what: string,
-  probe: () => Promise<Answer<T>>,
-): Promise<Answer<T>> {
-  for (let round = 1; ; round++) {
-    let first: string | undefined;
-    const answer = await waitFor(seconds, what, async () => {
-      const now = await probe();
-      if (!now.known) first ??= now.reason;
-      return now;
-    });
-    if (answer.known || answer.reason === first || round >= length) return answer;
-  }
-}

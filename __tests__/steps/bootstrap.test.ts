@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { api, bootstrap } from "../../steps/bootstrap";
 import { programs } from "../../steps/program";
-import { FakeCluster, ILL, WELL } from "../support/fake-cluster";
+import { FakeCluster, fakeNode, ILL, WELL } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
 import { ROOT } from "../support/root";
 import { snapshotOf } from "../support/snapshot";
@@ -260,6 +260,7 @@ describe("when all control planes are new", () => {
       const other = { nodeId: "old", hostname: "old-0", machineType: "controlplane", addresses: ["10.9.0.5"], ...spec };
       const listed = [own, other].map((one, id) => JSON.stringify({ metadata: { id }, spec: one }));
       cluster.answers.push([`get ${type}`, listed.join("\n")]);
+      cluster.elsewhere.push(fakeNode("old-0", "controlplane", "10.9.0.5"));
     };
 
     test.each([
@@ -415,6 +416,7 @@ test("fails at once on a node that is no control plane", async () => {
 
 describe("while the Kubernetes API does not serve, says where it is stuck:", () => {
   const failure = async (given: typeof answer) => {
+    cluster.members = [["10.0.0.10"]];
     answer = given;
     return (await run()).failure;
   };

@@ -1,7 +1,7 @@
 import { noteDestroying } from "../../steps/destroying";
 import { opentofu } from "../../steps/guard";
 import { leave } from "../../steps/leave";
-import { FakeCluster, type FakeNode, ILL } from "../support/fake-cluster";
+import { FakeCluster, type FakeNode, fakeNode, ILL } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
 
 const WHOLE = "terraform_data.whole";
@@ -19,16 +19,33 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-/** Takes a node out of the cluster, for good unless the changes say otherwise. */
-const run = (name = "w-0", changes: Partial<Parameters<typeof leave>[0]> = {}) => {
+type Changes = Partial<Parameters<typeof leave>[0]>;
+
+function inputOf(name: string, changes: Changes): Parameters<typeof leave>[0] {
   const { address, machineType } = cluster.node(name);
-  return cluster.operator.run(() =>
-    leave({
-      ...{ ...cluster.input, node: name, address, machineType, returns: false, wanted: 5, besides: 0, whole: WHOLE },
-      ...{ seconds: 60, drainSeconds: 60, kubernetesApiSeconds: 60, ...changes },
-    }),
-  );
-};
+  const timeouts = { seconds: 60, drainSeconds: 60, kubernetesApiSeconds: 60 };
+  return {
+    ...cluster.input,
+    node: name,
+    address,
+    machineType,
+    returns: false,
+    besides: 0,
+    whole: WHOLE,
+    ...timeouts,
+    ...changes,
+  };
+}
+
+/** Takes a node out of the cluster, for good unless the changes say otherwise. */
+const run = (name = "w-0", changes: Changes = {}) => cluster.operator.run(() => leave(inputOf(name, changes)));
+
+/** The nodes of a file that lacks these. */
+const without = (...names: readonly string[]) =>
+  cluster.input.nodes
+    .split("\n")
+    .filter((line) => !names.includes(line.split(" ")[0] ?? ""))
+    .join("\n");
 
 /** A node that has just registered with a new server. */
 function returnedNode(name: string, changes: Partial<FakeNode> = {}): FakeNode {
@@ -49,21 +66,113 @@ test("a worker leaves: its pods move, it shuts down, Kubernetes forgets it", asy
   expect(locked()).toBe("[]");
 });
 
-test("a control plane leaves etcd too, and is checked to have left", async () => {
+test("a control plane leaves etcd before it is shut down", async () => {
   expect((await run("cp-1")).failure).toBeUndefined();
   expect(cluster.changes.slice(2)).toEqual([
+    "etcd leave",
     "shutdown --force --wait=false",
-    "etcd remove-member id-10.0.0.11",
     "delete node cp-1 --ignore-not-found",
   ]);
   expect(cluster.members).toEqual([["10.0.0.10"], ["10.0.0.12"]]);
 });
 
 test("a control plane that cannot leave etcd keeps its server", async () => {
-  cluster.answers.push(["etcd remove-member", refusal("etcdserver: re-configuration failed")]);
-  expect((await run("cp-1")).failure).toBe(
-    "cp-1 is still a member of etcd, so its server is kept: etcdserver: re-configuration failed. Repair etcd, then apply again",
+  cluster.answers.push(["etcd leave", refusal("etcdserver: re-configuration failed")]);
+  expect((await run("cp-1")).failure).toMatch(
+    /^cp-1 is still a member of etcd, so its server is kept: etcdserver: re-configuration failed\. .* then apply again/,
   );
+  expect(cluster.node("cp-1").isDown).toBe(false);
+});
+
+test("three control planes become one that has a majority", async () => {
+  const nodes = without("cp-1", "cp-2");
+  expect([(await run("cp-2", { nodes })).failure, (await run("cp-1", { nodes })).failure]).toEqual([
+    undefined,
+    undefined,
+  ]);
+  expect([cluster.members, cluster.hasQuorum]).toEqual([[["10.0.0.10"]], true]);
+});
+
+test("the member that is removed is that of the node, not one whose address begins like it", async () => {
+  cluster.nodes.push({ ...fakeNode("cp-3", "controlplane", "10.0.0.1"), isDown: true });
+  cluster.operator.export({ FORCE_NODES: "cp-3" });
+  expect((await run("cp-3")).failure).toBeUndefined();
+  expect(cluster.members).toEqual([["10.0.0.10"], ["10.0.0.11"], ["10.0.0.12"]]);
+});
+
+test("a control plane stays when another member fails during its drain", async () => {
+  cluster.operator.before = (call) => {
+    if (call.includes(" drain ")) cluster.node("cp-2").services.etcd = ILL;
+  };
+  expect((await run("cp-1")).failure).toMatch(/^cp-1 keeps its server, .*etcd on 10\.0\.0\.12/);
+  expect([cluster.members.length, cluster.node("cp-1").unschedulable, locked()]).toEqual([3, false, "[]"]);
+});
+
+test("after an older release has shut down the second of two members, the error says how to start it", async () => {
+  cluster.members = cluster.members.slice(0, 2);
+  Object.assign(cluster.node("cp-1"), { isDown: true });
+  cluster.nodes.splice(2, 1);
+  const { failure } = await run("cp-1", { nodes: without("cp-1") });
+  expect([failure, cluster.changes]).toEqual([expect.stringContaining("openstack server start cp-1"), []]);
+});
+
+test("a Node that the file does not have, such as a virtual kubelet, neither blocks nor is labelled", async () => {
+  cluster.nodes.push({ ...fakeNode("virtual", "worker", "10.0.0.90"), isForeign: true });
+  expect((await run("w-0", { returns: true, nodes: without("virtual") })).failure).toBeUndefined();
+  expect(cluster.node("virtual").labels).toEqual({});
+});
+
+test.each([true, false])(
+  "two workers whose kubelets are dead leave without FORCE_NODES; replaced: %s",
+  async (returns) => {
+    cluster.workloads.deploy(2, [cluster.node("w-0"), cluster.node("w-1")]);
+    for (const name of ["w-0", "w-1"])
+      Object.assign(cluster.node(name), { ready: ["Unknown"], services: { kubelet: ILL } });
+    expect([(await run("w-0", { returns })).failure, (await run("w-1", { returns })).failure]).toEqual([
+      undefined,
+      undefined,
+    ]);
+    expect([cluster.node("w-0").isDown, cluster.node("w-1").ready]).toEqual([true, undefined]);
+  },
+);
+
+describe("a PersistentVolume", () => {
+  const add = (source: object, node = "w-0", phase = "Bound") => {
+    const here = { key: "kubernetes.io/hostname", operator: "In", values: [node] };
+    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [here] }] } };
+    const spec = { ...source, claimRef: { namespace: "shop", name: "data-db-0" }, nodeAffinity };
+    cluster.objects.push({ kind: "PersistentVolume", metadata: { name: "pvc-1" }, spec, status: { phase } });
+  };
+  const ON_ROOT = { hostPath: { path: "/var/local-path-provisioner/pvc-1" } };
+
+  test.each([
+    ["on the root disk", ON_ROOT, "Bound"],
+    ["in a directory whose name begins like a data volume", { local: { path: "/var/mnt/data2/pvc-1" } }, "Bound"],
+    ["that is released and retained", { ...ON_ROOT, persistentVolumeReclaimPolicy: "Retain" }, "Released"],
+  ])("%s keeps its server until FORCE_NODES names the node", async (_, source, phase) => {
+    add(source, "w-0", phase);
+    const replace = () => run("w-0", { returns: true, volumes: ["data"] });
+    expect([(await replace()).failure, cluster.changes]).toEqual([
+      expect.stringMatching(/pvc-1 \(shop\/data-db-0\)\. .*FORCE_NODES=w-0 tofu apply$/),
+      [],
+    ]);
+    cluster.operator.export({ FORCE_NODES: "w-0" });
+    expect((await replace()).failure).toBeUndefined();
+  });
+
+  test.each([
+    ["on a data volume of a node that is replaced", "w-0", { returns: true, volumes: ["data"] }],
+    ["on a data volume of a node that is removed", "w-0", {}],
+    ["of a node whose name begins like this one's", "w-01", { returns: true, volumes: [] }],
+  ])("%s keeps no server", async (_, node, changes) => {
+    add({ local: { path: "/var/mnt/data/pvc-1" } }, node);
+    expect((await run("w-0", changes)).failure).toBeUndefined();
+  });
+
+  test("that cannot be listed keeps the server", async () => {
+    cluster.answers.push(["get persistentvolumes", refusal("EOF")]);
+    expect([(await run()).failure, cluster.changes]).toEqual([expect.stringContaining("cannot be checked: EOF"), []]);
+  });
 });
 
 test("a control plane stays while another one is not healthy", async () => {
@@ -77,7 +186,7 @@ test("a control plane stays while another one is not healthy", async () => {
 });
 
 test("the only control plane does not go by accident", async () => {
-  for (const name of ["cp-0", "cp-2"]) cluster.node(name).ready = undefined;
+  cluster.members = [["10.0.0.11"]];
   expect((await run("cp-1")).failure).toMatch(
     /^cp-1 is the only control plane.*: RESTORE_FROM=nothing FORCE_NODES=cp-1 tofu apply$/,
   );
@@ -123,6 +232,22 @@ describe("a node that does not answer", () => {
     expect(cluster.changes).toEqual(["delete node w-0 --ignore-not-found"]);
   });
 
+  test("stays when Kubernetes does not say whether it misses the node", async () => {
+    let reads = 0;
+    cluster.answers.push(["get nodes", () => (reads++ === 0 ? undefined : refusal("EOF"))]);
+    expect([(await run("cp-1", { returns: true })).failure, cluster.changes]).toEqual([
+      expect.stringContaining("EOF"),
+      [],
+    ]);
+  });
+
+  test("leaves etcd with FORCE_NODES also when Kubernetes is slow, or does not answer", async () => {
+    cluster.operator.export({ FORCE_NODES: "cp-1" });
+    cluster.isApiDown = true;
+    expect((await run("cp-1")).failure).toBeUndefined();
+    expect([cluster.members.length, cluster.operator.seconds >= 60]).toEqual([2, true]);
+  });
+
   test("gets a new server when Kubernetes misses it too", async () => {
     expect((await run("w-0", { returns: true })).failure).toMatch(/^w-0 does not answer/);
     cluster.node("w-0").ready = ["Unknown"];
@@ -137,46 +262,60 @@ test("a node that has left already is not asked", async () => {
 });
 
 describe("a node that gets a new server", () => {
-  test("waits until the one before it has come back", async () => {
-    expect((await run("w-0", { returns: true, wanted: 7 })).failure).toContain("5 of 6 other nodes are in the cluster");
-    expect(cluster.changes).toEqual([]);
-    expect((await run("w-0", { returns: true, wanted: 6 })).failure).toBeUndefined();
+  test.each([
+    ["w-0", "w-1"],
+    ["w-0", "cp-2"],
+    ["cp-1", "cp-2"],
+  ])("%s waits until %s has come back, also beside a Node that the file does not have", async (name, before) => {
+    const { nodes } = cluster.input;
+    cluster.nodes.push(fakeNode("by-hand", "worker", "10.0.0.90"));
+    expect((await run(before, { returns: true, nodes })).failure).toBeUndefined();
+    expect((await run(name, { returns: true, nodes })).failure).toContain(`missing or not Ready: ${before}`);
+    expect(cluster.node(name).unschedulable).toBe(false);
+  });
+
+  test("waits for one that leaves while it waits for the lock", async () => {
+    const ends = await cluster.operator.run(async () => {
+      const leaves = ["w-0", "w-1"].map((name) => leave(inputOf(name, { returns: true })));
+      await Promise.allSettled(leaves);
+    });
+    expect([ends.failure, cluster.nodes.filter(({ isDown }) => isDown).length]).toEqual([undefined, 1]);
   });
 
   test("first labels those that have returned, whose zones pods may wait for", async () => {
     const returned = returnedNode("w-1");
     cluster.node("w-0").labels[ZONE] = "az2";
-    expect((await run("w-0", { returns: true, wanted: 6 })).failure).toBeUndefined();
+    expect((await run("w-0", { returns: true })).failure).toBeUndefined();
     expect(returned.labels).toEqual({ [WORKER]: "", [ZONE]: "az1" });
     expect(cluster.changes[2]).toBe("cordon w-0");
   });
 
   test("labels no zone in a cluster whose nodes have none", async () => {
     const returned = returnedNode("w-1");
-    expect((await run("w-0", { returns: true, wanted: 6 })).failure).toBeUndefined();
+    expect((await run("w-0", { returns: true })).failure).toBeUndefined();
     expect(returned.labels).toEqual({ [WORKER]: "" });
   });
 
   test("leaves a zone to the machine config that has one", async () => {
     cluster.node("w-2").labels[ZONE] = "az2";
     const returned = returnedNode("w-1", { configuredLabels: [ZONE] });
-    expect((await run("w-0", { returns: true, wanted: 6 })).failure).toBeUndefined();
+    expect((await run("w-0", { returns: true })).failure).toBeUndefined();
     expect(returned.labels).toEqual({ [WORKER]: "" });
   });
 
   // Talos sets the label of a control plane some time after it is Ready; until then, its etcd would be left out.
   test("waits for a returned control plane that looks like a worker", async () => {
     returnedNode("cp-2").services.etcd = ILL;
-    const { failure } = await run("cp-1", { returns: true, wanted: 6 });
-    expect(failure).toContain("the control plane cp-2 has no label of its role yet");
+    const { failure } = await run("cp-1", { returns: true });
+    expect(failure).toContain("etcd on 10.0.0.12 is Running, health Fail");
     expect(cluster.changes).toEqual([]);
   });
 
   test("leaves with as many others missing or unhealthy as the file allows", async () => {
     cluster.node("w-2").ready = ["False"];
-    const { failure } = await run("w-0", { returns: true, wanted: 7, besides: 1 });
-    expect(failure).toContain("1 of 5 not Ready, among them w-2");
-    expect((await run("w-0", { returns: true, wanted: 7, besides: 2 })).failure).toBeUndefined();
+    cluster.node("w-1").ready = undefined;
+    expect((await run("w-0", { returns: true, besides: 1 })).failure).toContain("missing or not Ready: w-1, w-2");
+    expect((await run("w-0", { returns: true, besides: 2 })).failure).toBeUndefined();
   });
 });
 

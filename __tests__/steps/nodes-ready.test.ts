@@ -83,6 +83,7 @@ describe("while a control plane is no voter of etcd yet, says why:", () => {
   beforeEach(() => {
     cluster.node("cp-1").services.etcd = ["Preparing", "?"];
     cluster.node("cp-2").services.etcd = ILL;
+    cluster.healthLags = true;
   });
 
   test("one is a learner, and the next one waits for it", async () => {
@@ -102,7 +103,7 @@ describe("while a control plane is no voter of etcd yet, says why:", () => {
 
   test("the members are unknown", async () => {
     for (const name of ["cp-0", "cp-1", "cp-2"]) cluster.node(name).services.etcd = ["Running", "Fail", "Started task"];
-    cluster.members = [];
+    cluster.answers.push(["etcd members", ""]);
     expect(await reason()).toContain(
       "0 of 3 are healthy voters; cp-0: etcd on 10.0.0.10 is Running, health Fail: Started task, cp-1: ",
     );

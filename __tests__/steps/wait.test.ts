@@ -1,5 +1,5 @@
 import { known, unknown } from "../../steps/answer";
-import { waitFor, waitInQueue } from "../../steps/wait";
+import { waitFor } from "../../steps/wait";
 import { Operator } from "../support/operator";
 
 let operator: Operator;
@@ -43,19 +43,4 @@ test("it ends at its bound, with the last reason", async () => {
 test("it is asked once, also when there is no time left", async () => {
   expect((await wait(0, 100)).answer).toEqual(unknown("0 seen"));
   expect(operator.seconds).toBe(0);
-});
-
-test("in a queue, the limit begins again while the reason changes, and the length of the queue bounds it", async () => {
-  const ended = async (length: number, reason: () => string) => {
-    const start = operator.seconds;
-    await operator.run(async () => {
-      await waitInQueue(length, 10, "its turn", () => Promise.resolve(unknown(reason())));
-    });
-    return operator.seconds - start;
-  };
-  expect(await ended(5, () => "the same one")).toBe(10);
-  // One after the other for 24 seconds, then the same one: the third limit ends with the reason that it began with.
-  const start = operator.seconds;
-  expect(await ended(5, () => `node ${Math.min(3, Math.floor((operator.seconds - start) / 8))}`)).toBe(40);
-  expect(await ended(3, () => `node ${operator.seconds}`)).toBe(30);
 });

@@ -1,8 +1,8 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Answer, orFail, unknown, type Yes, YES } from "../answer";
 import { keep, workBeside } from "../files";
-import { waitFor } from "../wait";
+import { clock, waitFor } from "../wait";
 import { Kubernetes } from "./kubernetes";
 import { type ClusterNode, isControlPlane, nodesIn } from "./nodes";
 import { needSecrets, type Secrets, writeTalosconfig } from "./secrets";
@@ -26,6 +26,9 @@ export interface ClusterInput {
 /** Lifetime of the operator's talosconfig, the same as that of the kubeconfig. */
 const OPERATOR_HOURS = 90 * 24;
 
+/** Lifetime of the talosconfig of a step. It is renewed when half of that has passed. */
+const STEP_HOURS = 24;
+
 /** A running cluster; access needs only its secrets.yaml. */
 export class Cluster {
   public readonly name: string;
@@ -38,6 +41,9 @@ export class Cluster {
   public readonly work: string;
   public nodes: readonly ClusterNode[];
   readonly #sharedAddress: boolean;
+  /** The talosconfig that this object has written, and when. */
+  #issued = { text: "", at: Infinity };
+  #renewing: Promise<void> | undefined;
 
   private constructor(input: ClusterInput, seconds: number) {
     this.name = input.cluster;
@@ -47,21 +53,36 @@ export class Cluster {
     this.nodes = nodesIn(input.nodes);
     this.#sharedAddress = input.sharedAddress;
     this.work = workBeside(input.secrets);
-    this.talos = new Talos(join(this.work, "talosconfig"), this.talosEndpoints, seconds);
+    this.talos = new Talos(join(this.work, "talosconfig"), this.talosEndpoints, seconds, () => this.#renewIfOld());
     this.kubernetes = new Kubernetes(join(this.work, "kubeconfig"), () => this.#fetchKubeconfig(), seconds);
   }
 
   /**
-   * Connects with a talosconfig of its own, so that interrupted or parallel processes cannot damage the operator's. It expires
-   * after a day.
+   * Connects with a talosconfig of its own, so that interrupted or parallel processes cannot damage the operator's. It is valid
+   * for a day, and renewed while it is used.
    *
    * @param seconds - time limit of an API call
    */
   public static async open(input: ClusterInput, seconds = 30): Promise<Cluster> {
     const cluster = new Cluster(input, seconds);
     await needSecrets(cluster.secrets);
-    await writeTalosconfig(cluster.secrets, 24, join(cluster.work, "talosconfig"));
+    await cluster.renewTalosconfig();
     return cluster;
+  }
+
+  /** Replaces the talosconfig of this process by one that is valid for a day, and for so many seconds more. */
+  public async renewTalosconfig(seconds = 0): Promise<void> {
+    const [path, draft] = [join(this.work, "talosconfig"), join(this.work, "talosconfig.new")];
+    await writeTalosconfig(this.secrets, STEP_HOURS + Math.ceil(seconds / 3600), draft);
+    renameSync(draft, path);
+    this.#issued = { text: readFileSync(path, "utf8"), at: clock.now() };
+  }
+
+  async #renewIfOld(): Promise<void> {
+    if (clock.now() - this.#issued.at < (STEP_HOURS / 2) * 3600) return;
+    // A rotation puts one of the new CA there, before secrets.yaml has that CA.
+    if (readFileSync(join(this.work, "talosconfig"), "utf8") !== this.#issued.text) return;
+    await (this.#renewing ??= this.renewTalosconfig().finally(() => (this.#renewing = undefined)));
   }
 
   public get controlPlanes(): readonly ClusterNode[] {
@@ -105,7 +126,9 @@ export class Cluster {
       // The kubeconfig has the internal address of the API; clients outside need the endpoint.
       const toClients = (_: string, scheme: string) => `${scheme}${this.endpoint}:6443`;
       const text = readFileSync(inside, "utf8").replace(/^( *server: https:\/\/).*/m, toClients);
-      writeFileSync(join(this.work, "kubeconfig"), text, { mode: 0o600 });
+      // A kubectl of this process may be reading the old one.
+      writeFileSync(join(this.work, "kubeconfig.new"), text, { mode: 0o600 });
+      renameSync(join(this.work, "kubeconfig.new"), join(this.work, "kubeconfig"));
       return YES;
     }
     return last.known ? YES : last;

@@ -14,16 +14,21 @@ export interface Member {
 export const memberOn = ({ address }: ClusterNode, members: readonly Member[]): Member | undefined =>
   members.find(({ peerUrls }) => peerUrls.includes(`https://${address}:2380`));
 
-/** Members of etcd, from the first control plane that answers. A list has at least one member, so an empty one is ignored. */
+/**
+ * Members of etcd, from the first control plane that answers. A list has at least one member, so an empty one is ignored.
+ *
+ * @param last - a control plane that is asked after the others, since it may be down
+ */
 export async function etcdMembers(
   { talos, controlPlanes }: Cluster,
-  without?: ClusterNode,
+  last?: ClusterNode,
 ): Promise<Answer<readonly Member[]>> {
   let reason = "no control plane could be asked";
-  for (const { address } of controlPlanes.filter((node) => node !== without)) {
+  const isLast = ({ name }: ClusterNode) => Number(name === last?.name);
+  for (const { address } of [...controlPlanes].sort((a, b) => isLast(a) - isLast(b))) {
     const answer = await talos.call(address, ["etcd", "members"]);
     if (!answer.known) {
-      ({ reason } = answer);
+      if (address !== last?.address || controlPlanes.length === 1) ({ reason } = answer);
       continue;
     }
     const members = tableIn(answer.value).flatMap((row) => {

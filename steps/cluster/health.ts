@@ -1,8 +1,9 @@
-import { all, unknown, type Yes, YES } from "../answer";
+import { all, type Answer, type Check, known, no, YES } from "../answer";
 import { clock } from "../wait";
 import type { Cluster } from "./cluster";
 import { conditionOf, type KubernetesNode, type KubernetesObject, type Pod, reportsReady } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
+import { areMounted } from "./volumes";
 
 /** Versions of a static pod's settings, which Talos writes into its annotations. */
 const settingsOf = ({ metadata: { annotations = {} } }: KubernetesObject): string =>
@@ -16,13 +17,13 @@ const settingsOf = ({ metadata: { annotations = {} } }: KubernetesObject): strin
  * Check that API server, controller manager and scheduler are Ready on each of these control planes, with their current settings.
  * A busy kubelet replaces static pods late, and until then the old ones are healthy.
  */
-export async function servesApi({ kubernetes, talos }: Cluster, nodes: readonly ClusterNode[]): Promise<Yes> {
+export async function servesApi({ kubernetes, talos }: Cluster, nodes: readonly ClusterNode[]): Promise<Check> {
   const pods = await kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", "tier=control-plane"]);
   if (!pods.known) return pods;
   for (const { name, address } of nodes) {
     const own = pods.value.filter(({ spec }) => spec.nodeName === name);
     const ready = own.filter(reportsReady).length;
-    if (ready < 3 || ready < own.length) return unknown(`${ready} of the control plane's pods on ${name} are Ready`);
+    if (ready < 3 || ready < own.length) return no(`${ready} of the control plane's pods on ${name} are Ready`);
     const wanted = await talos.list<KubernetesObject>(address, "staticpods");
     if (!wanted.known) return wanted;
     const late = [...wanted.value.values()]
@@ -31,8 +32,7 @@ export async function servesApi({ kubernetes, talos }: Cluster, nodes: readonly 
         const running = own.find(({ metadata }) => metadata.name === `${pod.metadata.name}-${name}`);
         return running === undefined || settingsOf(running) !== settingsOf(pod);
       });
-    if (late !== undefined)
-      return unknown(`${late.metadata.name} on ${name} has not started with its new settings yet`);
+    if (late !== undefined) return no(`${late.metadata.name} on ${name} has not started with its new settings yet`);
   }
   return YES;
 }
@@ -44,27 +44,73 @@ export function isReady({ status }: KubernetesNode, podNetwork: boolean): boolea
   return !podNetwork && ready?.status === "False" && ready.message?.includes("NetworkPluginNotReady") === true;
 }
 
-/** Check that all but `butFor` of these nodes are Ready, with a single API call. */
-export async function areReady(
+/** Those of these nodes that are not Ready, or that Kubernetes does not know. */
+export async function notReady(
   { kubernetes, podNetwork }: Cluster,
-  nodes: readonly ClusterNode[],
-  butFor = 0,
-): Promise<Yes> {
-  if (nodes.length === 0) return YES;
-  const [first] = nodes;
-  const only = nodes.length === 1 && first !== undefined ? ["--field-selector", `metadata.name=${first.name}`] : [];
-  const seen = await kubernetes.list<KubernetesNode>(["nodes", ...only]);
+  names: readonly string[],
+): Promise<Answer<readonly string[]>> {
+  const seen = await kubernetes.nodes(names);
   if (!seen.known) return seen;
-  const ready = new Set(seen.value.filter((node) => isReady(node, podNetwork)).map(({ metadata }) => metadata.name));
-  const missing = nodes.filter(({ name }) => !ready.has(name));
-  const last = missing.at(-1);
-  return last === undefined || missing.length <= butFor
-    ? YES
-    : unknown(`${missing.length} of ${nodes.length} not Ready, among them ${last.name}`);
+  const isMissing = (node: KubernetesNode | undefined) => node === undefined || !isReady(node, podNetwork);
+  return known(names.filter((name) => isMissing(seen.value.get(name))));
 }
 
-/** Definition of a healthy node, for all steps. */
-export const isHealthy = (cluster: Cluster, node: ClusterNode): Promise<Yes> =>
+/** Check that these nodes are Ready. */
+export async function areReady(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<Check> {
+  const missing = await notReady(
+    cluster,
+    nodes.map(({ name }) => name),
+  );
+  if (!missing.known) return missing;
+  const last = missing.value.at(-1);
+  return last === undefined ? YES : no(`${missing.value.length} of ${nodes.length} not Ready, among them ${last}`);
+}
+
+/** What the health of a changed node is measured against. */
+export interface Expected {
+  /** Critical DaemonSets whose pod on the node was failing before the change, as `kube-system/cilium`. */
+  readonly excused?: readonly string[];
+  /** Data volumes that must be mounted. */
+  readonly volumes?: readonly string[];
+}
+
+const CRITICAL = ["system-node-critical", "system-cluster-critical"];
+
+/** Critical DaemonSets whose pod on a node is not Ready. The node is Ready without them, since the CNI's config stays on its disk. */
+async function unreadyDaemons(cluster: Cluster, { name }: ClusterNode): Promise<Answer<readonly string[]>> {
+  const args = ["pods", "--all-namespaces", "--field-selector", `spec.nodeName=${name}`];
+  const pods = await cluster.kubernetes.list<Pod>(args);
+  if (!pods.known) return pods;
+  return known(
+    pods.value.flatMap((pod) => {
+      const { hostNetwork = false, priorityClassName = "" } = pod.spec;
+      const owner = pod.metadata.ownerReferences?.find(({ kind }) => kind === "DaemonSet");
+      const counts = CRITICAL.includes(priorityClassName) && (hostNetwork || cluster.podNetwork);
+      return owner === undefined || !counts || reportsReady(pod)
+        ? []
+        : [`${pod.metadata.namespace ?? ""}/${owner.name ?? ""}`];
+    }),
+  );
+}
+
+/** Critical DaemonSets that fail on a node by themselves. On a node that is not Ready all pods do, which says nothing about them. */
+export async function failingDaemons(cluster: Cluster, node: ClusterNode): Promise<Answer<readonly string[]>> {
+  const unready = await unreadyDaemons(cluster, node);
+  if (!unready.known || unready.value.length === 0) return unready;
+  const missing = await notReady(cluster, [node.name]);
+  if (!missing.known) return missing;
+  return missing.value.length > 0 ? known([]) : unready;
+}
+
+async function runsDaemons(cluster: Cluster, node: ClusterNode, excused: readonly string[]): Promise<Check> {
+  const unready = await unreadyDaemons(cluster, node);
+  if (!unready.known) return unready;
+  const failing = unready.value.find((name) => !excused.includes(name));
+  return failing === undefined ? YES : no(`the pod of the DaemonSet ${failing} on ${node.name} is not Ready`);
+}
+
+/** Check of a node's services, and that it is Ready. */
+export const isUp = (cluster: Cluster, node: ClusterNode): Promise<Check> =>
   all(
     () => cluster.talos.isHealthy(node.address, "kubelet"),
     ...(isControlPlane(node)
@@ -73,21 +119,36 @@ export const isHealthy = (cluster: Cluster, node: ClusterNode): Promise<Yes> =>
     () => areReady(cluster, [node]),
   );
 
-/** Checks twice, since a crashing pod is Ready for a moment after each start. */
-export const staysHealthy = (cluster: Cluster, node: ClusterNode): Promise<Yes> =>
+/** Definition of a healthy node, for all steps. */
+export const isHealthy = (cluster: Cluster, node: ClusterNode, expected: Expected = {}): Promise<Check> =>
   all(
-    () => isHealthy(cluster, node),
-    async () => {
-      await clock.sleep(10);
-      return await isHealthy(cluster, node);
-    },
+    () => isUp(cluster, node),
+    () => runsDaemons(cluster, node, expected.excused ?? []),
+    () => areMounted(cluster, node, expected.volumes ?? []),
   );
 
+/** Seconds between two checks of a node that has to stay healthy. */
+const PAUSE = 10;
+
+/** Checks again and again for so many seconds, since a crashing pod is Ready for a moment after each start. */
+export async function staysHealthy(
+  cluster: Cluster,
+  node: ClusterNode,
+  expected: Expected = {},
+  seconds = PAUSE,
+): Promise<Check> {
+  for (let passed = 0; ; passed += PAUSE) {
+    const healthy = await isHealthy(cluster, node, expected);
+    if (!healthy.known || passed >= seconds) return healthy;
+    await clock.sleep(PAUSE);
+  }
+}
+
 /**
- * Check that every other control plane is healthy, so that the cluster can lose this node for a while. The node's own health is
- * ignored, since it may be the one to repair.
+ * Check that every other control plane of the cluster file is healthy. The node's own health is ignored, since it may be the one to
+ * repair. Whether etcd can lose the node is a question for `mayStop`.
  */
-export async function othersHealthy(cluster: Cluster, node: ClusterNode): Promise<Yes> {
+export async function othersHealthy(cluster: Cluster, node: ClusterNode): Promise<Check> {
   const others = cluster.controlPlanes.filter(({ name }) => name !== node.name);
   if (others.length === 0) return YES;
   return await all(

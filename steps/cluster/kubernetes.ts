@@ -11,7 +11,7 @@ export interface KubernetesObject {
     readonly resourceVersion?: string;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
-    readonly ownerReferences?: readonly { readonly kind: string }[];
+    readonly ownerReferences?: readonly { readonly kind: string; readonly name?: string }[];
   };
 }
 
@@ -25,16 +25,24 @@ interface Condition {
   readonly message?: string;
 }
 
+/** A taint of a Node. */
+export interface Taint {
+  readonly key: string;
+  readonly effect: string;
+}
+
 /** Fields of a Node that an apply reads. */
 export interface KubernetesNode extends KubernetesObject {
   readonly spec: {
     readonly unschedulable?: boolean;
-    readonly taints?: readonly { readonly effect: string }[];
+    readonly taints?: readonly Taint[];
   };
   readonly status: {
     readonly conditions?: readonly Condition[];
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];
-    readonly nodeInfo: { readonly kubeletVersion: string; readonly osImage: string };
+    readonly nodeInfo: { readonly kubeletVersion: string; readonly osImage: string; readonly machineID?: string };
+    readonly volumesAttached?: readonly { readonly name: string }[];
+    readonly volumesInUse?: readonly string[];
   };
 }
 
@@ -49,6 +57,7 @@ export interface Pod extends KubernetesObject {
   readonly spec: {
     readonly nodeName?: string;
     readonly hostNetwork?: boolean;
+    readonly priorityClassName?: string;
     readonly containers: readonly Container[];
   };
   readonly status: {
@@ -85,12 +94,19 @@ const TRIES = 3;
 /** Number of nodes that one call labels. */
 const AT_ONCE = 5;
 
+/** Largest number of nodes that are asked for by name; for more, all are listed. */
+const BY_NAME = 100;
+
+/** Seconds after which the kubeconfig is fetched again, since a patch may give it a short life. */
+const KUBECONFIG_AGE = 1800;
+
 /** Client of the Kubernetes API that runs kubectl. */
 export class Kubernetes {
   readonly #kubeconfig: string;
   readonly #fetch: () => Promise<Yes>;
   readonly #seconds: number;
   #fetching: Promise<Yes> | undefined;
+  #fetchedAt = clock.now();
 
   /** @param fetch - writes the kubeconfig, called if the file does not exist */
   public constructor(kubeconfig: string, fetch: () => Promise<Yes>, seconds = 30) {
@@ -118,11 +134,13 @@ export class Kubernetes {
   }
 
   async #fetchOnce(): Promise<Yes> {
-    if (existsSync(this.#kubeconfig)) return YES;
+    const exists = existsSync(this.#kubeconfig);
+    if (exists && clock.now() - this.#fetchedAt < KUBECONFIG_AGE) return YES;
     this.#fetching ??= this.#fetch();
     const fetched = await this.#fetching;
     this.#fetching = undefined;
-    return fetched;
+    if (fetched.known) this.#fetchedAt = clock.now();
+    return exists ? YES : fetched;
   }
 
   /** Reads an object; undefined if it does not exist. */
@@ -143,9 +161,29 @@ export class Kubernetes {
     return answer.value === undefined ? unknown(`Kubernetes does not know ${name}`) : known(answer.value);
   }
 
-  /** Sets an annotation of a node; undefined removes it. */
-  public async annotate(node: string, key: string, value: string | undefined): Promise<Yes> {
-    const change = value === undefined ? [`${key}-`] : ["--overwrite", `${key}=${value}`];
+  /** The Nodes of these names that exist. A few are asked for by name: a list of all for each node would make a rollout quadratic. */
+  public async nodes(names: readonly string[]): Promise<Answer<ReadonlyMap<string, KubernetesNode>>> {
+    if (names.length === 0) return known(new Map());
+    const isFew = names.length <= BY_NAME;
+    const selector = isFew ? ["--selector", `kubernetes.io/hostname in (${names.join(",")})`] : [];
+    const listed = await this.list<KubernetesNode>(["nodes", ...selector]);
+    if (!listed.known) return listed;
+    const all = new Map(listed.value.map((node) => [node.metadata.name, node]));
+    const found = new Map<string, KubernetesNode>();
+    for (const name of names) {
+      // The label of a node can be changed.
+      const node = all.has(name) || !isFew ? known(all.get(name)) : await this.find<KubernetesNode>(["node", name]);
+      if (!node.known) return node;
+      if (node.value !== undefined) found.set(name, node.value);
+    }
+    return known(found);
+  }
+
+  /** Sets annotations of a node; undefined removes one. */
+  public async annotate(node: string, annotations: Readonly<Record<string, string | undefined>>): Promise<Yes> {
+    const change = Object.entries(annotations).flatMap(([key, value]) =>
+      value === undefined ? [`${key}-`] : ["--overwrite", `${key}=${value}`],
+    );
     // A busy or new API server may not answer at first.
     for (let tries = 1; ; tries++) {
       const noted = await this.do(["annotate", "node", node, ...change]);
@@ -156,10 +194,10 @@ export class Kubernetes {
 
   /** Labels the nodes that lack a label, a few in each call: kubectl sends a request for each of them. */
   public async label(nodes: readonly { readonly name: string }[], key: string, value: string): Promise<Yes> {
-    const seen = await this.list<KubernetesNode>(["nodes"]);
+    const names = nodes.map(({ name }) => name);
+    const seen = await this.nodes(names);
     if (!seen.known) return seen;
-    const labels = new Map(seen.value.map(({ metadata }) => [metadata.name, metadata.labels?.[key]] as const));
-    const missing = nodes.flatMap(({ name }) => (labels.get(name) === value ? [] : [name]));
+    const missing = names.filter((name) => seen.value.get(name)?.metadata.labels?.[key] !== value);
     for (let first = 0; first < missing.length; first += AT_ONCE) {
       const some = missing.slice(first, first + AT_ONCE);
       const labelled = await this.do(["label", "nodes", ...some, `${key}=${value}`, "--overwrite"]);

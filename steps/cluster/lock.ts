@@ -1,188 +1,248 @@
-import { type Answer, known, orFail, unknown, type Yes, YES } from "../answer";
+import { type Answer, type Check, isNo, known, orFail, unknown, type Yes, YES } from "../answer";
 import { applyName, needOpentofu } from "../guard";
 import { Failure, say } from "../operator";
-import { clock, waitInQueue } from "../wait";
+import { clock, waitFor } from "../wait";
 import type { Cluster } from "./cluster";
 import { uncordon } from "./drain";
 import { databaseOn } from "./etcd-database";
-import { staysHealthy } from "./health";
-import type { KubernetesObject } from "./kubernetes";
+import { type Expected, failingDaemons, isHealthy, staysHealthy } from "./health";
+import { type ChangedNode, DELETE_LEASE, type Lease, readLease, writeLease } from "./lease";
 import { type ClusterNode, isControlPlane } from "./nodes";
 
-/** Lease with the nodes that are being changed, or that an apply has left unhealthy. */
-const LEASE = "talos-openstack-turn";
-const NODES = "talos-openstack/nodes";
+/** Seconds between renewals, and without one after which a holder counts as dead: those of a kubelet's Lease. */
+const RENEWAL = 10;
+const EXPIRY = 40;
 
-interface Lease extends KubernetesObject {
-  readonly spec: { readonly holderIdentity?: string };
+/** Longest wait in seconds for a living holder that keeps one node. Its own waits end sooner. */
+const HOLDER_TIMEOUT = 86_400;
+
+/** Time limit in seconds for a change of the Lease. */
+const WRITE_TIMEOUT = 60;
+
+/** What must be true when a node is locked. It is checked while no other apply can change a node. */
+export interface Condition {
+  /**
+   * @param locked - names of the other nodes in the Lease
+   * @param isBroken - asks whether the node is unhealthy already
+   */
+  readonly holds: (locked: readonly string[], isBroken: () => Promise<boolean>) => Promise<Check>;
+  /** Error for a condition that stays false. */
+  readonly refusal: (reason: string) => string;
 }
 
-/** A node that an apply has started to change, and has not seen healthy again. */
-export interface ChangedNode {
-  readonly node: string;
-  readonly apply: string;
-  readonly hasFailed: boolean;
-  /** True for maintenance, which leaves nothing to repair when it is killed. */
-  readonly isMaintenance?: boolean;
+/** Terms on which a node is locked. */
+export interface Terms {
+  /** Number of other nodes that may be locked, or left unhealthy, at the same time. */
+  readonly besides?: number;
+  /** Data volumes that the node must have mounted before it takes pods again. */
+  readonly volumes?: readonly string[];
+  readonly conditions?: readonly Condition[];
 }
 
-interface Record {
-  /** Undefined if there is no Lease yet. */
-  readonly version: string | undefined;
-  readonly nodes: readonly ChangedNode[];
+/** Why a node cannot be locked yet. Without a refusal, a living holder is in the way. */
+interface Obstacle {
+  readonly reason: string;
+  readonly refusal?: (reason: string) => string;
 }
 
-/** Reads the Lease. Versions up to 60e8eaa stored a single node, and a worker that had let a control plane go first. */
-async function read({ kubernetes }: Cluster): Promise<Answer<Record>> {
-  const answer = await kubernetes.find<Lease>(["lease", LEASE, "--namespace", "kube-system"]);
-  if (!answer.known) return answer;
-  if (answer.value === undefined) return known({ version: undefined, nodes: [] });
-  const { metadata, spec } = answer.value;
-  const { annotations = {} } = metadata;
-  const written = annotations[NODES];
-  const former = [
-    { node: spec.holderIdentity ?? "", apply: annotations["talos-openstack/apply"] ?? "" },
-    { node: annotations["talos-openstack/lender"] ?? "", apply: "another" },
-  ]
-    .filter(({ node }) => node !== "")
-    .map((holder) => ({ ...holder, hasFailed: annotations["talos-openstack/state"] === "failed" }));
-  const nodes = written === undefined ? former : (JSON.parse(written) as readonly ChangedNode[]);
-  return known({ version: metadata.resourceVersion, nodes });
-}
-
-/** Replaces the Lease, unless it has changed since it was read. */
-async function write({ kubernetes }: Cluster, { version, nodes }: Record): Promise<Yes> {
-  const lease = {
-    apiVersion: "coordination.k8s.io/v1",
-    kind: "Lease",
-    metadata: {
-      name: LEASE,
-      namespace: "kube-system",
-      ...(version === undefined ? {} : { resourceVersion: version }),
-      annotations: { [NODES]: JSON.stringify(nodes) },
-    },
-    spec:
-      nodes.length === 0
-        ? {}
-        : {
-            holderIdentity: nodes.map(({ node }) => node).join(","),
-            acquireTime: new Date().toISOString().replace("Z", "000Z"),
-          },
+/** Runs tasks one after the other. */
+function inTurn(): <T>(task: () => Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (task) => {
+    const result = last.then(task);
+    last = result.catch(() => undefined);
+    return result;
   };
-  return await kubernetes.do([version === undefined ? "create" : "replace", "-f", "-"], JSON.stringify(lease));
-}
-
-/** Nodes in the Lease, for reports. */
-export async function changedNodes(cluster: Cluster): Promise<Answer<readonly ChangedNode[]>> {
-  const record = await read(cluster);
-  return record.known ? known(record.value.nodes) : record;
 }
 
 /**
  * Lock for changes of nodes, shared by all applies on all machines. It limits how many nodes are changed at once, and blocks
  * further changes while a node that was changed before is unhealthy.
  *
- * The Lease is updated by compare-and-swap and survives a killed apply. It protects against parallel applies, not against
- * administrators: `kubectl -n kube-system delete lease talos-openstack-turn` resets it.
+ * The Lease is updated by compare-and-swap and survives a killed apply. Its holder renews it, and others wait as long as that goes
+ * on. It protects against parallel applies, not against administrators, who can delete it.
  */
 export class Lock {
   readonly #cluster: Cluster;
   /** Time limit in seconds for a node to become healthy. */
   readonly #seconds: number;
-  /** Nodes locked by this process. */
+  /** Nodes locked by this process, and those whose change has failed in it. */
   readonly #own = new Set<string>();
+  readonly #failed = new Set<string>();
+  /** When each state of another holder's entry was first seen. */
+  readonly #seen = new Map<string, { readonly state: string; readonly at: number }>();
+  readonly #claiming = inTurn();
+  readonly #writing = inTurn();
+  #transitions = 0;
+  #stopRenewing: (() => void) | undefined;
 
   public constructor(cluster: Cluster, seconds: number) {
     this.#cluster = cluster;
     this.#seconds = seconds;
   }
 
-  /** A single control plane needs no lock, and must be repairable while the Kubernetes API is down. */
-  #isAlone(node: ClusterNode): boolean {
-    return isControlPlane(node) && this.#cluster.controlPlanes.length === 1;
+  /** Waits until a node may be changed, and locks it. Returns what its health is measured against afterwards. */
+  public async take(node: ClusterNode, terms: Terms = {}): Promise<Expected> {
+    const { name } = node;
+    let [transitions, sinceProgress, sinceBusy] = [this.#transitions, clock.now(), clock.now()];
+    const taken = await waitFor(Infinity, `the lock for ${name}`, async () => {
+      const claim = await this.#claiming(() => this.#claim(node, terms));
+      if (!("reason" in claim)) return known(claim);
+      const { reason, refusal } = claim;
+      // Nodes ahead in the queue do not use up this node's time.
+      if (transitions !== this.#transitions) [transitions, sinceProgress] = [this.#transitions, clock.now()];
+      if (refusal === undefined) sinceBusy = clock.now();
+      else if (clock.now() - Math.max(sinceProgress, sinceBusy) >= this.#seconds) throw new Failure(refusal(reason));
+      if (clock.now() - sinceProgress < HOLDER_TIMEOUT) return unknown(reason);
+      throw new Failure(`${name} is not touched, the lock was not free for a day: ${reason}. Apply again`);
+    });
+    return orFail(taken, String);
   }
 
-  /**
-   * Waits until a node may be changed, and locks it. `besides` is the number of other nodes that may be unhealthy or locked at
-   * the same time.
-   */
-  public async take(node: ClusterNode, besides = 0): Promise<void> {
-    if (this.#isAlone(node)) return;
+  async #claim(node: ClusterNode, { besides = 0, volumes, conditions = [] }: Terms): Promise<Expected | Obstacle> {
     const { name } = node;
-    const start = clock.now();
-    const taken = await waitInQueue(this.#cluster.nodes.length, this.#seconds * 5, `the lock for ${name}`, async () => {
-      const answer = await this.#claim(node, besides);
-      // A node that another apply has left unhealthy is given less time than one that is being changed.
-      if (!answer.known && answer.reason.startsWith(LEFT) && clock.now() - start >= this.#seconds) {
+    const unanswered = ({ reason }: { readonly reason: string }): Obstacle => ({
+      reason,
+      refusal: () => `${name} is not touched, the lock cannot be taken: ${reason}. Repair that, then apply again`,
+    });
+    await needOpentofu(name);
+    const read = await readLease(this.#cluster);
+    if (!read.known) return unanswered(read);
+    const lease = read.value;
+    this.#transitions = lease.transitions;
+    const before = lease.nodes.find((entry) => entry.node === name);
+    const others = lease.nodes.filter((entry) => entry !== before);
+    // An entry of its own is there if the answer to an earlier try was lost.
+    const living = lease.nodes.filter((entry) => !isOwn(node, entry) && this.#lives(entry));
+    if (living[0] !== undefined) return { reason: inWords(living[0]) };
+    if (lease.nodes.some(({ isRotation }) => isRotation === true)) {
+      throw new Failure(
+        `${name} is not touched: a rotation of the CAs was interrupted. Finish it with npm run rotate; if it is done: ${DELETE_LEASE}`,
+      );
+    }
+    // An unhealthy worker does not block a control plane, which may be its cause.
+    const counted = others.filter((entry) => !isControlPlane(node) || this.#isControlPlane(entry.node));
+    const inProgress = counted.filter((entry) => this.#own.has(entry.node));
+    if (inProgress[0] !== undefined && inProgress.length > besides) return { reason: inWords(inProgress[0]) };
+
+    const excused = before?.excused === undefined ? await failingDaemons(this.#cluster, node) : known(before.excused);
+    if (!excused.known) return unanswered(excused);
+    const expected = { excused: excused.value, ...(volumes === undefined ? {} : { volumes }) };
+    let broken: Promise<boolean> | undefined;
+    const isBroken = () => (broken ??= isHealthy(this.#cluster, node, expected).then(isNo));
+
+    const left: { readonly entry: ChangedNode; readonly reason: string }[] = [];
+    for (const entry of counted.filter((one) => !inProgress.includes(one))) {
+      const isFailure = entry.apply === applyName() && (entry.hasFailed || this.#failed.has(entry.node));
+      const reason = isFailure ? "" : await this.#whyUnhealthy(entry);
+      if (reason !== undefined) left.push({ entry, reason });
+      else {
+        const finished = await this.#finish(entry);
+        return finished.known ? await this.#claim(node, { besides, conditions, ...expected }) : unanswered(finished);
+      }
+    }
+    const [first] = left;
+    // Changing a node that is unhealthy already takes no further one away, and may repair it.
+    if (first !== undefined && inProgress.length + left.length > besides && !(await isBroken())) {
+      if (inProgress[0] !== undefined && left.length <= besides) return { reason: inWords(inProgress[0]) };
+      const failed = left.find(({ reason }) => reason === "")?.entry.node;
+      if (failed !== undefined) {
         throw new Failure(
-          `${name} is not touched: ${answer.reason}. Repair that node, then apply again; to ignore it: kubectl -n kube-system delete lease ${LEASE}`,
+          `${name} is not touched: ${failed} has failed in this apply, see its message. Resolve that, or revert the change, then apply again`,
         );
       }
-      return answer;
-    });
-    orFail(
-      taken,
-      (reason) => `${name} is not touched, the lock was not free in ${this.#seconds * 5}s: ${reason}. Apply again`,
-    );
-    this.#own.add(name);
+      return {
+        reason: `another apply has left ${first.entry.node}, which has not been healthy since: ${first.reason}`,
+        refusal: (reason) =>
+          `${name} is not touched: ${reason}. Repair that node, then apply again; to ignore it: ${DELETE_LEASE}`,
+      };
+    }
+    const locked = others.map((entry) => entry.node);
+    for (const { holds, refusal } of conditions) {
+      const check = await holds(locked, isBroken);
+      if (!check.known) return { reason: check.reason, ...(inProgress.length > 0 ? {} : { refusal }) };
+    }
+    const taken = await this.#put(lease, { node: name, ...expected });
+    return taken.known ? expected : unanswered(taken);
   }
 
-  async #claim(node: ClusterNode, besides: number): Promise<Yes> {
-    await needOpentofu(node.name);
-    const record = await read(this.#cluster);
-    if (!record.known) return record;
-    const others = record.value.nodes.filter((changed) => changed.node !== node.name);
-    const left: ChangedNode[] = [];
-    let reason = "";
-    let failed = "";
-    for (const changed of others) {
-      if (this.#own.has(changed.node)) left.push(changed);
-      else if (changed.apply === applyName()) {
-        if (!changed.hasFailed) return unknown(`${changed.node} is being changed`);
-        left.push(changed);
-        failed = changed.node;
-      } else if (isControlPlane(node) && !this.#isControlPlane(changed.node)) {
-        // An unhealthy worker does not block a control plane, which may be its cause.
-        left.push(changed);
-      } else {
-        const ill = await this.#whyIll(changed);
-        if (ill === undefined) continue;
-        left.push(changed);
-        reason = `${LEFT} ${changed.node}, which has not been healthy since: ${ill}`;
-      }
-    }
-    const inTheWay = left.filter(({ node: name }) => !isControlPlane(node) || this.#isControlPlane(name));
-    if (inTheWay.length > besides) {
-      if (failed === "") return unknown(reason || `${inTheWay[0]?.node ?? ""} is being changed`);
-      throw new Failure(
-        `${node.name} is not touched: ${failed} has failed in this apply, see its message. Resolve that, or revert the change, then apply again`,
-      );
-    }
-    return await write(this.#cluster, {
-      version: record.value.version,
-      nodes: [...left, { node: node.name, apply: applyName(), hasFailed: false }],
+  /** True until an entry of another process has failed, or has stayed the same for too long. */
+  #lives(entry: ChangedNode): boolean {
+    const { node, apply, hasFailed, renewals = 0 } = entry;
+    if (hasFailed || (apply === applyName() && (this.#own.has(node) || this.#failed.has(node)))) return false;
+    const state = `${apply} ${renewals}`;
+    if (this.#seen.get(node)?.state !== state) this.#seen.set(node, { state, at: clock.now() });
+    return clock.now() - (this.#seen.get(node)?.at ?? 0) < EXPIRY;
+  }
+
+  /** Locks a node, unless another process has locked or renewed one since the Lease was read. */
+  async #put(seen: Lease, entry: Omit<ChangedNode, "apply" | "hasFailed">): Promise<Yes> {
+    const foreign = (lease: Lease) => lease.nodes.filter(({ apply }) => apply !== applyName());
+    const state = (lease: Lease) => JSON.stringify([lease.transitions, foreign(lease)]);
+    const put = await this.#change((lease) => {
+      if (state(lease) !== state(seen)) return unknown("another process has changed it meanwhile");
+      const others = lease.nodes.filter(({ node }) => node !== entry.node);
+      const nodes = [...others, { ...entry, apply: applyName(), hasFailed: false }];
+      return known({ ...lease, transitions: lease.transitions + 1, nodes });
     });
+    if (!put.known) return put;
+    this.#own.add(entry.node);
+    this.#failed.delete(entry.node);
+    // The next renewal makes up for one that fails.
+    this.#stopRenewing ??= clock.every(RENEWAL, () => this.#change((lease) => known(this.#renewed(lease))));
+    return put;
+  }
+
+  #renewed(lease: Lease): Lease {
+    const nodes = lease.nodes.map((entry) =>
+      entry.apply === applyName() && this.#own.has(entry.node)
+        ? { ...entry, renewals: (entry.renewals ?? 0) + 1 }
+        : entry,
+    );
+    return { ...lease, nodes };
   }
 
   /**
-   * Locks a node for maintenance, at once or not at all. It takes over from killed maintenance, but never from an apply: that may be
-   * draining a node which is still healthy.
+   * Locks a node for maintenance or a rotation, soon or not at all. It takes over from killed maintenance, but never from an apply,
+   * which may have left a node half changed.
    */
-  public async takeIdle({ name }: ClusterNode): Promise<Yes> {
-    const record = await read(this.#cluster);
-    if (!record.known) return record;
-    const { version, nodes } = record.value;
-    const left = nodes.filter(({ isMaintenance }) => isMaintenance !== true);
-    const busy = left.find(({ hasFailed }) => !hasFailed);
-    if (busy !== undefined) {
-      return unknown(
-        `an apply is changing ${busy.node}, or was killed during the change. Let it end, or apply again; if none is running: kubectl -n kube-system delete lease ${LEASE}`,
-      );
-    }
-    const own = { node: name, apply: applyName(), hasFailed: false, isMaintenance: true };
-    const taken = await write(this.#cluster, { version, nodes: [...left, own] });
-    if (taken.known) this.#own.add(name);
-    return taken;
+  public async takeIdle(
+    { name }: Pick<ClusterNode, "name">,
+    purpose: "maintenance" | "rotation" = "maintenance",
+  ): Promise<Yes> {
+    const isRotation = purpose === "rotation";
+    const isInherited = (entry: ChangedNode) =>
+      entry.isMaintenance === true || (isRotation && entry.isRotation === true);
+    return await waitFor(EXPIRY + RENEWAL, "the lock", async () => {
+      const read = await readLease(this.#cluster);
+      if (!read.known) return read;
+      const { nodes } = read.value;
+      const isOther = (entry: ChangedNode) => entry.apply !== applyName() && !entry.hasFailed;
+      const busy = nodes.filter(isOther).find((entry) => this.#lives(entry) || !isInherited(entry));
+      if (busy !== undefined) {
+        const what =
+          isInherited(busy) || busy.isRotation === true ? inWords(busy) : `an apply is changing ${busy.node}`;
+        return unknown(
+          `${what}, or was killed during the change. Let it end, or run it again; if none is running: ${DELETE_LEASE}`,
+        );
+      }
+      const stale = nodes.find((entry) => isInherited(entry) && entry.node !== name);
+      if (stale === undefined) {
+        const entry = isRotation ? { node: name, isRotation } : { node: name, isMaintenance: true };
+        return await this.#put(read.value, entry);
+      }
+      const forgotten = await this.#forget(stale);
+      return forgotten.known ? unknown(`${stale.node} was left by a killed command`) : forgotten;
+    });
+  }
+
+  /** Unlocks a rotation, also one that another process has begun. */
+  public async endRotation(): Promise<Yes> {
+    for (const name of this.#own) this.#disown({ name });
+    return await this.#keepTrying((lease) => ({
+      ...lease,
+      nodes: lease.nodes.filter(({ isRotation }) => isRotation !== true),
+    }));
   }
 
   #isControlPlane(name: string): boolean {
@@ -190,27 +250,40 @@ export class Lock {
   }
 
   /** Reason why a node that another apply has changed is unhealthy; undefined if it is healthy, or has left the cluster. */
-  async #whyIll({ node: name, isMaintenance }: ChangedNode): Promise<string | undefined> {
-    const node = this.#cluster.nodes.find((one) => one.name === name);
+  async #whyUnhealthy(entry: ChangedNode): Promise<string | undefined> {
+    const node = this.#cluster.nodes.find(({ name }) => name === entry.node);
     if (node === undefined) return undefined;
-    const stays = await staysHealthy(this.#cluster, node);
+    const stays = await staysHealthy(this.#cluster, node, entry);
     if (!stays.known) return stays.reason;
     // A member that is being defragmented does not answer, which Talos notices only after a while.
-    const database = isMaintenance === true ? await databaseOn(this.#cluster, node) : stays;
-    if (!database.known) return database.reason;
-    const takesPods = await uncordon(this.#cluster, node);
-    return takesPods.known ? undefined : takesPods.reason;
+    const database = entry.isMaintenance === true ? await databaseOn(this.#cluster, node) : stays;
+    return database.known ? undefined : database.reason;
+  }
+
+  /** Lets a healthy node that another apply has left take pods again. The entry goes first, which stops a holder that has only paused. */
+  async #finish(entry: ChangedNode): Promise<Yes> {
+    const node = this.#cluster.nodes.find(({ name }) => name === entry.node);
+    const forgotten = await this.#forget(entry);
+    if (!forgotten.known || node === undefined) return forgotten;
+    return await waitFor(WRITE_TIMEOUT, `${node.name} to take pods again`, () => uncordon(this.#cluster, node));
+  }
+
+  /** Removes an entry, unless it has changed since it was read. */
+  #forget(entry: ChangedNode): Promise<Yes> {
+    return this.#change((lease) => {
+      const nodes = lease.nodes.filter((other) => JSON.stringify(other) !== JSON.stringify(entry));
+      return nodes.length < lease.nodes.length ? known({ ...lease, nodes }) : unknown(inWords(entry));
+    });
   }
 
   /**
-   * Called right before a node is changed: fails unless this apply still holds the lock and OpenTofu is running. Rewrites the
-   * Lease, so that another apply that has just found the node healthy must check again.
+   * Called right before a node is changed: fails unless this apply still holds the lock and OpenTofu is running. Renews the Lease, so
+   * that another apply which takes the holder for dead must wait again.
    */
   public async check(node: ClusterNode): Promise<void> {
     await needOpentofu(node.name);
-    if (this.#isAlone(node)) return;
-    const renewed = await this.#change(TRIES, (nodes) => {
-      if (nodes.some(isOwn(node))) return nodes;
+    const renewed = await this.#keepTrying((lease) => {
+      if (lease.nodes.some((entry) => isOwn(node, entry))) return this.#renewed(lease);
       throw new Failure(
         `${node.name} is not touched: another apply took the lock over. Let only one run at a time, then apply again`,
       );
@@ -220,42 +293,62 @@ export class Lock {
 
   /** Unlocks a node that is healthy or was not changed. */
   public async release(node: ClusterNode): Promise<void> {
-    if (!this.#own.delete(node.name)) return;
-    const released = await this.#change(TRIES, (nodes) => nodes.filter((changed) => !isOwn(node)(changed)));
-    orFail(released, (reason) => `${node.name} is healthy, but its lock cannot be released: ${reason}. Apply again`);
+    if (!this.#own.has(node.name)) return;
+    const released = await this.#keepTrying((lease) => ({
+      ...lease,
+      nodes: lease.nodes.filter((entry) => !isOwn(node, entry)),
+    }));
+    this.#disown(node);
+    orFail(released, (reason) => `the lock of ${node.name} cannot be released: ${reason}. Apply again`);
   }
 
-  /** Records the failure of a node, for other steps of this apply and for the next apply. */
-  public async fail(node: ClusterNode): Promise<void> {
-    if (!this.#own.delete(node.name)) return;
-    const noted = await this.#change(2, (nodes) =>
-      nodes.map((changed) => (isOwn(node)(changed) ? { ...changed, hasFailed: true } : changed)),
-    );
+  /**
+   * Records the failure of a node, for other steps of this apply and for the next apply.
+   *
+   * @param expected - for a node that has failed after it was unlocked
+   */
+  public async fail(node: ClusterNode, expected?: Expected): Promise<void> {
+    if (!this.#own.has(node.name) && expected === undefined) return;
+    this.#failed.add(node.name);
+    this.#disown(node);
+    const late = expected === undefined ? [] : [{ ...expected, node: node.name, apply: applyName(), hasFailed: true }];
+    const noted = await this.#keepTrying(({ nodes, ...lease }) => ({
+      ...lease,
+      nodes: nodes.some((entry) => entry.node === node.name)
+        ? nodes.map((entry) => (isOwn(node, entry) ? { ...entry, hasFailed: true } : entry))
+        : [...nodes, ...late],
+    }));
+    // Without renewals, the entry counts as failed soon.
     if (!noted.known) say(`the failure of ${node.name} cannot be recorded: ${noted.reason}`);
   }
 
+  #disown({ name }: Pick<ClusterNode, "name">): void {
+    this.#own.delete(name);
+    if (this.#own.size > 0) return;
+    this.#stopRenewing?.();
+    this.#stopRenewing = undefined;
+  }
+
   /** Retries, since other processes may change the Lease at the same time. */
-  async #change(times: number, change: (nodes: readonly ChangedNode[]) => readonly ChangedNode[]): Promise<Yes> {
-    let answer: Yes = YES;
-    for (let tries = 0; tries < times; tries++) {
-      const record = await read(this.#cluster);
-      answer = record.known
-        ? await write(this.#cluster, { version: record.value.version, nodes: change(record.value.nodes) })
-        : record;
-      if (answer.known) return answer;
-      await clock.sleep(2);
-    }
-    return answer;
+  #keepTrying(change: (lease: Lease) => Lease): Promise<Yes> {
+    return waitFor(WRITE_TIMEOUT, "the Lease", () => this.#change((lease) => known(change(lease))));
+  }
+
+  #change(change: (lease: Lease) => Answer<Lease>): Promise<Yes> {
+    return this.#writing(async () => {
+      const read = await readLease(this.#cluster);
+      const changed = read.known ? change(read.value) : read;
+      if (!changed.known) return changed;
+      const isSame = read.known && JSON.stringify(changed.value) === JSON.stringify(read.value);
+      return isSame ? YES : await writeLease(this.#cluster, changed.value);
+    });
   }
 }
 
-const LEFT = "another apply has left";
+const isOwn = ({ name }: ClusterNode, { node, apply }: ChangedNode): boolean => node === name && apply === applyName();
 
-/** Attempts to change the Lease. */
-const TRIES = 30;
-
-/** True if this apply holds the lock; another one may have taken it over. */
-const isOwn =
-  ({ name }: ClusterNode) =>
-  ({ node, apply }: ChangedNode): boolean =>
-    node === name && apply === applyName();
+function inWords({ node, apply, isMaintenance, isRotation }: ChangedNode): string {
+  if (isRotation === true) return "a rotation of the CAs is running";
+  if (isMaintenance === true) return `etcd on ${node} is being defragmented`;
+  return apply === applyName() ? `${node} is being changed` : `another apply is changing ${node}`;
+}

@@ -1,4 +1,4 @@
-import { unknown, type Yes, YES } from "../answer";
+import { type Yes, YES } from "../answer";
 import type { Cluster } from "./cluster";
 import { isReady } from "./health";
 import type { KubernetesNode } from "./kubernetes";
@@ -21,29 +21,17 @@ export const labelWorkers = ({ kubernetes }: Cluster, workers: readonly ClusterN
 export const labelZone = async ({ kubernetes }: Cluster, nodes: readonly ClusterNode[], zone: string): Promise<Yes> =>
   VALUE.test(zone) ? await kubernetes.label(nodes, ZONE, zone) : YES;
 
-/**
- * Labels workers that have returned with a new server, since pods that must spread over zones wait for that. Not known while a control
- * plane has returned without the label of its role, which Talos sets: the cluster would seem to have fewer of them.
- */
+/** Labels workers of the cluster file that have returned with a new server, since pods that must spread over zones wait for that. */
 export async function labelReturned(
   cluster: Cluster,
-  seen: readonly KubernetesNode[],
+  seen: ReadonlyMap<string, KubernetesNode>,
   leaving: ClusterNode,
 ): Promise<Yes> {
-  const hasZones = seen.some(({ metadata }) => metadata.labels?.[ZONE] !== undefined);
-  const unlabelled = seen.filter(
-    ({ metadata: { name, labels } }) =>
-      name !== leaving.name && [WORKER, CONTROL_PLANE].every((role) => labels?.[role] === undefined),
-  );
-  for (const one of unlabelled) {
-    const node = cluster.nodes.find(({ name }) => name === one.metadata.name);
-    if (node === undefined) continue;
-    const type = await cluster.talos.get<string>(node.address, "machinetype", "machine-type");
-    if (type.known && type.value === "controlplane") {
-      return unknown(`the control plane ${node.name} has no label of its role yet`);
-    }
-    if (!isReady(one, cluster.podNetwork)) continue;
-    const labelled = type.known ? await labelWorker(cluster, node, hasZones) : type;
+  const hasZones = [...seen.values()].some(({ metadata }) => metadata.labels?.[ZONE] !== undefined);
+  for (const node of cluster.workers) {
+    const one = node.name === leaving.name ? undefined : seen.get(node.name);
+    if (one === undefined || one.metadata.labels?.[WORKER] !== undefined || !isReady(one, cluster.podNetwork)) continue;
+    const labelled = await labelWorker(cluster, node, hasZones);
     if (!labelled.known) return labelled;
   }
   return YES;

@@ -1,3 +1,4 @@
+import { createPrivateKey, sign, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
@@ -72,10 +73,39 @@ export async function writeTalosconfig(
   for (const command of commands) {
     orFail(await talosctl("gen", ...command), (reason) => `talosctl cannot make a certificate from ${file}: ${reason}`);
   }
-  const [crt, key] = ["crt", "key"].map((part) => readFileSync(`${admin}.${part}`, "base64"));
+  const pem = backdate(readFileSync(`${admin}.crt`, "utf8"), Buffer.from(os.key, "base64").toString());
+  const [crt, key] = [Buffer.from(pem).toString("base64"), readFileSync(`${admin}.key`, "base64")];
   const context = { ...targets, ca: os.crt, crt, key };
   writeFileSync(path, stringify({ context: cluster, contexts: { [cluster]: context } }, { lineWidth: 0 }), {
     mode: 0o600,
   });
   for (const left of [`${ca}.key`, `${admin}.key`, `${admin}.csr`, `${admin}.crt`]) rmSync(left, { force: true });
+}
+
+/** Seconds by which the clock of this machine may be ahead of the nodes'. */
+const CLOCK_SKEW = 3600;
+
+/** Bytes of an Ed25519 signature, and of all that follows the signed part of a certificate with one: RFC 8410. */
+const SIGNATURE = 64;
+const TRAILER = 7 + 3 + SIGNATURE;
+
+/**
+ * Lets a certificate begin earlier, for which talosctl has no option. With an Ed25519 CA, as Talos makes them, the date and the
+ * signature keep their lengths; a certificate of any other CA stays as it is.
+ */
+export function backdate(pem: string, caKey: string): string {
+  const [, key] = /-----BEGIN ED25519 PRIVATE KEY-----([^-]+)/.exec(caKey) ?? [];
+  if (key === undefined) return pem;
+  const certificate = new X509Certificate(pem);
+  const der = Buffer.from(certificate.raw);
+  const utcTime = (time: number) => new Date(time).toISOString().replace(/^\d\d|[-T:]|\.\d+/g, "");
+  const begins = Date.parse(certificate.validFrom);
+  const at = der.indexOf(utcTime(begins));
+  if (at < 0) return pem;
+  der.write(utcTime(begins - CLOCK_SKEW * 1000), at);
+  // The signed part follows the tag and the length of the certificate.
+  const signed = der.subarray(2 + (der.readUInt8(1) & 0x7f), -TRAILER);
+  const signer = createPrivateKey({ key: Buffer.from(key, "base64"), format: "der", type: "pkcs8" });
+  sign(null, signed, signer).copy(der, der.length - SIGNATURE);
+  return new X509Certificate(der).toString();
 }

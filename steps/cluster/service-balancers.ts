@@ -2,6 +2,7 @@
 import { type Answer, known, unknown, type Yes, YES } from "../answer";
 import { say } from "../operator";
 import { waitFor } from "../wait";
+import type { Cluster } from "./cluster";
 import {
   idOf,
   type Kubernetes,
@@ -37,12 +38,15 @@ const BY_APPLY = "talos-openstack";
 /** Limit of each wait. The one for the controller may end without an event: Kubernetes drops those of a Service after 25 in a row. */
 const SECONDS = 60;
 
+/** Number of nodes that are looked at first for one that takes connections. */
+const SAMPLE = 5;
+
 /**
  * Takes a node out of the load balancers before it goes down; otherwise it gets connections until their health monitors notice.
  * Never fails, since that is all that is lost without it.
  */
-export async function leaveBalancers(kubernetes: Kubernetes, node: string): Promise<void> {
-  const left = await exclude(kubernetes, node);
+export async function leaveBalancers(cluster: Cluster, node: string): Promise<void> {
+  const left = await exclude(cluster, node);
   if (!left.known) say(`load balancers of Services may still send connections to ${node}: ${left.reason}`);
 }
 
@@ -67,18 +71,25 @@ async function networkRuns(kubernetes: Kubernetes, node: string): Promise<Yes> {
   return late === undefined ? YES : unknown(`${idOf(late)} is not Ready`);
 }
 
-async function exclude(kubernetes: Kubernetes, node: string): Promise<Yes> {
+async function exclude({ kubernetes, workers, controlPlanes }: Cluster, node: string): Promise<Yes> {
   const services = await kubernetes.list<Service>(["services", "--all-namespaces"]);
   if (!services.known) return services;
   const served = services.value.filter(isServed).map(idOf);
   if (served.length === 0) return YES;
 
-  const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
+  const others = [...workers, ...controlPlanes].flatMap(({ name }) => (name === node ? [] : [name]));
+  const nodes = await kubernetes.nodes([node, ...others.slice(0, SAMPLE)]);
   if (!nodes.known) return nodes;
   // A label that is there belongs to Talos or to the operator, or an earlier try has set it.
-  if (nodes.value.some(({ metadata }) => metadata.name === node && metadata.labels?.[EXCLUDED] !== undefined))
-    return YES;
-  if (!nodes.value.some((one) => one.metadata.name !== node && takesConnections(one))) {
+  if (nodes.value.get(node)?.metadata.labels?.[EXCLUDED] !== undefined) return YES;
+  const isOther = (one: KubernetesNode) => one.metadata.name !== node && takesConnections(one);
+  let hasOther = [...nodes.value.values()].some(isOther);
+  if (!hasOther && others.length > SAMPLE) {
+    const rest = await kubernetes.nodes(others.slice(SAMPLE));
+    if (!rest.known) return rest;
+    hasOther = [...rest.value.values()].some(isOther);
+  }
+  if (!hasOther) {
     return unknown("no other node takes them");
   }
 

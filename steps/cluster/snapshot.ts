@@ -1,10 +1,10 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Answer, known, orFail, unknown, type Yes, YES } from "../answer";
+import { type Answer, type Check, known, no, orFail, unknown, type Yes, YES } from "../answer";
 import { keepCopy, sha256Of } from "../files";
 import { Failure, say } from "../operator";
 import { lastLine } from "../program";
-import { waitFor } from "../wait";
+import { listed, waitFor } from "../wait";
 import type { Cluster } from "./cluster";
 import { conditionOf, type KubernetesObject, type Pod } from "./kubernetes";
 
@@ -156,10 +156,10 @@ export async function takesNoBackup({ kubernetes }: Cluster): Promise<Yes> {
 }
 
 /** Check that the cluster takes its own backups. */
-export async function hasBackup(cluster: Cluster): Promise<Yes> {
+export async function hasBackup(cluster: Cluster): Promise<Check> {
   const found = await findBackup(cluster);
   if (!found.known) return found;
-  return found.value === undefined ? unknown(`it has no CronJob ${BACKUP}`) : YES;
+  return found.value === undefined ? no(`it has no CronJob ${BACKUP}`) : YES;
 }
 
 /**
@@ -168,7 +168,7 @@ export async function hasBackup(cluster: Cluster): Promise<Yes> {
  */
 export async function backUpBefore(cluster: Cluster, what: string, seconds: number): Promise<void> {
   say(`taking a snapshot of etcd before ${what}`);
-  if ((await hasBackup(cluster)).known) {
+  if ((await listed(`the CronJob ${BACKUP}`, () => findBackup(cluster))) !== undefined) {
     await backUp(cluster, seconds);
     return;
   }

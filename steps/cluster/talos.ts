@@ -1,4 +1,4 @@
-import { type Answer, known, unknown, type Yes, YES } from "../answer";
+import { type Answer, type Check, known, no, unknown, type Yes, YES } from "../answer";
 import { ask, type Call, lastLine } from "../program";
 
 /** Output of `talosctl get`. */
@@ -19,15 +19,21 @@ export interface Service {
 export class Talos {
   readonly #options: readonly string[];
   readonly #seconds: number;
+  readonly #renew: (() => Promise<void>) | undefined;
 
-  /** @param seconds - default time limit of a call */
-  public constructor(talosconfig: string, endpoints: readonly string[], seconds = 30) {
+  /**
+   * @param seconds - default time limit of a call
+   * @param renew - called before each call, to replace a talosconfig that expires soon
+   */
+  public constructor(talosconfig: string, endpoints: readonly string[], seconds = 30, renew?: () => Promise<void>) {
+    this.#renew = renew;
     this.#seconds = seconds;
     this.#options = ["--talosconfig", talosconfig, "--endpoints", endpoints.join(",")];
   }
 
-  public call(address: string, args: readonly string[], seconds = this.#seconds): Promise<Answer<string>> {
-    return ask(this.callOf(address, args, seconds));
+  public async call(address: string, args: readonly string[], seconds = this.#seconds): Promise<Answer<string>> {
+    await this.#renew?.();
+    return await ask(this.callOf(address, args, seconds));
   }
 
   /** Arguments of a call, for callers that need its complete output. */
@@ -75,11 +81,13 @@ export class Talos {
   }
 
   /** Check that a service is running and healthy. */
-  public async isHealthy(address: string, name: string): Promise<Yes> {
+  public async isHealthy(address: string, name: string): Promise<Check> {
     const answer = await this.service(address, name);
     if (!answer.known) return answer;
     const { state, health } = answer.value;
-    return state === "Running" && health === "OK" ? YES : unknown(inWords(name, address, answer.value));
+    if (state === "Running" && health === "OK") return YES;
+    // Talos has not checked a service yet that has just started.
+    return (state === "Running" && health !== "Fail" ? unknown : no)(inWords(name, address, answer.value));
   }
 
   /** File names in a directory of a node. */

@@ -1,11 +1,15 @@
-import { orFail, unknown, type Yes, YES } from "../answer";
+import { type Answer, type Check, known, no, orFail, YES } from "../answer";
 import { Failure } from "../operator";
 import { waitFor } from "../wait";
 import type { Cluster } from "./cluster";
 import type { ClusterNode } from "./nodes";
 
 /** Check that the data volumes of a node are mounted. Without a mount, pods write to the root disk. */
-async function areMounted({ talos }: Cluster, { address }: ClusterNode, volumes: readonly string[]): Promise<Yes> {
+export async function areMounted(
+  { talos }: Cluster,
+  { address }: ClusterNode,
+  volumes: readonly string[],
+): Promise<Check> {
   for (const volume of volumes) {
     const mounted = await talos.find(address, "mountstatus", `u-${volume}`);
     if (!mounted.known) return mounted;
@@ -13,7 +17,7 @@ async function areMounted({ talos }: Cluster, { address }: ClusterNode, volumes:
     // The status has no error until Talos has tried to mount the volume.
     const status = await talos.find<{ readonly errorMessage?: string }>(address, "volumestatus", `u-${volume}`);
     if (!status.known) return status;
-    return unknown(
+    return no(
       status.value === undefined
         ? `${volume} has no disk yet`
         : `${volume}: ${status.value.errorMessage ?? "Talos is preparing it"}`,
@@ -43,12 +47,22 @@ export async function checkHiddenFiles(
   { name, address }: ClusterNode,
   volumes: readonly string[],
 ): Promise<void> {
-  for (const volume of volumes) {
+  const hidesFiles = async (volume: string): Promise<Answer<boolean>> => {
     const mounted = await talos.find(address, "mountstatus", `u-${volume}`);
-    if (!mounted.known || mounted.value !== undefined) continue;
-    // The directory does not exist until a pod uses it.
+    if (!mounted.known) return mounted;
+    if (mounted.value !== undefined) return known(false);
     const files = await talos.names(address, `/var/mnt/${volume}`);
-    if (!files.known || files.value.length === 0) continue;
+    if (files.known) return known(files.value.length > 0);
+    // The directory does not exist until a pod uses it.
+    return files.reason.includes("no such file or directory") ? known(false) : files;
+  };
+  for (const volume of volumes) {
+    const hides = orFail(
+      await waitFor(60, `the data volume ${volume} of ${name}`, () => hidesFiles(volume)),
+      (reason) =>
+        `the data volume ${volume} of ${name} cannot be checked: ${reason}. Apply again; ${name} is not touched`,
+    );
+    if (!hides) continue;
     throw new Failure(
       `the data volume ${volume} of ${name} is not mounted, and /var/mnt/${volume} has files on the root disk, which the volume would hide: move them to another directory with a pod that mounts /var/mnt, then apply again. ${name} is not touched`,
     );

@@ -1,7 +1,7 @@
-import { all, type Answer, known, orFail } from "../answer";
+import { all, type Answer, known, no, orFail } from "../answer";
 import { endCiliumRights } from "../cluster/cilium";
-import { isHealthy, othersHealthy, staysHealthy } from "../cluster/health";
-import type { KubernetesNode, Pod } from "../cluster/kubernetes";
+import { areReady, isUp, othersHealthy, staysHealthy } from "../cluster/health";
+import type { Pod } from "../cluster/kubernetes";
 import { editedManifests, forcedManifests, forgetManifests } from "../cluster/manifests";
 import type { ClusterNode } from "../cluster/nodes";
 import { backUpBefore } from "../cluster/snapshot";
@@ -19,13 +19,15 @@ import type { Rollout } from "./wanted";
 const MARK = "talos-openstack/kubernetes-upgrade";
 
 /** Versions of Kubernetes in use, the lowest first. */
-async function versions({ cluster: { kubernetes } }: Rollout): Promise<Answer<readonly string[]>> {
-  const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
+async function versions({ cluster }: Rollout): Promise<Answer<readonly string[]>> {
+  const { kubernetes } = cluster;
+  // Other nodes, such as virtual kubelets, have versions of their own.
+  const nodes = await kubernetes.nodes(cluster.nodes.map(({ name }) => name));
   if (!nodes.known) return nodes;
   const pods = await kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", "tier=control-plane"]);
   if (!pods.known) return pods;
   const found = [
-    ...nodes.value.map(({ status }) => status.nodeInfo.kubeletVersion),
+    ...[...nodes.value.values()].map(({ status }) => status.nodeInfo.kubeletVersion),
     // Image: registry.k8s.io/kube-apiserver:v1.36.3@sha256:…
     ...pods.value.map(({ spec }) => /:(v[^:@]+)(@|$)/.exec(spec.containers[0]?.image ?? "")?.[1] ?? ""),
   ];
@@ -53,17 +55,50 @@ async function checkEdits({ cluster, seconds }: Rollout, node: ClusterNode): Pro
  *
  * https://github.com/siderolabs/talos/blob/v1.14.1/pkg/cluster/kubernetes/talos_managed.go
  */
-async function checkClient({ cluster, seconds }: Rollout, { name, address }: ClusterNode): Promise<void> {
-  const asked = await ask({ program: "talosctl", args: ["version", "--client"], seconds: 10 });
-  const client = /\bv\d+\.\d+\.\d+\S*/.exec(asked.known ? asked.value : "")?.[0];
-  const { version } = orFail(
+async function checkClient(
+  { cluster, seconds }: Rollout,
+  { name, address }: ClusterNode,
+  talos: string,
+): Promise<void> {
+  const asked = orFail(
+    await ask({ program: "talosctl", args: ["version", "--client"], seconds: 10 }),
+    (reason) => `talosctl does not report its version: ${reason}. Apply again`,
+  );
+  const client = /\bv\d+\.\d+\.\d+\S*/.exec(asked)?.[0];
+  const runs = orFail(
     await waitFor(seconds, `the Talos API of ${name}`, () => releaseOf(cluster, address)),
     (reason) => `${name} does not report its version of Talos: ${reason}. Apply again`,
   );
+  const version = talos || runs.version;
   if (client === undefined || minor(client) >= minor(version)) return;
   throw new Failure(
-    `talosctl on this machine is ${client}, and ${name} runs Talos ${version}: an older talosctl cannot upgrade its Kubernetes reliably. Install talosctl ${version} or newer, then apply again. Kubernetes is not touched`,
+    `talosctl on this machine is ${client}, and ${name} ${version === runs.version ? "runs" : "gets"} Talos ${version}: an older talosctl cannot upgrade its Kubernetes reliably. Install talosctl ${version} or newer, then apply again. Kubernetes is not touched`,
   );
+}
+
+/**
+ * Fails if Kubernetes cannot be upgraded to a version. Returns the lowest version in use; undefined if there is nothing to upgrade.
+ *
+ * @param talos - version of Talos that control planes get before; empty if they keep theirs
+ */
+export async function checkKubernetes(rollout: Rollout, version: string, talos = ""): Promise<string | undefined> {
+  const { cluster, seconds } = rollout;
+  const [node] = cluster.controlPlanes;
+  if (node === undefined) return undefined;
+  const run = orFail(
+    await waitFor(seconds, "the versions that run", () => versions(rollout)),
+    (reason) => `the current versions of Kubernetes cannot be read: ${reason}. Apply again`,
+  );
+  const seen = orFail(
+    await waitFor(60, `the Node ${node.name}`, () => cluster.kubernetes.node(node.name)),
+    (reason) => `${node.name} cannot be read from the Kubernetes API: ${reason}. Apply again`,
+  );
+  const [lowest = version, highest = lowest] = [run[0], run.at(-1)];
+  if (run.length === 1 && lowest === version && seen.metadata.annotations?.[MARK] === undefined) return undefined;
+  checkStep({ who: "the cluster", what: "Kubernetes", key: "kubernetes.version", lowest, highest, wanted: version });
+  await checkClient(rollout, node, talos);
+  await checkEdits(rollout, node);
+  return lowest;
 }
 
 /**
@@ -77,40 +112,28 @@ export async function upgradeKubernetes(rollout: Rollout, version: string, image
   const { kubernetes, controlPlanes, nodes } = cluster;
   const [node] = controlPlanes;
   if (node === undefined) return;
-  const run = orFail(
-    await waitFor(seconds, "the versions that run", () => versions(rollout)),
-    (reason) => `the current versions of Kubernetes cannot be read: ${reason}. Apply again`,
-  );
-  const seen = orFail(
-    await kubernetes.node(node.name),
-    (reason) => `${node.name} cannot be read from the Kubernetes API: ${reason}. Apply again`,
-  );
-  const [lowest = version, highest = lowest] = [run[0], run.at(-1)];
-  if (run.length === 1 && lowest === version && seen.metadata.annotations?.[MARK] === undefined) {
+  // Again, since the nodes have taken their time.
+  const lowest = await checkKubernetes(rollout, version);
+  if (lowest === undefined) {
     say(`every node runs Kubernetes ${version} already`);
     return;
   }
-  const key = "kubernetes.version";
-  checkStep({ who: "the cluster", what: "Kubernetes", key, lowest, highest, wanted: version });
-  await checkClient(rollout, node);
-  await checkEdits(rollout, node);
   const options = ["--with-docs=false", "--with-examples=false", ...images, ...(await withoutPruning())];
-  await lock.take(node);
-  try {
-    orFail(
-      await waitFor(seconds, "the control plane to be healthy", () =>
-        all(
-          () => othersHealthy(cluster, node),
-          () => isHealthy(cluster, node),
-        ),
+  const healthy = {
+    holds: () =>
+      all(
+        () => othersHealthy(cluster, node),
+        () => isUp(cluster, node),
       ),
-      (reason) =>
-        `Kubernetes is not upgraded while the control plane is not healthy: ${reason}. Repair that, then apply again`,
-    );
+    refusal: (reason: string) =>
+      `Kubernetes is not upgraded while the control plane is not healthy: ${reason}. Repair that, then apply again`,
+  };
+  const expected = await lock.take(node, { conditions: [healthy] });
+  try {
     await backUpBefore(cluster, `kubernetes-${version}`, seconds);
     await lock.check(node);
     orFail(
-      await kubernetes.annotate(node.name, MARK, version),
+      await kubernetes.annotate(node.name, { [MARK]: version }),
       (reason) => `${node.name} cannot be annotated: ${reason}. Apply again`,
     );
     // Otherwise a later `talosctl upgrade-k8s` without --manifests-no-prune would delete them.
@@ -121,16 +144,28 @@ export async function upgradeKubernetes(rollout: Rollout, version: string, image
     );
     const limit = seconds * nodes.length;
     say(`Kubernetes is upgraded from ${lowest} to ${version}: at most ${limit}s`);
+    await cluster.renewTalosconfig(limit);
+    await lock.check(node);
     await upgrade(rollout, node, version, options, limit);
     orFail(
       await waitFor(seconds, `the control plane to be healthy with Kubernetes ${version}`, () =>
-        staysHealthy(cluster, node),
+        staysHealthy(cluster, node, expected),
       ),
       (reason) =>
         `the control plane is not healthy after ${seconds}s with Kubernetes ${version}: ${reason}. Repair that, then apply again`,
     );
     orFail(
-      await kubernetes.annotate(node.name, MARK, undefined),
+      await waitFor(seconds, `every node to be Ready with Kubernetes ${version}`, async () => {
+        const run = await versions(rollout);
+        if (!run.known) return run;
+        const other = run.value.find((one) => one !== version);
+        return other === undefined ? await areReady(cluster, nodes) : no(`some part still runs ${other}`);
+      }),
+      (reason) =>
+        `the upgrade to Kubernetes ${version} is not complete after ${seconds}s: ${reason}. See 'kubectl get nodes', repair that, then apply again`,
+    );
+    orFail(
+      await kubernetes.annotate(node.name, { [MARK]: undefined }),
       (reason) => `the annotation ${MARK} cannot be removed from ${node.name}: ${reason}. Apply again`,
     );
     await lock.release(node);

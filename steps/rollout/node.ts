@@ -1,100 +1,187 @@
-import { orFail } from "../answer";
+import { all, type Check, orFail, YES } from "../answer";
 import { endCiliumRights } from "../cluster/cilium";
-import { movePods, uncordon } from "../cluster/drain";
-import { isHealthy, othersHealthy, staysHealthy } from "../cluster/health";
+import { isForced, movePods, uncordon } from "../cluster/drain";
+import { type Expected, isUp, othersHealthy, staysHealthy } from "../cluster/health";
+import type { Condition } from "../cluster/lock";
 import { forgetManifests } from "../cluster/manifests";
 import { type ClusterNode, isControlPlane } from "../cluster/nodes";
+import { mayStop } from "../cluster/quorum";
 import { needVolumes } from "../cluster/volumes";
+import { needOpentofu } from "../guard";
 import { say } from "../operator";
 import { clock, waitFor } from "../wait";
 import { applyConfig, type ConfigChange, missingOf, running, volumesOf, wantedConfig } from "./compare";
+import type { Pool } from "./pool";
 import { keepRelease, reboot, upgradeTalos } from "./upgrade";
-import type { Rollout, WantedNode } from "./wanted";
+import type { NodeChange, Rollout, WantedNode } from "./wanted";
 
-/** Changes a node while it holds the lock. `besides` is the number of other nodes that may be changed at the same time. */
+/**
+ * Seconds for which the first nodes of a pool must stay healthy before the next one is touched. Kubernetes misses a kubelet only after
+ * 50 seconds.
+ */
+const CANARY_SECONDS = 60;
+
+/** Changes a node while it holds the lock. Returns what its health was measured against. */
 export async function changeNode(
   rollout: Rollout,
   node: ClusterNode,
   wanted: WantedNode,
-  besides: number,
-): Promise<void> {
+  { pool, isCanary }: { readonly pool: Pool; readonly isCanary: boolean },
+): Promise<Expected> {
   const { cluster, lock, seconds } = rollout;
   const { name } = node;
-  await lock.take(node, besides);
+  const volumes = volumesOf(wanted);
+  const [controlPlane, room] = conditionsFor(rollout, node, pool);
+  const terms = { besides: pool.maxUnavailable - 1, volumes, conditions: [controlPlane, room] };
+  const { excused = [] } = await lock.take(node, terms);
+  const change: NodeChange = {
+    node,
+    wanted,
+    expected: { excused },
+    // A pull or a drain can take many minutes, in which another node may have failed.
+    needConsent: async () => {
+      const may = () => (isControlPlane(node) ? mayStop(cluster, node, "reboot") : pool.hasRoomFor(name));
+      const { refusal } = isControlPlane(node) ? controlPlane : room;
+      orFail(await waitFor(seconds, `the cluster to do without ${name}`, may), refusal);
+      await lock.check(node);
+    },
+  };
   try {
-    orFail(
-      await waitFor(seconds, `the control plane to be healthy without ${name}`, () => othersHealthy(cluster, node)),
-      (reason) =>
-        `${name} is not touched while the control plane is not healthy: ${reason}. Repair that, then apply again`,
-    );
     let missing = await missingOf(rollout, node, wanted);
     if (missing.installer !== undefined) {
-      await upgradeTalos(rollout, node, wanted, missing.installer);
+      await upgradeTalos(rollout, change, missing.installer);
       // The node is drained and has just rebooted, so another reboot is allowed.
       missing = await missingOf({ ...rollout, allowReboots: true }, node, wanted);
     }
-    await giveConfig(rollout, node, wanted, missing.config);
-    await finish(rollout, node, wanted);
+    if (missing.config?.reboots === true) await movePods(cluster, node, rollout.drainSeconds, lock);
+    await giveConfig(rollout, change, missing.config, () => lock.check(node));
+    await finish(rollout, change, isCanary);
     await lock.release(node);
   } catch (error) {
     await lock.fail(node);
     throw error;
   }
+  pool.noteChanged(name);
   await endManifests(rollout, node);
-  await needVolumes(cluster, node, volumesOf(wanted), seconds);
+  return { excused, volumes };
+}
+
+/** A node that is unhealthy already waits for less, since its change may be the repair. */
+function conditionsFor({ cluster }: Rollout, node: ClusterNode, pool: Pool): readonly [Condition, Condition] {
+  const { name } = node;
+  const unless = async (check: Check, isBroken: () => Promise<boolean>) =>
+    check.known || (await isBroken()) ? YES : check;
+  return [
+    {
+      holds: async (_, isBroken) => {
+        const healthy = await othersHealthy(cluster, node);
+        if (!isControlPlane(node)) return healthy;
+        const mayGo = await unless(healthy, isBroken);
+        return mayGo.known && healthy.known ? await mayStop(cluster, node, "reboot") : mayGo;
+      },
+      refusal: (reason) =>
+        `${name} is not touched while the control plane is not healthy: ${reason}. Repair that, then apply again`,
+    },
+    {
+      holds: async (locked) => (isControlPlane(node) ? YES : await pool.hasRoomFor(name, locked)),
+      refusal: (reason) =>
+        `${name} is not touched, since maxUnavailable of the pool ${pool.name} is ${pool.maxUnavailable}; ${reason}. Repair or replace these nodes, or raise maxUnavailable, then apply again`,
+    },
+  ];
+}
+
+/**
+ * Gives a control plane its machine config while the Kubernetes API is down, so without the lock and a drain. The usual change follows
+ * when the API is back.
+ */
+export async function repairControlPlane(rollout: Rollout, node: ClusterNode, wanted: WantedNode): Promise<void> {
+  const { cluster, seconds } = rollout;
+  const { name } = node;
+  // An upgrade needs Kubernetes.
+  const current = { ...wanted, version: "", schematic: "" };
+  const { config } = await missingOf(rollout, node, current);
+  if (config === undefined) return;
+  say(`${name} gets its machine config without Kubernetes${isForced(node) ? ", as FORCE_NODES allows" : ""}`);
+  const needConsent = async () => {
+    orFail(
+      await waitFor(seconds, `etcd to do without ${name}`, () => mayStop(cluster, node, "reboot")),
+      (reason) => `${name} is not rebooted, since etcd needs it: ${reason}. Repair that, then apply again`,
+    );
+    await needOpentofu(name);
+  };
+  await giveConfig(rollout, { node, wanted: current, expected: {}, needConsent }, config, () => needOpentofu(name));
 }
 
 async function giveConfig(
   rollout: Rollout,
-  node: ClusterNode,
-  wanted: WantedNode,
-  change: ConfigChange | undefined,
+  change: NodeChange,
+  config: ConfigChange | undefined,
+  needLock: () => Promise<void>,
 ): Promise<void> {
-  const { cluster, lock, seconds } = rollout;
+  const { cluster, seconds } = rollout;
+  const { node, wanted } = change;
   const { name, address } = node;
-  if (change?.reboots === true) {
-    // The staged config takes effect at the reboot. An apply that is killed before it finds the same difference again.
-    await movePods(cluster, node, rollout.drainSeconds);
-    await lock.check(node);
+  if (config?.reboots === true) {
     const boot = orFail(
       await waitFor(seconds, `the Talos API of ${name}`, () => cluster.talos.boot(address)),
-      (reason) => `${name} does not answer: ${reason}. Apply again`,
+      silence(node),
     );
-    await applyConfig(cluster, name, address, change.config, ["--mode", "staged"]);
+    await needLock();
+    // The staged config takes effect at the reboot. An apply that is killed before it finds the same difference again.
+    await applyConfig(cluster, name, address, config.config, ["--mode", "staged"]);
     say(`${name} reboots for its machine config: at most ${seconds}s`);
     orFail(
-      await reboot(rollout, node, boot),
+      await reboot(rollout, change, boot),
       (reason) => `${name} has not come back after ${seconds}s: ${reason}. See its console, then apply again`,
     );
     return;
   }
-  // Applied even if unchanged, since a killed apply may have staged another config for the next boot.
-  const now = orFail(await running(cluster, node), (reason) => `${name} does not answer: ${reason}. Apply again`);
-  const config = change?.config ?? (await wantedConfig(cluster, node, wanted, now));
-  await lock.check(node);
-  await applyConfig(cluster, name, address, config, ["--mode", "auto"]);
+  await confirmConfig(rollout, node, wanted, config?.config, needLock);
   // The kubelet reads its static pods every 20 seconds; until then the old, healthy ones are running.
-  if (change !== undefined && isControlPlane(node)) await clock.sleep(30);
+  if (config !== undefined && isControlPlane(node)) await clock.sleep(30);
 }
 
-async function needHealthy({ cluster, seconds }: Rollout, node: ClusterNode): Promise<void> {
-  const { name } = node;
+/** Applies a config without a reboot; also an unchanged one, since a killed apply may have staged another for the next boot. */
+async function confirmConfig(
+  { cluster, seconds }: Rollout,
+  node: ClusterNode,
+  wanted: WantedNode,
+  config: string | undefined,
+  needLock: () => Promise<void>,
+): Promise<void> {
+  const { name, address } = node;
+  const now = orFail(await waitFor(seconds, `the Talos API of ${name}`, () => running(cluster, node)), silence(node));
+  const text = config ?? (await wantedConfig(cluster, node, wanted, now));
+  await needLock();
+  await applyConfig(cluster, name, address, text, ["--mode", "auto"]);
+}
+
+const silence =
+  ({ name }: ClusterNode) =>
+  (reason: string): string =>
+    `${name} does not answer: ${reason}. Apply again`;
+
+async function needHealthy({ seconds }: Rollout, { name }: ClusterNode, check: () => Promise<Check>): Promise<void> {
   orFail(
-    await waitFor(seconds, `${name} to be healthy with its machine config`, () => staysHealthy(cluster, node)),
+    await waitFor(seconds, `${name} to be healthy with its machine config`, check),
     (reason) =>
       `${name} is not healthy after ${seconds}s with its machine config: ${reason}. No other node is touched; repair it, or revert the change, then apply again`,
   );
 }
 
-/** Completes a change: the node stays healthy, keeps its version of Talos at the next boot, and is uncordoned. */
-async function finish(rollout: Rollout, node: ClusterNode, wanted: WantedNode): Promise<void> {
-  const { cluster } = rollout;
+/** Completes a change: the node stays healthy, keeps its version of Talos at the next boot, has its volumes, and is uncordoned. */
+async function finish(rollout: Rollout, change: NodeChange, isCanary: boolean): Promise<void> {
+  const { cluster, lock, seconds } = rollout;
+  const { node, wanted, expected } = change;
   const { name } = node;
-  await needHealthy(rollout, node);
+  await needHealthy(rollout, node, () => staysHealthy(cluster, node, expected, isCanary ? CANARY_SECONDS : undefined));
+  await lock.check(node);
   orFail(
-    await waitFor(60, `${name} to keep its Talos`, () => keepRelease(rollout, node, wanted)),
+    await waitFor(60, `${name} to keep its Talos`, () => keepRelease(rollout, change)),
     (reason) => `the version that ${name} boots next cannot be checked: ${reason}. Apply again`,
   );
+  // The kubelet does not wait for them.
+  await needVolumes(cluster, node, volumesOf(wanted), seconds);
   orFail(
     await waitFor(60, `${name} to take pods again`, () => uncordon(cluster, node)),
     (reason) => `${name} cannot be uncordoned: ${reason}. Apply again`,
@@ -105,7 +192,12 @@ async function finish(rollout: Rollout, node: ClusterNode, wanted: WantedNode): 
 export async function checkUnchanged(rollout: Rollout, node: ClusterNode, wanted: WantedNode): Promise<void> {
   const { cluster, seconds } = rollout;
   say(`${node.name} has this machine config already`);
-  if (!(await isHealthy(cluster, node)).known) await needHealthy(rollout, node);
+  // A killed repair, or an apply of an older release, has changed the only control plane without the lock, and may have staged a config.
+  if (isControlPlane(node) && cluster.controlPlanes.length === 1) {
+    await confirmConfig(rollout, node, wanted, undefined, () => needOpentofu(node.name));
+  }
+  const up = () => isUp(cluster, node);
+  if (!(await up()).known) await needHealthy(rollout, node, () => all(up, () => clock.sleep(10).then(up)));
   // The apply that changed the config may have been killed before this step.
   await endManifests(rollout, node);
   await needVolumes(cluster, node, volumesOf(wanted), seconds);

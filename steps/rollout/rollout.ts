@@ -1,12 +1,18 @@
+import { type Answer, known, orFail } from "../answer";
 import { Cluster, type ClusterInput } from "../cluster/cluster";
+import { CORDONED, isForced } from "../cluster/drain";
+import { type Expected, isHealthy, isReady } from "../cluster/health";
 import type { KubernetesNode } from "../cluster/kubernetes";
-import { changedNodes, Lock } from "../cluster/lock";
+import { changedNodes } from "../cluster/lease";
+import { Lock } from "../cluster/lock";
 import { type ClusterNode, isControlPlane } from "../cluster/nodes";
 import { complain, Failure, messageOf, say } from "../operator";
+import { waitFor } from "../wait";
 import { missingOf } from "./compare";
-import { upgradeKubernetes } from "./kubernetes";
+import { checkKubernetes, upgradeKubernetes } from "./kubernetes";
 import { followManifests, rememberManifests } from "./manifests";
-import { changeNode, checkUnchanged } from "./node";
+import { changeNode, checkUnchanged, repairControlPlane } from "./node";
+import { Pool } from "./pool";
 import type { Rollout, WantedNode } from "./wanted";
 
 /** Settings of one node, without those of its role. */
@@ -42,6 +48,15 @@ export interface RolloutInput extends ClusterInput {
 /** Annotation of a node that is up to date, with its mark. */
 const APPLIED = "talos-openstack/applied";
 
+/** Annotation beside it: the ID that Talos creates at its first boot. A node with another one is back at its first config. */
+const MACHINE_ID = "talos-openstack/machine-id";
+
+/** Annotation by which Talos reports the schematic of its image. */
+const SCHEMATIC = "extensions.talos.dev/schematic";
+
+/** Seconds to wait for the Kubernetes API before it counts as down: a running one answers soon. */
+const API_TIMEOUT = 120;
+
 /** Number of nodes compared in parallel. */
 const LOOKS = 8;
 
@@ -60,33 +75,46 @@ export async function rollOut(input: RolloutInput): Promise<void> {
   const cluster = await Cluster.open(input);
   const lock = new Lock(cluster, seconds);
   const rollout: Rollout = { cluster, lock, seconds, drainSeconds, allowReboots };
-  const left = await nodesLeft(cluster);
-  const due = await dueNodes(cluster, workOf(input, cluster), left);
+  const all = workOf(input, cluster);
+  const found = await findNodes(rollout, all);
+  const { left, objects } = found;
+  const due = dueNodes(all, found);
   const looked = await inParallel(due, LOOKS, async (work) => {
     const missing = await missingOf(rollout, work.node, work.wanted);
-    return { work, isMissing: Object.keys(missing).length > 0 };
+    return { work, isMissing: Object.keys(missing).length > 0 || left.has(work.node.name) };
   });
+  const changes = looked.filter(({ isMissing }) => isMissing).map(({ work }) => work);
+  if (kubernetes !== "" && changes.length > 0) {
+    await checkKubernetes(rollout, kubernetes, all.find(({ node }) => isControlPlane(node))?.wanted.version);
+  }
   await rememberManifests(rollout);
-  const isAlone = cluster.controlPlanes.length === 1;
-  const changes = looked
-    .filter(({ work: { node }, isMissing }) => isMissing || left.has(node.name) || (isAlone && isControlPlane(node)))
-    .map(({ work }) => work);
-  const unchanged = due.filter((work) => !changes.includes(work));
-  await inParallel(unchanged, LOOKS, async ({ node, wanted, mark }) => {
-    await checkUnchanged(rollout, node, wanted);
-    await note(cluster, node, mark);
-  });
-  // Nodes that an earlier apply has left unhealthy come first, since they block all others.
-  const order = [...changes].sort((a, b) => Number(left.has(b.node.name)) - Number(left.has(a.node.name)));
-  for (const pool of poolsOf(order)) {
-    const atOnce = maxUnavailable[pool[0]?.node.pool ?? ""] ?? 1;
-    await inParallel(pool, atOnce, async ({ node, wanted, mark }) => {
-      say(`${node.name} is changed now (node ${order.findIndex((one) => one.node === node) + 1} of ${order.length})`);
-      await changeNode(rollout, node, wanted, atOnce - 1);
-      await note(cluster, node, mark);
+  // Unhealthy nodes come first, since they block the others.
+  const isUnhealthy = ({ node: { name } }: Work) => {
+    const object = objects.get(name);
+    return Number(left.has(name) || object === undefined || !isReady(object, cluster.podNetwork));
+  };
+  const order = [...changes].sort((a, b) => isUnhealthy(b) - isUnhealthy(a));
+  const changed: (readonly [ClusterNode, Expected])[] = [];
+  for (const works of poolsOf(order)) {
+    const name = works[0]?.node.pool ?? "";
+    const pool = new Pool(cluster, name, maxUnavailable[name] ?? 1);
+    // A node that was unhealthy says little about what the change does to a healthy one.
+    const canaries = works.filter(isUnhealthy).length + pool.maxUnavailable;
+    await inParallel(works, pool.maxUnavailable, async (work) => {
+      const { node, wanted } = work;
+      say(`${node.name} is changed now (node ${order.indexOf(work) + 1} of ${order.length})`);
+      changed.push([node, await changeNode(rollout, node, wanted, { pool, isCanary: works.indexOf(work) < canaries })]);
+      await note(cluster, work, objects);
       say(`${node.name} has what the cluster file says`);
     });
   }
+  // After the changes, which may be what these nodes need to be healthy.
+  const unchanged = looked.filter(({ isMissing }) => !isMissing).map(({ work }) => work);
+  await inParallel(unchanged, LOOKS, async (work) => {
+    await checkUnchanged(rollout, work.node, work.wanted);
+    await note(cluster, work, objects);
+  });
+  await inParallel(changed, LOOKS, ([node, expected]) => needStillHealthy(rollout, node, expected));
   if (kubernetes !== "") await upgradeKubernetes(rollout, kubernetes, input.kubernetesImages);
   await followManifests(rollout);
 }
@@ -100,33 +128,95 @@ const workOf = ({ roles, patches = [], changes }: RolloutInput, { nodes }: Clust
     return [{ node, mark, wanted: { ...roles[own.machineType], ...nodePatches, ...own } as WantedNode }];
   });
 
-/** Nodes that an earlier apply has left unhealthy. */
-async function nodesLeft(cluster: Cluster): Promise<ReadonlySet<string>> {
+/** What Kubernetes knows of the nodes when a rollout begins. */
+interface Found {
+  readonly objects: ReadonlyMap<string, KubernetesNode>;
+  /** Nodes whose change an earlier apply has not finished. */
+  readonly left: ReadonlySet<string>;
+}
+
+async function readNodes(cluster: Cluster): Promise<Answer<Found>> {
   const changed = await changedNodes(cluster);
-  return new Set(changed.known ? changed.value.map(({ node }) => node) : []);
+  if (!changed.known) return changed;
+  const objects = await cluster.kubernetes.nodes(cluster.nodes.map(({ name }) => name));
+  if (!objects.known) return objects;
+  const cordoned = [...objects.value].filter(([, { metadata }]) => metadata.annotations?.[CORDONED] !== undefined);
+  const left = new Set([...changed.value.map(({ node }) => node), ...cordoned.map(([name]) => name)]);
+  return known({ objects: objects.value, left });
+}
+
+/** Waits for Kubernetes. If it is down, the only control plane, or those of FORCE_NODES, get their configs first: that may repair it. */
+async function findNodes(rollout: Rollout, all: readonly Work[]): Promise<Found> {
+  const { cluster, seconds } = rollout;
+  const { controlPlanes } = cluster;
+  const wait = (limit: number) => waitFor(limit, "the Kubernetes API", () => readNodes(cluster));
+  let found = await wait(Math.min(seconds, API_TIMEOUT));
+  if (found.known) return found.value;
+  const repaired = all.filter(({ node }) => isControlPlane(node) && (controlPlanes.length === 1 || isForced(node)));
+  for (const { node, wanted } of repaired) {
+    await repairControlPlane(rollout, node, wanted);
+    found = await wait(seconds);
+    if (found.known) return found.value;
+  }
+  const names = controlPlanes.map(({ name }) => name).join(" ");
+  const way =
+    repaired.length > 0
+      ? "See 'talosctl service' on the control planes, repair them or revert the change, then apply again"
+      : `If a machine config is the cause, correct the file, and give it to the control planes without Kubernetes: FORCE_NODES="${names}" tofu apply`;
+  return orFail(
+    found,
+    (reason) => `the Kubernetes API does not answer, so the rollout cannot begin: ${reason}. ${way}`,
+  );
 }
 
 /**
  * Nodes to compare: those whose annotation differs from their mark, so that only nodes named in the plan are changed. If all
  * annotations match, the resource was replaced by hand to have every node compared.
  */
-async function dueNodes(
-  { kubernetes }: Cluster,
-  all: readonly Work[],
-  left: ReadonlySet<string>,
-): Promise<readonly Work[]> {
-  const seen = await kubernetes.list<KubernetesNode>(["nodes"]);
-  const marks = new Map(
-    (seen.known ? seen.value : []).map(({ metadata }) => [metadata.name, metadata.annotations?.[APPLIED]] as const),
-  );
-  const due = all.filter(({ node, mark }) => mark === "" || marks.get(node.name) !== mark || left.has(node.name));
-  return due.length === 0 ? all : due;
+function dueNodes(all: readonly Work[], { objects, left }: Found): readonly Work[] {
+  const isMarked = ({ node: { name }, mark }: Work) =>
+    mark !== "" && objects.get(name)?.metadata.annotations?.[APPLIED] === mark && !left.has(name);
+  if (all.every(isMarked)) return all;
+  return all.filter((work) => {
+    const object = objects.get(work.node.name);
+    if (!isMarked(work) || object === undefined) return true;
+    if (!isSentBack(object, work.wanted)) return false;
+    say(
+      `${work.node.name} is not as the last apply left it, as after an evacuation or a rebuild, so it is compared too`,
+    );
+    return true;
+  });
 }
 
-async function note({ kubernetes }: Cluster, { name }: ClusterNode, mark: string): Promise<void> {
+/** True if a node's own report contradicts its annotation, which outlives the node's disk. */
+function isSentBack({ metadata: { annotations = {} }, status }: KubernetesNode, wanted: WantedNode): boolean {
+  const { osImage, machineID } = status.nodeInfo;
+  return (
+    (wanted.version !== "" && !osImage.includes(`(${wanted.version})`)) ||
+    (wanted.schematic !== "" && (annotations[SCHEMATIC] ?? wanted.schematic) !== wanted.schematic) ||
+    (annotations[MACHINE_ID] ?? machineID) !== machineID
+  );
+}
+
+async function note({ kubernetes }: Cluster, { node: { name }, mark }: Work, objects: Found["objects"]): Promise<void> {
   if (mark === "") return;
-  const noted = await kubernetes.annotate(name, APPLIED, mark);
+  const id = objects.get(name)?.status.nodeInfo.machineID;
+  const noted = await kubernetes.annotate(name, { [APPLIED]: mark, [MACHINE_ID]: id });
   if (!noted.known) say(`${name} cannot be annotated, so the next apply compares it again: ${noted.reason}`);
+}
+
+/** Fails for a node that has become unhealthy since its change, and records it, so that the next apply begins with it. */
+async function needStillHealthy(
+  { cluster, lock, seconds }: Rollout,
+  node: ClusterNode,
+  expected: Expected,
+): Promise<void> {
+  const healthy = await waitFor(seconds, `${node.name} to be healthy`, () => isHealthy(cluster, node, expected));
+  if (healthy.known) return;
+  await lock.fail(node, expected);
+  throw new Failure(
+    `${node.name} has become unhealthy since its change: ${healthy.reason}. Repair it, or revert the change, then apply again`,
+  );
 }
 
 /** Control planes first, then the pools of workers in their order. */

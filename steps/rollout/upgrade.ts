@@ -1,4 +1,4 @@
-import { type Answer, known, orFail, unknown, type Yes, YES } from "../answer";
+import { type Answer, type Check, isNo, known, no, orFail, type Yes, YES } from "../answer";
 import type { Cluster } from "../cluster/cluster";
 import { movePods, uncordon } from "../cluster/drain";
 import { staysHealthy } from "../cluster/health";
@@ -8,12 +8,14 @@ import { minor } from "../cluster/versions";
 import { Failure, say } from "../operator";
 import { clock, waitFor } from "../wait";
 import { installerFor, inWords, isWanted, releaseOf } from "./release";
-import type { Rollout, WantedNode } from "./wanted";
+import type { NodeChange, Rollout } from "./wanted";
 
 /** Annotation of a node: boot ID and installer of an installation that takes effect at the next boot. */
 const INSTALLED = "talos-openstack/installed";
 /** Value instead of the installer until the installation is complete. */
 const BEGUN = "begun";
+/** Last word of the annotation after a second installation: with a BIOS, that one has overwritten the version that is running. */
+const AGAIN = "again";
 
 const TRIES = 3;
 
@@ -33,94 +35,126 @@ async function pull({ talos }: Cluster, { name, address }: ClusterNode, image: s
 }
 
 /** Reboots a node, and waits until it is up again. */
-export async function reboot({ cluster, lock, seconds }: Rollout, node: ClusterNode, boot: string): Promise<Yes> {
-  const { name, address } = node;
-  // During the installation the node was healthy, so another apply may have taken the lock.
-  await lock.check(node);
-  const begun = await cluster.talos.call(address, ["reboot", "--wait=false"], 60);
-  if (!begun.known) say(`${name} may be rebooting already: ${begun.reason}`);
-  return await waitFor(seconds, `${name} to reboot`, () => hasRebooted(cluster, node, boot));
+export async function reboot({ cluster, seconds }: Rollout, change: NodeChange, boot: string): Promise<Yes> {
+  const { name, address } = change.node;
+  const ask = async () => {
+    await change.needConsent();
+    const begun = await cluster.talos.call(address, ["reboot", "--wait=false"], 60);
+    if (!begun.known) say(`${name} may be rebooting already: ${begun.reason}`);
+    return begun.known;
+  };
+  let isAsked = await ask();
+  return await waitFor(seconds, `${name} to reboot`, async () => {
+    const rebooted = await hasRebooted(cluster, change.node, boot);
+    if (!isAsked && isNo(rebooted)) isAsked = await ask();
+    return rebooted;
+  });
 }
 
-async function hasRebooted({ talos }: Cluster, { address }: ClusterNode, boot: string): Promise<Yes> {
+async function hasRebooted({ talos }: Cluster, { address }: ClusterNode, boot: string): Promise<Check> {
   const now = await talos.boot(address);
   if (!now.known) return now;
-  return now.value === boot ? unknown("it has not rebooted yet") : YES;
+  return now.value === boot ? no("it has not rebooted yet") : YES;
 }
 
-/** Installer whose result takes effect at the next boot; `BEGUN` while it is running, empty if there is none. */
-async function installed({ kubernetes }: Cluster, { name }: ClusterNode, boot: string): Promise<Answer<string>> {
+/** What has been installed since a node booted. */
+interface Installation {
+  /** Installer whose result takes effect at the next boot; `BEGUN` while that is not known, empty if there is none. */
+  readonly installer: string;
+  /** True if it was not the first one. */
+  readonly isRepeated: boolean;
+}
+
+async function installed({ kubernetes }: Cluster, { name }: ClusterNode, boot: string): Promise<Answer<Installation>> {
   const node = await kubernetes.node(name);
   if (!node.known) return node;
-  const [then, installer = ""] = (node.value.metadata.annotations?.[INSTALLED] ?? "").split(" ");
-  return known(then === boot ? installer : "");
+  const [then, installer = "", again] = (node.value.metadata.annotations?.[INSTALLED] ?? "").split(" ");
+  return known(then === boot ? { installer, isRepeated: again === AGAIN } : { installer: "", isRepeated: false });
+}
+
+/**
+ * True if the log of a node says that its last installation was by this installer, and is complete.
+ * https://github.com/siderolabs/talos/blob/v1.13.9/internal/app/lifecycle/lifecycle.go
+ */
+async function hasCompleted({ talos }: Cluster, { address }: ClusterNode, installer: string): Promise<Answer<boolean>> {
+  const log = await talos.call(address, ["logs", "machined"]);
+  if (!log.known) return log;
+  const [line = "", ...later] = (log.value.split("starting upgrade").slice(1).at(-1) ?? "").split("\n");
+  return known(line.split(/[\s",=]+/).includes(installer) && later.some((one) => one.includes("upgrade completed")));
 }
 
 async function install(
   { kubernetes, talos }: Cluster,
   { name, address }: ClusterNode,
-  installer: string,
+  { installer, isRepeated }: Installation,
   boot: string,
 ): Promise<Yes> {
-  const note = async (text: string) => {
-    const noted = await kubernetes.annotate(name, INSTALLED, `${boot} ${text}`);
-    if (!noted.known) say(`${name} cannot be annotated: ${noted.reason}`);
-  };
+  const note = (text: string) =>
+    kubernetes.annotate(name, { [INSTALLED]: `${boot} ${text}${isRepeated ? ` ${AGAIN}` : ""}` });
   // Talos completes an installation even if this apply is killed.
-  await note(BEGUN);
+  const noted = await note(BEGUN);
+  if (!noted.known) return noted;
   const options = ["--no-reboot", "--drain=false", "--wait=false", "--progress", "plain"];
   const done = await talos.call(address, ["upgrade", "--image", installer, ...options], 900);
   if (!done.known) return done;
-  await note(installer);
+  const ended = await note(installer);
+  if (!ended.known) say(`${name} cannot be annotated: ${ended.reason}`);
   return YES;
 }
 
 /** Reinstalls the current release if a killed or failed apply has installed another one for the next boot. */
-export async function keepRelease({ cluster }: Rollout, node: ClusterNode, wanted: WantedNode): Promise<Yes> {
+export async function keepRelease({ cluster }: Rollout, { node, wanted }: NodeChange): Promise<Yes> {
   const { name, address } = node;
   const boot = await cluster.talos.boot(address);
   if (!boot.known) return boot;
   const waits = await installed(cluster, node, boot.value);
   if (!waits.known) return waits;
-  if (waits.value === "") return YES;
+  if (waits.value.installer === "") return YES;
   const runs = await releaseOf(cluster, address);
   if (!runs.known) return runs;
   say(`${name} would boot another version of Talos next time, so its current version is installed again`);
-  const kept = await install(cluster, node, installerFor(wanted, runs.value), boot.value);
-  return kept.known ? await cluster.kubernetes.annotate(name, INSTALLED, undefined) : kept;
+  const kept = await install(
+    cluster,
+    node,
+    { installer: installerFor(wanted, runs.value), isRepeated: true },
+    boot.value,
+  );
+  return kept.known ? await cluster.kubernetes.annotate(name, { [INSTALLED]: undefined }) : kept;
 }
 
 /** Upgrades Talos on a node: drains it first, and waits until it is healthy. */
-export async function upgradeTalos(
-  rollout: Rollout,
-  node: ClusterNode,
-  wanted: WantedNode,
-  installer: string,
-): Promise<void> {
-  const { cluster, lock, seconds } = rollout;
+export async function upgradeTalos(rollout: Rollout, change: NodeChange, installer: string): Promise<void> {
+  const { cluster, seconds } = rollout;
+  const { node, wanted, expected } = change;
   const { name, address } = node;
   const version = installer.split(":").at(-1) ?? "";
   await pull(cluster, node, installer);
   if (isControlPlane(node)) await backUpBefore(cluster, `talos-${version}`, seconds);
-  await movePods(cluster, node, rollout.drainSeconds);
-  await lock.check(node);
+  await movePods(cluster, node, rollout.drainSeconds, rollout.lock);
   const boot = orFail(
     await waitFor(seconds, `the Talos API of ${name}`, () => cluster.talos.boot(address)),
     (reason) => `${name} does not answer: ${reason}. Apply again`,
   );
   const before = orFail(
-    await releaseOf(cluster, address),
+    await waitFor(seconds, `the Talos API of ${name}`, () => releaseOf(cluster, address)),
     (reason) => `${name} does not report its version of Talos: ${reason}. Apply again`,
   );
   // A second installation would overwrite the version that a rollback needs.
-  const waits = orFail(
-    await installed(cluster, node, boot),
-    (reason) => `the installation on ${name} cannot be checked: ${reason}. Apply again`,
-  );
-  if (waits !== installer) {
+  const unchecked = (reason: string) => `the installation on ${name} cannot be checked: ${reason}. Apply again`;
+  const waits = orFail(await waitFor(60, `the Node ${name}`, () => installed(cluster, node, boot)), unchecked);
+  const isInstalled =
+    waits.installer === BEGUN
+      ? orFail(await waitFor(60, `the log of ${name}`, () => hasCompleted(cluster, node, installer)), unchecked)
+      : waits.installer === installer;
+  const isRepeated = isInstalled ? waits.isRepeated : waits.installer !== "";
+  // Talos before 1.13 reboots by itself.
+  const rebootsItself = minor(before.version) < 13;
+  if (!isInstalled) {
+    await (rebootsItself ? change.needConsent() : rollout.lock.check(node));
     say(`${name} installs Talos ${version}: at most 900s`);
-    const done = await install(cluster, node, installer, boot);
-    if (!done.known) await uncordon(cluster, node);
+    const done = await install(cluster, node, { installer, isRepeated }, boot);
+    // A node that may be about to reboot takes no pods.
+    if (!done.known && !rebootsItself) await uncordon(cluster, node);
     orFail(
       done,
       (reason) =>
@@ -132,13 +166,14 @@ export async function upgradeTalos(
   const downgrade = isNewEtcd
     ? `if no control plane has the old version any more, 'talosctl -n ${address} etcd downgrade enable 3.6'; then `
     : "";
-  const wayBack = `to go back: ${downgrade}'talosctl -n ${address} rollback', and revert the change`;
+  const wayBack = isRepeated
+    ? `to go back, revert the change and replace the node: it has installed twice, so a rollback may find the new version again`
+    : `to go back: ${downgrade}'talosctl -n ${address} rollback', and revert the change`;
   say(`${name} reboots: at most ${seconds}s`);
-  // Talos before 1.13 reboots by itself.
   const rebooted =
-    minor(before.version) < 13
+    rebootsItself && !isInstalled
       ? await waitFor(seconds, `${name} to reboot`, () => hasRebooted(cluster, node, boot))
-      : await reboot(rollout, node, boot);
+      : await reboot(rollout, change, boot);
   orFail(
     rebooted,
     (reason) =>
@@ -154,7 +189,9 @@ export async function upgradeTalos(
     );
   }
   orFail(
-    await waitFor(seconds, `${name} to be healthy with Talos ${runs.version}`, () => staysHealthy(cluster, node)),
+    await waitFor(seconds, `${name} to be healthy with Talos ${runs.version}`, () =>
+      staysHealthy(cluster, node, expected),
+    ),
     (reason) =>
       `${name} is not healthy after ${seconds}s with Talos ${runs.version}: ${reason}. No other node is touched. Repair it and apply again; or ${wayBack}`,
   );

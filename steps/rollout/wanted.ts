@@ -1,5 +1,7 @@
 import type { Cluster } from "../cluster/cluster";
+import type { Expected } from "../cluster/health";
 import type { Lock } from "../cluster/lock";
+import type { ClusterNode } from "../cluster/nodes";
 import type { MachineConfigInput } from "../machine-config";
 import type { WantedRelease } from "./release";
 
@@ -22,4 +24,13 @@ export interface Rollout {
   /** Time limits for a node to become healthy, and for its pods to move. */
   readonly seconds: number;
   readonly drainSeconds: number;
+}
+
+/** The change of one node. */
+export interface NodeChange {
+  readonly node: ClusterNode;
+  readonly wanted: WantedNode;
+  readonly expected: Expected;
+  /** Called right before the node stops: waits until the cluster can do without it, and fails if the lock is lost. */
+  readonly needConsent: () => Promise<void>;
 }

@@ -1,6 +1,6 @@
 import { Cluster } from "../../../steps/cluster/cluster";
 import { drain, movePods, uncordon } from "../../../steps/cluster/drain";
-import { FakeCluster } from "../../support/fake-cluster";
+import { FakeCluster, ILL, WELL } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 
 const OURS = "talos-openstack/cordoned";
@@ -30,12 +30,39 @@ test("a node is cordoned, and its pods are evicted", async () => {
   expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
 });
 
-test("a node that dies while its pods leave is named as the reason", async () => {
-  fake.node("w-0").ready = ["Unknown"];
-  fake.answers.push([" drain ", refusal("error when waiting for pod: context deadline exceeded")]);
-  expect((await run(drain)).failure).toContain(
-    "w-0 does not answer, and its kubelet must confirm that pods have ended",
-  );
+test("the pods of a node that stays not Ready are not waited for", async () => {
+  fake.workloads.deploy(0, [fake.node("w-0")]);
+  Object.assign(fake.node("w-0"), { ready: ["Unknown"], services: { kubelet: ILL } });
+  const { said, failure } = await run(drain);
+  expect([failure, fake.operator.seconds]).toEqual([undefined, 30]);
+  expect(said).toContain("w-0 is not Ready, so its pods are not waited for");
+});
+
+describe("the volumes of a drained node", () => {
+  const attach = (until: number, inUse: boolean) =>
+    fake.answers.push([
+      "get node w-0",
+      () => {
+        const volumes = fake.operator.seconds < until ? ["csi/pvc-1"] : [];
+        const status = { volumesAttached: volumes.map((name) => ({ name })), volumesInUse: inUse ? volumes : [] };
+        return JSON.stringify({ metadata: { name: "w-0" }, spec: { unschedulable: true }, status });
+      },
+    ]);
+
+  test("are waited for until they are detached", async () => {
+    attach(40, false);
+    expect([(await run(drain)).failure, fake.operator.seconds]).toEqual([undefined, 40]);
+  });
+
+  test("fail the drain if they stay attached", async () => {
+    attach(Infinity, false);
+    expect((await run(drain)).failure).toContain("the volume csi/pvc-1 is still attached");
+  });
+
+  test("may stay while a pod of a DaemonSet uses them", async () => {
+    attach(Infinity, true);
+    expect((await run(drain)).failure).toBeUndefined();
+  });
 });
 
 test("pods are only deleted where the operator says so, by the node's name", async () => {
@@ -72,7 +99,7 @@ test("a node that an administrator has cordoned stays so", async () => {
   expect(fake.node("w-0")).toMatchObject({ unschedulable: true, annotations: {} });
 });
 
-describe("pods move only if another node takes them", () => {
+describe("a node is drained if the file has a second node for pods", () => {
   beforeEach(() => {
     fake.nodes.splice(5, 1);
   });
@@ -80,9 +107,11 @@ describe("pods move only if another node takes them", () => {
   test.each([
     ["another worker", {}, true],
     ["one that would rather not", { taints: ["PreferNoSchedule"] }, true],
-    ["none but one that is cordoned", { unschedulable: true }, false],
-    ["none but one with a taint", { taints: ["NoSchedule"] }, false],
-    ["none but one that is not Ready", { ready: ["False"] }, false],
+    ["one that is cordoned", { unschedulable: true }, true],
+    ["one with a taint", { taints: ["NoSchedule"] }, true],
+    ["one that is not Ready", { ready: ["False"] }, true],
+    ["a control plane that takes pods", { machineType: "controlplane", services: { etcd: WELL } }, true],
+    ["not a control plane with its taint", { machineType: "controlplane", taints: ["NoSchedule"] }, false],
   ])("%s", async (_, state, move) => {
     Object.assign(fake.node("w-1"), state);
     const { said } = await run(movePods);

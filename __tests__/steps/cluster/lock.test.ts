@@ -6,6 +6,7 @@ import { FakeCluster, ILL, WELL } from "../../support/fake-cluster";
 import { changedNodes, leaveChanged, putLease } from "../../support/rollout";
 
 const LEASE = "talos-openstack-turn";
+const NODES = "talos-openstack/nodes";
 
 let mockApply: string;
 jest.mock("../../../steps/guard", () => ({
@@ -36,7 +37,7 @@ const run = (work: (newLock: () => Lock, of: NodeOf) => Promise<void>) =>
 const change = (name: string, besides = 0) =>
   run(async (newLock, of) => {
     const lock = newLock();
-    await lock.take(of(name), besides);
+    await lock.take(of(name), { besides });
     await lock.check(of(name));
     await lock.release(of(name));
   });
@@ -46,7 +47,7 @@ const ill = (...names: readonly string[]) => {
 
 test("the first change makes the Lease, the next ones use it", async () => {
   expect([(await change("w-0")).failure, (await change("w-1")).failure]).toEqual([undefined, undefined]);
-  expect([changedNodes(fake), fake.object("lease", LEASE)?.["spec"]]).toEqual([[], {}]);
+  expect([changedNodes(fake), fake.object("lease", LEASE)?.["spec"]]).toEqual([[], { leaseTransitions: 2 }]);
 });
 
 test("the Lease says which node is changed, for people and for the next apply", async () => {
@@ -56,18 +57,19 @@ test("the Lease says which node is changed, for people and for the next apply", 
     metadata: { name: LEASE, namespace: "kube-system" },
     spec: {
       holderIdentity: "w-0",
-      acquireTime: expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/) as string,
+      renewTime: expect.stringMatching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/) as string,
     },
   });
 });
 
 describe("a node that another step of the same apply changes", () => {
-  test("is waited for", async () => {
+  test("is waited for as long as that step renews the Lease", async () => {
     const { failure } = await run(async (newLock, of) => {
-      await newLock().take(of("w-1"));
-      await newLock().take(of("w-0"));
+      const first = newLock();
+      await first.take(of("w-1"));
+      await Promise.all([clock.sleep(1000).then(() => first.release(of("w-1"))), newLock().take(of("w-0"))]);
     });
-    expect(failure).toMatch(/^w-0 is not touched, the lock was not free in 300s: w-1 is being changed/);
+    expect([failure, fake.operator.seconds >= 1000, changedNodes(fake)]).toEqual([undefined, true, [["w-0", false]]]);
   });
 
   test("ends the others at once when it has failed", async () => {
@@ -143,6 +145,52 @@ describe("a node that another apply has left", () => {
   });
 });
 
+describe("a healthy node that another apply is draining", () => {
+  /** Has the other apply renew the Lease for so many seconds. */
+  const renewFor = (seconds: number) => {
+    Object.assign(fake.node("w-0"), { unschedulable: true, annotations: { "talos-openstack/cordoned": "yes" } });
+    fake.operator.before = () => {
+      if (clock.now() > seconds) return;
+      const entry = { node: "w-0", apply: "another-apply", hasFailed: false, renewals: Math.floor(clock.now() / 10) };
+      putLease(fake, { [NODES]: JSON.stringify([entry]) });
+    };
+  };
+
+  test.each(["w-0", "w-1", "cp-0"])("blocks %s until 40 seconds after the last renewal", async (name) => {
+    renewFor(600);
+    expect((await change(name)).failure).toBeUndefined();
+    expect(fake.operator.seconds).toBeGreaterThanOrEqual(640);
+    expect(fake.operator.seconds).toBeLessThan(660);
+  });
+
+  test("blocks others for a day at most", async () => {
+    renewFor(Infinity);
+    expect((await change("w-1")).failure).toMatch(/^w-1 is not touched, .* a day: another apply is changing w-0/);
+    expect(fake.node("w-0").unschedulable).toBe(true);
+  });
+});
+
+test("a control plane is locked also when there are only two", async () => {
+  fake.nodes.splice(2, 1);
+  await run((newLock, of) => newLock().take(of("cp-1")));
+  expect(changedNodes(fake)).toEqual([["cp-1", false]]);
+});
+
+test("a rotation that was interrupted blocks every apply, and only a rotation takes it over", async () => {
+  const rotate = (then: (lock: Lock) => Promise<unknown>) =>
+    run(async (newLock) => {
+      const lock = newLock();
+      expect(await lock.takeIdle({ name: "all nodes" }, "rotation")).toMatchObject({ known: true });
+      await then(lock);
+    });
+  mockApply = "killed";
+  await rotate(() => Promise.resolve());
+  mockApply = "this-apply";
+  expect((await change("w-0")).failure).toMatch(/^w-0 is not touched: a rotation .* Finish it with npm run rotate/);
+  expect((await rotate((lock) => lock.endRotation())).failure).toBeUndefined();
+  expect((await change("w-0")).failure).toBeUndefined();
+});
+
 describe("a control plane", () => {
   test("does not wait for a worker, which others wait for afterwards", async () => {
     leaveChanged(fake, "w-0");
@@ -206,9 +254,7 @@ describe("right before a node is touched", () => {
     const { failure } = await run(async (newLock, of) => {
       const lock = newLock();
       await lock.take(of("w-0"));
-      mockApply = "another-apply";
-      await newLock().take(of("w-0"));
-      mockApply = "this-apply";
+      putLease(fake, { [NODES]: JSON.stringify([{ node: "w-0", apply: "another-apply", hasFailed: false }]) });
       await lock.check(of("w-0")).finally(() => lock.fail(of("w-0")));
     });
     expect(failure).toMatch(/^w-0 is not touched: another apply took the lock over/);

@@ -312,7 +312,9 @@ describe("the quorum", () => {
 
   test("of several control planes none is touched while the lock cannot be seen", async () => {
     cluster.isApiDown = true;
-    expect((await apply({ node: "cp-1" })).failure).toMatch(/^cp-1 is not touched, .*connection refused/);
+    expect((await apply({ node: "cp-1" })).failure).toMatch(
+      /^the Kubernetes API does not answer, .*connection refused/,
+    );
     expect(touched).toEqual([]);
   });
 });

@@ -130,9 +130,8 @@ test("its machine config comes after the new version, which may be the only one 
   expect([worker().release, worker().config]).toEqual([["v1.13.10", "old"], cluster.rendered]);
 });
 
-test("pods that have nowhere to go stay", async () => {
-  cluster.node("w-1").unschedulable = true;
-  cluster.node("w-2").ready = ["False"];
+test("the pods of the only node for pods stay", async () => {
+  cluster.nodes.splice(4, 2);
   expect((await apply()).said).toContain("the pods of w-0 stay there");
   expect(done()).toEqual(["image pull", "upgrade", "reboot", "apply-config"]);
 });

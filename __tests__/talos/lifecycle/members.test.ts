@@ -1,4 +1,6 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
+import { nodesIn } from "../../../steps/cluster/nodes";
+import { nodeNames } from "../../../constructs/talos/lifecycle/leave";
 import { Members } from "../../../constructs/talos/lifecycle/members";
 import { clusterApi, node } from "../../support/api";
 import { type Body, inputOf, localExecOf, nameOf, only, synth } from "../../support/synth";
@@ -78,7 +80,7 @@ test("its node comes back, and as many others of its pool may be ill as the file
     node: "demo-general-3",
     returns: true,
     besides: 1,
-    wanted: 3,
+    volumes: [],
     kubernetesApiSeconds: 1,
     drainSeconds: 2,
     seconds: 3,
@@ -115,4 +117,19 @@ test("steps are told of nothing but their own resource, as OpenTofu wants it at 
     expect(expressions.filter((text) => !/^\$\{(self\.input\.|each\.key)/.test(text))).toEqual([]);
   }
   expect(inputOf(server, "leave-cluster").whole).toBe(addressOf("whole"));
+});
+
+test("the names of the file's nodes are joined to ranges, from which a step gets them back", () => {
+  const nodes = [
+    "demo-db-0",
+    "demo-db-1",
+    "demo-db-2",
+    "demo-db-4",
+    "demo-db-2-0",
+    "odd",
+    "demo-db-09",
+    "demo-db-10",
+  ].map((name) => ({ name, machineType: "worker" as const, pool: "db" }));
+  expect(nodeNames(nodes)).toMatch(/^demo-db-0\.\.2 worker db\ndemo-db-4 worker db\n/);
+  expect(nodesIn(nodeNames(nodes))).toMatchObject(nodes);
 });

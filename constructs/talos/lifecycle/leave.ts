@@ -12,6 +12,21 @@ export interface LeaveProps {
   readonly timeouts: { readonly kubernetesApi: number; readonly drain: number; readonly nodesReady: number };
   /** Address in the state of the resource that is missing only if the complete cluster is destroyed, see `Members`. */
   readonly whole: string;
+  /** The nodes of the cluster file, as `nodeNames` returns them. */
+  readonly nodes: string;
+}
+
+/** Table of nodes without their addresses, which a step in a destroy cannot get. Each node has the table, so names are joined to ranges. */
+export function nodeNames(nodes: readonly Pick<INode, "name" | "machineType" | "pool">[]): string {
+  const rows: { first: string; last: string; next: string; readonly rest: string }[] = [];
+  for (const { name, machineType, pool } of nodes) {
+    const [, prefix, index = ""] = /^(.*-)(0|[1-9]\d*)$/.exec(name) ?? [];
+    const next = prefix === undefined ? "" : `${prefix}${Number(index) + 1}`;
+    const [row, rest] = [rows.at(-1), `${machineType} ${pool}`];
+    if (row?.next === name && row.rest === rest) Object.assign(row, { last: `..${index}`, next });
+    else rows.push({ first: name, last: "", next, rest });
+  }
+  return rows.map(({ first, last, rest }) => `${first}${last} ${rest}`).join("\n");
 }
 
 /** Data about a node that the state stores, since a step in a destroy can only use data of its own resource. */
@@ -30,6 +45,8 @@ export interface LeavingNode {
   readonly returns: boolean;
   /** Number of other nodes in its pool that may be missing or unhealthy at the same time. */
   readonly besides: number;
+  /** Names of the data volumes that its new server takes over. */
+  readonly volumes?: readonly string[];
 }
 
 /**
@@ -38,7 +55,7 @@ export interface LeavingNode {
  */
 export const leave = (
   scope: Construct,
-  { api, timeouts, whole }: LeaveProps,
+  { api, timeouts, whole, nodes }: LeaveProps,
   leaving: LeavingNode,
 ): LocalExecProvisioner =>
   step(
@@ -46,7 +63,7 @@ export const leave = (
     "leave-cluster",
     {
       ...leaving,
-      wanted: api.nodes.length,
+      nodes,
       whole,
       cluster: api.cluster,
       podNetwork: clusterInput(api).podNetwork,

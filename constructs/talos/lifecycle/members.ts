@@ -5,9 +5,9 @@ import { Moved } from "../../core/moved";
 import { step } from "../../core/step";
 import { TerraformData } from "../../core/terraform-data";
 import { sha256 } from "../../machine/sha256";
-import { leave, type LeaveProps, memberInput } from "./leave";
+import { leave, type LeaveProps, memberInput, nodeNames } from "./leave";
 
-export interface MembersProps extends Omit<LeaveProps, "whole"> {
+export interface MembersProps extends Omit<LeaveProps, "whole" | "nodes"> {
   /** Maximum number of nodes that may be missing or unhealthy at the same time, by the name of the pool. */
   readonly maxUnavailable: Readonly<Record<string, number>>;
   /** Done when the cluster is bootstrapped; before that, no node needs to leave it. */
@@ -54,7 +54,8 @@ export class Members extends Construct {
 
   public constructor(scope: Construct, id: string, { api, timeouts, maxUnavailable, dependsOn }: MembersProps) {
     super(scope, id);
-    const props = { api, timeouts, whole: Lazy.stringValue({ produce: () => this.whole.address }) };
+    const whole = Lazy.stringValue({ produce: () => this.whole.address });
+    const props = { api, timeouts, whole, nodes: nodeNames(api.nodes) };
     const namespace = new Construct(this, "servers");
     const pools = new Map(api.nodes.map(({ pool }) => [pool, undefined])).keys();
     const namespaces = new Map([...pools].map((name) => [name, new Construct(namespace, name)]));
@@ -72,7 +73,8 @@ export class Members extends Construct {
       return next === undefined && !isWorker(node) ? queues.map(([first]) => first) : [next];
     };
     for (const node of [...controlPlanes, ...workers].reverse()) {
-      const leaving = { node: node.name, returns: true, besides: (maxUnavailable[node.pool] ?? 1) - 1 };
+      const besides = (maxUnavailable[node.pool] ?? 1) - 1;
+      const leaving = { node: node.name, returns: true, besides, volumes: Object.keys(node.volumeIds) };
       const server = new TerraformData(namespaces.get(node.pool) ?? namespace, String(node.index), {
         input: memberInput(api, node),
         provisioners: [leave(this, props, leaving)],
