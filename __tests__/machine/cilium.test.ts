@@ -116,6 +116,20 @@ describe("the values", () => {
     expect(environment(job())).toMatchObject({ KUBERNETES_SERVICE_HOST: "localhost", KUBERNETES_SERVICE_PORT: "7445" });
   });
 
+  test.each([
+    ["has another port", { port: 7446 }, { k8sServicePort: 7446 }],
+    ["is off", { enabled: false }, { k8sServiceHost: "demo.k8s.example.org", k8sServicePort: 6443 }],
+  ])(
+    "do not lead the Job, which asks the API server of its control plane if KubePrism %s",
+    (_name, kubePrism, given) => {
+      const patches = { global: [{ machine: { features: { kubePrism } } }] };
+      expect(environment(job({ values: given }, { patches }))).toMatchObject({
+        KUBERNETES_SERVICE_HOST: "localhost",
+        KUBERNETES_SERVICE_PORT: "6443",
+      });
+    },
+  );
+
   test("replace kube-proxy", () => {
     expect(values(job())["kubeProxyReplacement"]).toBe(true);
   });

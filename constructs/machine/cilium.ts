@@ -1,13 +1,18 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
 import type { Json } from "../config/json";
 import { nodeCount } from "../config/nodes";
-import { isMapping } from "../config/reader/key-path";
+import { isMapping, valueAt } from "../config/reader/key-path";
+import { documentsByNode, lastAt } from "../config/rules/patch-order";
+import { KUBE_PRISM } from "../config/rules/patch-values";
 import { sha256 } from "./sha256";
 import { shippedDocuments } from "./shipped";
 import { proxyVariables, type SystemSections } from "./system-patches";
 
 /** Sections that determine how Cilium is installed. */
-export type CiliumSections = Pick<ResolvedClusterConfig, "cni" | "controlPlane" | "workers" | "cloudProvider"> &
+export type CiliumSections = Pick<
+  ResolvedClusterConfig,
+  "cni" | "controlPlane" | "workers" | "cloudProvider" | "patches"
+> &
   SystemSections;
 
 interface InstallJob {
@@ -55,6 +60,8 @@ export function ciliumInstall(config: CiliumSections): Json[] {
     for (const variable of container.env) {
       if (variable.name === "CILIUM_VERSION" && version !== undefined) variable.value = version.replace(/^v/, "");
       if (variable.name === "CILIUM_CHART" && chart !== undefined) variable.value = chart;
+      // The Job runs on a control plane, so it can do without KubePrism.
+      if (variable.name === "KUBERNETES_SERVICE_PORT" && movesKubePrism(config)) variable.value = "6443";
       if (variable.name === "CILIUM_VALUES") {
         // The operator's two replicas must be on different nodes, so with one node the second would never run.
         const small: Json = nodeCount(config) === 1 ? { operator: { replicas: 1 } } : {};
@@ -76,6 +83,15 @@ export function ciliumInstall(config: CiliumSections): Json[] {
   job.spec.template.metadata.labels[INSTANCE] = name;
   return documents;
 }
+
+/** True if patches leave a control plane without KubePrism on its default port. */
+const movesKubePrism = (config: CiliumSections): boolean =>
+  documentsByNode(config, "controlplane").some((documents) =>
+    Object.entries({ enabled: true, port: KUBE_PRISM }).some(([key, usual]) => {
+      const path = ["machine", "features", "kubePrism", key];
+      return (valueAt(lastAt(documents, path)?.content, path) ?? usual) !== usual;
+    }),
+  );
 
 /** Merges values as Helm does: maps are merged, everything else is replaced. */
 function merge(base: Json, over: Json): Json {

@@ -1,5 +1,6 @@
-import { at, type PatchDocument, patchDocuments } from "../config/rules/patches";
-import { rule } from "../config/rules/rule";
+import { deletes, documentsByNode } from "../config/rules/patch-order";
+import { at, type PatchDocument } from "../config/rules/patches";
+import { rule, type Violation } from "../config/rules/rule";
 import { valueAt } from "../config/reader/key-path";
 import { inlineManifests } from "./manifests";
 
@@ -27,31 +28,41 @@ export const manifestNames = rule({
     "cloudProvider",
     "patches",
   ],
-  *check(config) {
+  check(config) {
     const shipped = inlineManifests(config).map((manifest) => String(valueAt(manifest, ["name"])));
-    const before: { name: string; document: PatchDocument }[] = [];
-    for (const document of patchDocuments(config)) {
-      const list = valueAt(document.content, ["cluster", "inlineManifests"]);
-      for (const [i, manifest] of Array.isArray(list) ? list.entries() : []) {
-        const name = valueAt(manifest, ["name"]);
-        if (typeof name !== "string" || valueAt(manifest, ["$patch"]) !== undefined) continue;
-        const path = ["cluster", "inlineManifests", i, "name"];
-        if (shipped.includes(name)) {
-          yield at(
-            document,
-            path,
-            `"${name}" is the name of a manifest that this program ships; use another name, or set ${WAYS_OUT[name] ?? ""}`,
-          );
-        } else if (before.some((other) => other.name === name && meet(other.document, document))) {
-          yield at(document, path, `"${name}" is the name of another manifest of the same nodes; rename one of them`);
-        }
-        before.push({ name, document });
-      }
-    }
+    const found = [
+      ...documentsByNode(config, "controlplane").flatMap((documents) => [...duplicates(documents, shipped)]),
+      ...documentsByNode(config, "worker").flatMap((documents) => [...duplicates(documents, [])]),
+    ];
+    // Nodes share their patches.
+    const placeOf = ({ inPatch, path }: Violation) => JSON.stringify([inPatch?.patch.source, inPatch?.document, path]);
+    return new Map(found.map((violation) => [placeOf(violation), violation])).values();
   },
 });
 
-/** True if two documents apply to a common node. */
-const meet = (a: PatchDocument, b: PatchDocument): boolean =>
-  a.machineTypes.some((type) => b.machineTypes.includes(type)) &&
-  (a.node === undefined || b.node === undefined || a.node.name === b.node.name);
+const LIST = ["cluster", "inlineManifests"];
+
+/** Manifests in a node's documents with the name of an earlier one that no patch has deleted. */
+function* duplicates(documents: readonly PatchDocument[], shipped: readonly string[]): Iterable<Violation> {
+  const taken = new Map(
+    shipped.map((name) => [
+      name,
+      `a manifest that this program ships; use another name, or set ${WAYS_OUT[name] ?? ""}`,
+    ]),
+  );
+  for (const document of documents) {
+    if (deletes(document, LIST)) taken.clear();
+    const list = valueAt(document.content, LIST);
+    const named = (Array.isArray(list) ? list : []).flatMap((manifest, i) => {
+      const name = valueAt(manifest, ["name"]);
+      return typeof name === "string" ? [{ name, i, isDeleted: valueAt(manifest, ["$patch"]) !== undefined }] : [];
+    });
+    // Talos deletes before it merges the rest of a patch.
+    for (const { name } of named.filter(({ isDeleted }) => isDeleted)) taken.delete(name);
+    for (const { name, i } of named.filter(({ isDeleted }) => !isDeleted)) {
+      const other = taken.get(name);
+      if (other === undefined) taken.set(name, "another manifest of the same nodes; rename one of them");
+      else yield at(document, [...LIST, i, "name"], `"${name}" is the name of ${other}`);
+    }
+  }
+}

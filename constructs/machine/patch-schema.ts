@@ -1,6 +1,7 @@
 import { didYouMean } from "../config/reader/nearest";
 import { isNewerThan, MACHINE_CONFIG_TALOS } from "../config/releases";
 import { INSTEAD_OF_MAIN } from "../config/rules/machine-config";
+import { deletes, documentsByNode, lastAt, type Patched } from "../config/rules/patch-order";
 import { at, type PatchDocument, patchRule } from "../config/rules/patches";
 import { talosKinds, undecodable } from "./talos-schema";
 
@@ -8,13 +9,21 @@ import { talosKinds, undecodable } from "./talos-schema";
 const HAS_DOCUMENTS_INSTEAD = "1.14";
 
 /** Key of a document, or "kind" for all of it, and the key of the main document that Talos refuses it with. */
-function* insteadOfMain(content: PatchDocument["content"]): Iterable<readonly [key: string, place: string]> {
+function* insteadOfMain(document: PatchDocument, config: Patched): Iterable<readonly [key: string, place: string]> {
+  const { content } = document;
   const kind = String(content["kind"]);
   for (const key of Object.keys(content)) {
     const place = INSTEAD_OF_MAIN.get(key === "kind" ? kind : `${kind}.${key}`);
-    if (place !== undefined) yield [key, place];
+    if (place !== undefined && isBeside(document, place.split("."), config)) yield [key, place];
   }
 }
+
+/** True if a node gets a document, and no patch deletes a key of its main one. */
+const isBeside = ({ patch }: PatchDocument, place: readonly string[], config: Patched): boolean =>
+  documentsByNode(config).some((documents) => {
+    const last = lastAt(documents, place);
+    return documents.some((one) => one.patch === patch) && (last === undefined || !deletes(last, place));
+  });
 
 /**
  * Patches may contain only kinds, keys and types that the cluster's Talos supports. One that is newer than the schema may support
@@ -22,10 +31,10 @@ function* insteadOfMain(content: PatchDocument["content"]): Iterable<readonly [k
  */
 export const patchSchema = patchRule(
   "patch-schema",
-  function* (document, { talos }) {
+  function* (document, config) {
     const { kind, apiVersion } = document.content;
-    const { version } = talos;
-    const [both] = isNewerThan(HAS_DOCUMENTS_INSTEAD, version) ? [] : insteadOfMain(document.content);
+    const { version } = config.talos;
+    const [both] = isNewerThan(HAS_DOCUMENTS_INSTEAD, version) ? [] : insteadOfMain(document, config);
     if (both !== undefined) {
       const [key, place] = both;
       yield at(
