@@ -134,6 +134,7 @@ export class TalosCluster extends Construct {
       cloud,
       network,
       ownsNetwork: config.network.kind === "create",
+      groupId: Lazy.stringValue({ produce: () => this.securityGroups.controlPlaneGroupId }),
       keepVolumes: config.openstack.keepPersistentVolumes,
       timeoutSeconds: config.timeouts.octavia,
       whole,

@@ -37,6 +37,12 @@ test("an existing network stays, so the step need not free it, but knows it", ()
   });
 });
 
+test("it has a security group of the cluster, which tells its age and is destroyed after it", () => {
+  expect(made(stackOf())["input"]).toMatchObject({
+    group: expect.stringMatching(/^\$\{openstack_networking_secgroup_v2\..*\.id\}$/) as string,
+  });
+});
+
 test("the step runs in a destroy only, and finds the provider's cloud", () => {
   const endpoints = { loadBalancer: "https://lb.example.org/v2.0" };
   const json = stackOf({ openstack: { cloud: "example", provider: { endpoints } }, timeouts: { octavia: 7 } });
