@@ -90,8 +90,10 @@ class Leaving {
   async #leaveInTurn(): Promise<void> {
     const { node: name, seconds, drainSeconds } = this.#input;
     const [cluster, node, lock] = [this.#cluster, this.#node, this.#lock];
+    // A broken worker may be behind this one in OpenTofu's order.
+    const otherwise = this.#input.returns && !isControlPlane(node) ? ", or raise maxUnavailable of its pool" : "";
     const refusal = (reason: string) =>
-      `${name} keeps its server, since the cluster is not healthy without it: ${reason}. Repair that, then apply again`;
+      `${name} keeps its server, since the cluster is not healthy without it: ${reason}. Repair that${otherwise}, then apply again`;
     await lock.take(node, { conditions: [{ holds: (_, isBroken) => this.#canDoWithout(isBroken), refusal }] });
     try {
       if (this.#object !== undefined) await drain(cluster, node, drainSeconds, lock);
@@ -236,7 +238,9 @@ class Leaving {
     // Two broken control planes must not wait for each other, but each waits for those that are getting a new server.
     const isMissing = this.#awaited.some((name) => !cluster.nodes.some((other) => other.name === name));
     const mayGo = healthy.known || (isNo(healthy) && !isMissing && (await isBroken()));
-    return mayGo ? await mayStop(cluster, node, "leave") : healthy;
+    // etcd's own reason comes first: a member that is gone keeps new control planes from joining.
+    const may = await mayStop(cluster, node, "leave");
+    return may.known && !mayGo ? healthy : may;
   }
 
   async #haveReturned(): Promise<Check> {

@@ -12,6 +12,8 @@ export async function isInState(address: string): Promise<Answer<boolean>> {
   let reason = "there is no OpenTofu";
   for (const program of ["tofu", opentofu()]) {
     const { status, stdout, stderr } = await programs.run({ program, ...call });
+    // A state that a step runs from has resources, so an empty list says nothing about one of them.
+    if (status === 0 && stdout.trim() === "") return unknown("No state file was found with any resource");
     if (status === 0) return known(stdout.split("\n").includes(address));
     if (status !== "missing") reason = `'tofu state list' fails: ${stderr.trim().replace(/\s+/g, " ")}`;
   }

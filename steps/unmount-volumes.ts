@@ -7,6 +7,7 @@ import type { ClusterNode } from "./cluster/nodes";
 import { isBeingDestroyed } from "./destroying";
 import { Failure, say } from "./operator";
 import { changeNode } from "./rollout/node";
+import { Pool } from "./rollout/pool";
 import { withoutVolumes } from "./rollout/without-volumes";
 import { type Instance, instancesInState } from "./stored-instances";
 import { clock, waitFor } from "./wait";
@@ -63,7 +64,11 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
   const rollout = { cluster, lock: new Lock(cluster, seconds), seconds, drainSeconds, allowReboots };
   for (const [node, volumes] of work) {
     say(`${node.name} unmounts ${volumes.join(", ")}, which this apply detaches`);
-    await changeNode(rollout, node, withoutVolumes(node, volumes), 0);
+    await changeNode(rollout, node, withoutVolumes(node, volumes), {
+      pool: new Pool(cluster, node.pool, 1),
+      isCanary: false,
+      reboots: true,
+    });
     const left = await mountedOn(cluster, node, detached.get(node.name) ?? [], seconds);
     if (left.length > 0) throw new Failure(`${node.name} still has ${left.join(", ")} mounted. Apply again`);
   }

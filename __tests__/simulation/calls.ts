@@ -28,6 +28,11 @@ const ERRORS: Readonly<Record<string, string>> = {
 /** Seconds that calls take besides their way: a drain that fails has waited for its --timeout. */
 const DURATIONS: Readonly<Record<string, number>> = { upgrade: 15, "upgrade-k8s": 60, image: 10 };
 
+const ended = (answer: string | Partial<Ended>): Ended =>
+  typeof answer === "string"
+    ? { status: 0, stdout: answer, stderr: "" }
+    : { status: answer.status ?? 0, stdout: answer.stdout ?? "", stderr: answer.stderr ?? "" };
+
 /** Carries the calls of steps to the world, past the faults and the promises. */
 export class Calls implements Outside, Host {
   public readonly scheduler = new Scheduler();
@@ -35,6 +40,7 @@ export class Calls implements Outside, Host {
   /** The calls so far, if they are recorded. */
   public readonly calls: string[] = [];
   public count = 0;
+  public readonly shortestSleep: number;
   public readonly world: World;
   public readonly promises: Promises;
   public readonly faults: Faults;
@@ -51,6 +57,7 @@ export class Calls implements Outside, Host {
   public constructor(scenario: Scenario, random: Random, isRecorded: boolean) {
     this.#random = random;
     this.#isRecorded = isRecorded;
+    this.shortestSleep = random.pick([0, 5, 10, 10, 15, 15, 15, 15]);
     this.world = new World(scenario, this, random);
     this.promises = new Promises(this.world, scenario, fileOf(scenario));
     this.faults = new Faults(scenario, this.world);
@@ -88,7 +95,6 @@ export class Calls implements Outside, Host {
   public run(call: Call, process: StepProcess): Promise<Ended> {
     const { program, args } = call;
     const own = args.slice(args[0] === "--talosconfig" ? 6 : args[0] === "--kubeconfig" ? 3 : 0);
-    const ended = (answer: string | Partial<Ended>): Ended => ({ status: 0, stderr: "", ...(typeof answer === "string" ? { stdout: answer } : { stdout: "", ...answer }) });
     // What talosctl does without a cluster neither fails nor takes time.
     if (program === "talosctl" && own.length === args.length) return Promise.resolve(ended(this.#local(call, process)));
     if (own[0] === "rotate-ca") return this.rotation.rotate(call, process);
@@ -99,30 +105,43 @@ export class Calls implements Outside, Host {
       duration: ({ status }) => (verb === "drain" ? (status === 0 ? 3 : 20) : (DURATIONS[verb] ?? 0)),
       failure: ended(refusal(ERRORS[program] ?? "failed")),
       timeout: ended({ status: "late" }),
-      words: ({ status, stderr }) => `${program} ${program === "talosctl" ? `-n ${args[5] ?? ""} ` : ""}${own.join(" ")}${status === 0 ? "" : ` -> ${stderr.trim() || status}`}`,
+      words: ({ status, stderr }) =>
+        `${program} ${program === "talosctl" ? `-n ${args[5] ?? ""} ` : ""}${own.join(" ")}${status === 0 ? "" : ` -> ${stderr.trim() || status}`}`,
     }).then((answer) => {
       if (call.onLine !== undefined) `${answer.stdout}${answer.stderr}`.trimEnd().split("\n").forEach(call.onLine);
       return answer;
     });
   }
 
-  public request(method: string, url: string, headers: object, body: string, process: StepProcess): Promise<StubResponse | Error> {
+  public request(
+    method: string,
+    url: string,
+    headers: object,
+    body: string,
+    process: StepProcess,
+  ): Promise<StubResponse | Error> {
     const failure = Object.assign(new Error("socket hang up"), { code: "ECONNRESET" });
     const effect = () => {
-      if (this.cloud === undefined) return this.world.cluster.servesApi ? { status: 401, headers: {}, text: "" } : failure;
+      if (this.cloud === undefined)
+        return this.world.cluster.servesApi ? { status: 401, headers: {}, text: "" } : failure;
       const response = this.cloud.world.respond(method, url, { ...headers }, body);
       const broken = this.cloud.world.broken(this.cloud.keepVolumes);
       if (broken !== undefined) this.promises.report(broken.includes("others") ? "ownership" : "data", broken);
       return response;
     };
     const path = new URL(url).pathname;
-    return this.#carry<StubResponse | Error>(`${method} ${method === "GET" ? path : path.replace(/[^/]*$/, "")}`, 60, process, {
-      effect,
-      duration: () => 0,
-      failure,
-      timeout: failure,
-      words: (answer) => `${method} ${url} -> ${answer instanceof Error ? answer.message : answer.status}`,
-    });
+    return this.#carry<StubResponse | Error>(
+      `${method} ${method === "GET" ? path : path.replace(/[^/]*$/, "")}`,
+      60,
+      process,
+      {
+        effect,
+        duration: () => 0,
+        failure,
+        timeout: failure,
+        words: (answer) => `${method} ${url} -> ${answer instanceof Error ? answer.message : answer.status}`,
+      },
+    );
   }
 
   /** A call is on its way for a while, takes effect, and its answer returns. A process that is killed meanwhile does not stop it. */
@@ -140,7 +159,8 @@ export class Calls implements Outside, Host {
       const delay = 0.05 + this.#random.next() * 0.4 + (fault?.fault === "is late" ? fault.seconds : 0);
       if (fault?.fault === "kill before") session.kill();
       else if (delay > limit) answer(limit, how.timeout);
-      else if (fault !== undefined && ["fails once", "fails for good", "begins an outage"].includes(fault.fault)) answer(delay, how.failure);
+      else if (fault !== undefined && ["fails once", "fails for good", "begins an outage"].includes(fault.fault))
+        answer(delay, how.failure);
       else {
         this.scheduler.after(delay, () => {
           // The programs of a killed step end within seconds: steps/guard.ts.
@@ -167,14 +187,15 @@ export class Calls implements Outside, Host {
   #answer(call: Call, own: readonly string[], process: StepProcess): string | Partial<Ended> {
     const { program, args } = call;
     const { cluster } = this.world;
-    if (program === "tofu") return this.isWhole ? `${WHOLE}\n` : "";
+    if (own[0] === "state") return `terraform_data.facts\n${this.isWhole ? WHOLE : ""}\n`;
     const refused = this.rotation.refuse(call, process);
     if (refused !== undefined) return refused;
     if (program === "kubectl") {
       if (cluster.servesApi) this.promises.beforeKubectl(own, process);
       if (own[0] === "drain") this.faults.duringDrain(process.session, this.seconds);
     } else {
-      if (this.seconds < process.validFrom) return refusal("error reading server preface: remote error: tls: expired certificate");
+      if (this.seconds < process.validFrom)
+        return refusal("error reading server preface: remote error: tls: expired certificate");
       if (own[0] === "kubeconfig") process.kubeconfigAt = this.seconds;
       const node = cluster.nodes.find(({ address, isDown, isForeign }) => address === args[5] && !isDown && !isForeign);
       const answer = node === undefined ? undefined : this.#answerNode(node, own);
@@ -198,9 +219,12 @@ export class Calls implements Outside, Host {
     }
     if (own[0] !== "bootstrap") return undefined;
     if (node.files["/var/lib/etcd"]?.includes("member") === true) {
-      return refusal("error executing bootstrap: rpc error: code = AlreadyExists desc = etcd data directory is not empty");
+      return refusal(
+        "error executing bootstrap: rpc error: code = AlreadyExists desc = etcd data directory is not empty",
+      );
     }
-    if (own.length === 1 || cluster.hasQuorum) this.promises.report("data", "another etcd takes the place of the cluster's");
+    if (own.length === 1 || cluster.hasQuorum)
+      this.promises.report("data", "another etcd takes the place of the cluster's");
     this.world.bootstrap(node);
     return 'recovering from snapshot "etcd.snapshot": hash 1, revision 1767225600000000, total keys 9\n';
   }

@@ -6,22 +6,24 @@ export interface ClusterFile {
   readonly pools: Scenario["pools"];
   /** The numbers of `replace`, by node. */
   readonly generations: Readonly<Record<string, number>>;
+  readonly maxUnavailable: number;
   readonly talos: string;
   /** Empty if the file names no version. */
   readonly kubernetes: string;
   /** Stand for the contents of patches and of a manifest. */
-  readonly patch: number;
+  readonly patch: Readonly<Record<"controlplane" | "worker", number>>;
   readonly manifest: number;
 }
 
 export const TALOS = { first: "v1.13.8", before: "v1.13.9", after: "v1.13.10" } as const;
 
-export const fileOf = ({ pools }: Scenario): ClusterFile => ({
+export const fileOf = ({ pools, maxUnavailable }: Scenario): ClusterFile => ({
   pools,
+  maxUnavailable,
   generations: {},
   talos: TALOS.before,
   kubernetes: "",
-  patch: 1,
+  patch: { controlplane: 1, worker: 1 },
   manifest: 1,
 });
 
@@ -39,10 +41,12 @@ export function edited(file: ClusterFile, edit: Edit): ClusterFile {
       const raised = names.map((name) => [name, (file.generations[name] ?? 0) + 1] as const);
       return { ...file, generations: { ...file.generations, ...Object.fromEntries(raised) } };
     }
+    case "raise maxUnavailable":
+      return { ...file, maxUnavailable: file.maxUnavailable + 1 };
     case "talos":
       return { ...file, talos: TALOS.after };
     case "patch":
-      return { ...file, patch: 2 };
+      return { ...file, patch: { controlplane: edit.of === "all" ? 2 : 1, worker: 2 } };
     case "manifest":
       return { ...file, manifest: 2 };
     case "kubernetes":
@@ -54,7 +58,7 @@ export function edited(file: ClusterFile, edit: Edit): ClusterFile {
 
 /** What a node's patches say. Only control planes have manifests. */
 export const patchOf = ({ patch, manifest }: ClusterFile, name: string): string =>
-  JSON.stringify({ patch, manifest: typeOf(name) === "worker" ? 0 : manifest });
+  `{"patch":${patch[typeOf(name)]},"manifest":${typeOf(name) === "worker" ? 0 : manifest}}`;
 
 /** The machine config of a node. */
 export const configOf = (patch: string, authorities: string): string =>

@@ -47,11 +47,14 @@ export class Disk {
       this.remove(from);
     },
     mkdirSync: (path: string) => {
-      for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1)) this.#files.set(path.slice(0, end), undefined);
+      for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1))
+        this.#files.set(path.slice(0, end), undefined);
     },
     readdirSync: (path: string) => {
       const prefix = path === "." ? "" : `${path}/`;
-      const names = [...this.#files.keys()].flatMap((one) => (one.startsWith(prefix) ? [one.slice(prefix.length)] : []));
+      const names = [...this.#files.keys()].flatMap((one) =>
+        one.startsWith(prefix) ? [one.slice(prefix.length)] : [],
+      );
       return names.filter((name) => !name.includes("/"));
     },
     rmSync: (path: string) => {

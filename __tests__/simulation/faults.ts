@@ -63,7 +63,8 @@ export class Faults {
       if (fault.fault !== "node fails in a drain" || fault.nth !== this.#drains) continue;
       const node = this.#world.find(fault.node);
       if (node === undefined || node.isDown || failures.has(node.name)) continue;
-      const runs = (address: string) => cluster.nodes.some((one) => one.address === address && !one.isDown && one.services["etcd"] === WELL);
+      const runs = (address: string) =>
+        cluster.nodes.some((one) => one.address === address && !one.isDown && one.services["etcd"] === WELL);
       const voters = cluster.members.filter(([, isLearner]) => isLearner !== true);
       // No step could keep a majority that the failure itself ends.
       if (node.machineType === "worker") this.#world.fail(node, "dead kubelet");

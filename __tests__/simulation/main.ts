@@ -19,7 +19,11 @@ const { values, positionals } = parseArgs({
     share: { type: "string" },
   },
 });
-const [runs, first, jobs] = [positionals[0] ?? "1000", values.seed, values.jobs].map(Number) as [number, number, number];
+const [runs, first, jobs] = [positionals[0] ?? "1000", values.seed, values.jobs].map(Number) as [
+  number,
+  number,
+  number,
+];
 
 /** What a process has found in its share of the seeds. */
 interface Share {
@@ -68,7 +72,9 @@ const inChild = (share: number): Promise<Share> =>
 
 async function main(): Promise<void> {
   if (![runs, first, jobs].every((number) => Number.isInteger(number) && number > 0)) {
-    throw new Error("usage: npm run simulate -- [RUNS] [--seed FIRST] [--commit COMMIT] [--plant FAULT] [--jobs N] [--log]");
+    throw new Error(
+      "usage: npm run simulate -- [RUNS] [--seed FIRST] [--commit COMMIT] [--plant FAULT] [--jobs N] [--log]",
+    );
   }
   if (values.share !== undefined) {
     process.send?.(await runShare(Number(values.share)), () => {
@@ -78,7 +84,10 @@ async function main(): Promise<void> {
   }
   const start = performance.now();
   const steps = await load();
-  const shares = Math.min(jobs, runs) === 1 ? [await runShare(0)] : await Promise.all(Array.from({ length: jobs }, (_, share) => inChild(share)));
+  const shares =
+    Math.min(jobs, runs) === 1
+      ? [await runShare(0)]
+      : await Promise.all(Array.from({ length: jobs }, (_, share) => inChild(share)));
   const seconds = Math.round((performance.now() - start) / 1000);
   const breaches = shares.flatMap((share) => share.breaches).sort((a, b) => a.seed - b.seed);
   for (const kind of new Set(breaches.map((breach) => breach.kind))) {
@@ -88,7 +97,8 @@ async function main(): Promise<void> {
     if (values.plant !== undefined) break;
   }
   const calls = shares.reduce((sum, share) => sum + share.calls, 0);
-  if (values.plant === undefined) console.log(`${runs} runs, ${calls} calls, ${seconds} s: ${breaches.length} have broken a promise`);
+  if (values.plant === undefined)
+    console.log(`${runs} runs, ${calls} calls, ${seconds} s: ${breaches.length} have broken a promise`);
   else console.log(breaches[0] ? `found in run ${breaches[0].seed - first + 1}` : `not found in ${runs} runs`);
   process.exitCode = breaches.length === 0 ? 0 : 1;
 }

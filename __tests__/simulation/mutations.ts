@@ -1,5 +1,11 @@
 import type { Mutation } from "./steps";
 
+const VOLUMES_BY_PREFIX = {
+  file: "steps/openstack/made-by-kubernetes.ts",
+  from: "] === cluster",
+  to: "]?.startsWith(cluster)",
+};
+
 const MEMBER_BY_PREFIX = {
   file: "steps/cluster/etcd.ts",
   from: "peerUrls.includes(`https://${address}:2380`)",
@@ -9,16 +15,20 @@ const MEMBER_BY_PREFIX = {
 /** Small faults that the simulation has to find, by commit and name. */
 export const MUTATIONS: Readonly<Record<string, Readonly<Record<string, readonly Mutation[]>>>> = {
   c3bdb107: {
-    "volumes-by-prefix": [{ file: "steps/openstack/made-by-kubernetes.ts", from: /\] === cluster/, to: "]?.startsWith(cluster)" }],
+    "volumes-by-prefix": [VOLUMES_BY_PREFIX],
     "member-by-prefix": [MEMBER_BY_PREFIX],
     "no-second-look": [{ file: "steps/leave.ts", from: /meantime\.\s+await this\.#waitUntilFree\(\);/, to: "" }],
-    "no-lock-for-two": [{ file: "steps/cluster/lock.ts", from: "controlPlanes.length === 1", to: "controlPlanes.length <= 2" }],
+    "no-lock-for-two": [
+      { file: "steps/cluster/lock.ts", from: "controlPlanes.length === 1", to: "controlPlanes.length <= 2" },
+    ],
     "no-check-after-drain": [
       { file: "steps/rollout/node.ts", from: /(drainSeconds\);\s+)await lock\.check\(node\);/, to: "$1" },
       { file: "steps/rollout/upgrade.ts", from: /(taken the lock\.\s+)await lock\.check\(node\);/, to: "$1" },
     ],
   },
   HEAD: {
+    "no-drain": [{ file: "steps/cluster/drain.ts", from: "if (await listed(", to: "if (false && await listed(" }],
+    "volumes-by-prefix": [VOLUMES_BY_PREFIX],
     "member-by-prefix": [MEMBER_BY_PREFIX],
   },
 };

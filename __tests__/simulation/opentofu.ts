@@ -25,19 +25,18 @@ export class OpenTofu {
   readonly #steps: Steps;
   readonly #calls: Calls;
   readonly #random: Random;
-  readonly #maxUnavailable: number;
   /** The state: the nodes that have yet to leave when their servers go, and the triggers of the steps that have succeeded. */
   readonly #members: Set<string>;
   readonly #triggers = new Map<StepName, string>();
   readonly #queues = new Map<string, number>();
 
-  public constructor(steps: Steps, calls: Calls, random: Random, file: ClusterFile, maxUnavailable: number) {
+  public constructor(steps: Steps, calls: Calls, random: Random, file: ClusterFile) {
     this.#steps = steps;
     this.#calls = calls;
     this.#random = random;
-    this.#maxUnavailable = maxUnavailable;
     this.#members = new Set(nodesOf(file));
-    for (const step of ["bootstrap", "nodes-ready", "rollout"] as const) this.#triggers.set(step, triggerOf(step, file));
+    for (const step of ["bootstrap", "nodes-ready", "rollout"] as const)
+      this.#triggers.set(step, triggerOf(step, file));
   }
 
   /** Whether the plan changes servers, and whether it has a rollout. */
@@ -54,7 +53,9 @@ export class OpenTofu {
   public async apply(file: ClusterFile, session: Session): Promise<boolean> {
     const { world, promises } = this.#calls;
     const names = nodesOf(file);
-    const due = (["bootstrap", "nodes-ready", "rollout"] as const).filter((step) => this.#triggers.get(step) !== triggerOf(step, file));
+    const due = (["bootstrap", "nodes-ready", "rollout"] as const).filter(
+      (step) => this.#triggers.get(step) !== triggerOf(step, file),
+    );
     this.taint(...due);
     const task = (before: readonly Task[], work: () => boolean | Task) => this.#task(session, before, work);
     const leave = (name: string, returns: boolean) => async () =>
@@ -73,7 +74,9 @@ export class OpenTofu {
     const creations = names.map((name) => {
       const isThere = world.servers.get(name) === (file.generations[name] ?? 0);
       const queue = this.#queueOf(name);
-      const ahead = [...departures].flatMap(([other, left]) => ([-1, queue].includes(this.#queueOf(other)) ? [left] : []));
+      const ahead = [...departures].flatMap(([other, left]) =>
+        [-1, queue].includes(this.#queueOf(other)) ? [left] : [],
+      );
       const previous = lastIn.get(queue) ?? lastIn.get(-1);
       if (isThere) return Promise.resolve(true);
       let gone: readonly Task[] = [];
@@ -148,9 +151,17 @@ export class OpenTofu {
   }
 
   #clusterInput(file: ClusterFile, withAddresses = true) {
-    const row = (name: string) => [name, typeOf(name), poolOf(name), ...(withAddresses ? [this.#calls.world.addressOf(name)] : [])].join(" ");
+    const row = (name: string) =>
+      [name, typeOf(name), poolOf(name), ...(withAddresses ? [this.#calls.world.addressOf(name)] : [])].join(" ");
     const nodes = nodesOf(file).map(row).join("\n");
-    return { cluster: "demo", endpoint: "demo.example.org", secrets: SECRETS, nodes, podNetwork: true, sharedAddress: false };
+    return {
+      cluster: "demo",
+      endpoint: "demo.example.org",
+      secrets: SECRETS,
+      nodes,
+      podNetwork: true,
+      sharedAddress: false,
+    };
   }
 
   /** With `wanted`, which the step of c3bdb107 has in place of `nodes`. */
@@ -164,7 +175,7 @@ export class OpenTofu {
       machineType: typeOf(node),
       returns,
       ...(returns ? { volumes: isWorker ? ["data"] : [] } : {}),
-      besides: returns && isWorker ? this.#maxUnavailable - 1 : 0,
+      besides: returns && isWorker ? file.maxUnavailable - 1 : 0,
       wanted: nodesOf(file).length,
       whole: WHOLE,
     };
@@ -178,8 +189,13 @@ export class OpenTofu {
     return {
       ...common,
       roles: { controlplane: wanted, worker: { ...wanted, volumes: VOLUME } },
-      changes: nodesOf(file).map((node) => ({ node, machineType: typeOf(node), mark: markOf(file, node), rolePatches: patchOf(file, node) })),
-      maxUnavailable: { w: this.#maxUnavailable, db: this.#maxUnavailable },
+      changes: nodesOf(file).map((node) => ({
+        node,
+        machineType: typeOf(node),
+        mark: markOf(file, node),
+        rolePatches: patchOf(file, node),
+      })),
+      maxUnavailable: { w: file.maxUnavailable, db: file.maxUnavailable },
       allowReboots: true,
       kubernetes: file.kubernetes,
       kubernetesImages: [],

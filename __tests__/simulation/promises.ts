@@ -53,7 +53,8 @@ export class Promises {
     if (verb === "etcd" && (what === "leave" || what === "remove-member") && this.#world.cluster.hasQuorum) {
       const address = what === "leave" ? node.address : id?.slice("id-".length);
       const { name = "" } = this.#world.cluster.nodes.find((one) => one.address === address) ?? {};
-      const stays = nodesOf(this.file).includes(name) && this.#world.servers.get(name) === (this.file.generations[name] ?? 0);
+      const stays =
+        nodesOf(this.file).includes(name) && this.#world.servers.get(name) === (this.file.generations[name] ?? 0);
       const isMember = this.#world.cluster.members.some(([other]) => other === address);
       if (isMember && stays && this.#world.find(name)?.services["etcd"] === WELL) {
         this.report("ownership", `the member of ${name}, which stays, is removed from etcd`);
@@ -68,12 +69,17 @@ export class Promises {
     if (args.includes(FOREIGN)) this.report("ownership", `${verb} of a Node that the file does not have`);
     const node = this.#world.find(name);
     if (node === undefined) return;
-    if (verb === "drain" && this.#drains.get(node)?.by !== by) this.#drains.set(node, { by, at: this.#world.cluster.now });
+    if (verb === "drain" && this.#drains.get(node)?.by !== by)
+      this.#drains.set(node, { by, at: this.#world.cluster.now });
     if (verb === "drain" && args.includes("--disable-eviction")) this.#needBudget(node, "forced drain");
     if (verb !== "uncordon") return;
     this.#drains.delete(node);
     if ("data" in node.unmounted) this.report("data", `${name} takes pods while its data volume is not mounted`);
-    if (this.#scenario.items.some((item) => "is" in item && item.is === "cordoned" && item.node === name && node.machineId.endsWith(".0"))) {
+    if (
+      this.#scenario.items.some(
+        (item) => "is" in item && item.is === "cordoned" && item.node === name && node.machineId.endsWith(".0"),
+      )
+    ) {
       this.report("ownership", `${name}, which an administrator has cordoned, is uncordoned`);
     }
   }
@@ -81,7 +87,8 @@ export class Promises {
   /** Called before OpenTofu deletes a server, unless the whole cluster is destroyed. */
   public beforeDeletion(name: string): void {
     const node = this.#world.find(name);
-    const hasData = (item: Scenario["items"][number]) => "is" in item && item.is === "local volume" && item.node === name && !item.onDataVolume;
+    const hasData = (item: Scenario["items"][number]) =>
+      "is" in item && item.is === "local volume" && item.node === name && !item.onDataVolume;
     if (this.#scenario.items.some(hasData) && !this.forced.includes(name)) {
       this.report("data", `the server of ${name} is deleted with a local volume`);
     }
@@ -100,15 +107,32 @@ export class Promises {
     }
     if (!this.forced.includes(node.name)) {
       const since = Math.min(this.#drains.get(node)?.at ?? Infinity, cluster.now) - LAST_LOOK;
-      const missed = [...missedSince].flatMap(([other, at]) => (at < since && cluster.nodes.includes(other) ? [other.name] : []));
+      const missed = [...missedSince].flatMap(([other, at]) =>
+        at < since && cluster.nodes.includes(other) ? [other.name] : [],
+      );
       // A node that leaves for good takes nothing from what the file asks for.
-      const away = names.includes(node.name) ? [...new Set([...this.#stopped, ...missed])].filter((name) => names.includes(name)) : [];
+      const away = names.includes(node.name)
+        ? [...new Set([...this.#stopped, ...missed])].filter((name) => names.includes(name))
+        : [];
       this.#needRoom(node, away, how);
       const drained = [...this.#drains].find(
-        ([other, { by }]) => other !== node && this.#isUp(other) && by.isRunning && !by.session.isKilled && by.session.resumesAt === 0 && other.unschedulable,
+        ([other, { by }]) =>
+          other !== node &&
+          this.#isUp(other) &&
+          by.isRunning &&
+          !by.session.isKilled &&
+          by.session.resumesAt === 0 &&
+          other.unschedulable,
       );
-      if (node.machineType === "controlplane" && drained !== undefined && this.#drains.get(node)?.by.session.resumesAt === 0) {
-        this.report("maxUnavailable", `${how} of ${node.name} while ${drained[0].name} is being drained: control planes go alone`);
+      if (
+        node.machineType === "controlplane" &&
+        drained !== undefined &&
+        this.#drains.get(node)?.by.session.resumesAt === 0
+      ) {
+        this.report(
+          "maxUnavailable",
+          `${how} of ${node.name} while ${drained[0].name} is being drained: control planes go alone`,
+        );
       }
     }
     this.#stopped.add(node.name);
@@ -120,13 +144,22 @@ export class Promises {
     const harm = harmOf(this.#edits, this.file.talos, configOf(patchOf(this.file, node.name), ""));
     if (harm === undefined || !this.#isUp(node) || this.forced.includes(node.name)) return;
     const harmed = this.#world.cluster.nodes.filter((other) => this.#isHarmed(other));
-    if (!this.#isHarmed(node)) this.#needRoom(node, harmed.map(({ name }) => name), "a bad change");
+    if (!this.#isHarmed(node))
+      this.#needRoom(
+        node,
+        harmed.map(({ name }) => name),
+        "a bad change",
+      );
   }
 
   #needRoom(node: FakeNode, away: readonly string[], how: string): void {
-    const harmed = this.#world.cluster.nodes.filter((other) => this.#isHarmed(other) && !this.#isUp(other)).map(({ name }) => name);
-    const others = [...new Set([...away, ...harmed])].filter((name) => name !== node.name && poolOf(name) === poolOf(node.name));
-    if (others.length >= (node.machineType === "worker" ? this.#scenario.maxUnavailable : 1)) {
+    const harmed = this.#world.cluster.nodes
+      .filter((other) => this.#isHarmed(other) && !this.#isUp(other))
+      .map(({ name }) => name);
+    const others = [...new Set([...away, ...harmed])].filter(
+      (name) => name !== node.name && poolOf(name) === poolOf(node.name),
+    );
+    if (others.length >= (node.machineType === "worker" ? this.file.maxUnavailable : 1)) {
       this.report("maxUnavailable", `${how} of ${node.name} beside ${others.join(", ")}`);
     }
   }
@@ -137,12 +170,22 @@ export class Promises {
     // The only node for pods cannot be drained.
     const hasSecond = nodesOf(this.file).some((name) => typeOf(name) === "worker" && name !== node.name);
     if (lost > 0 && ready.length - lost < minAvailable && hasSecond && !this.forced.includes(node.name)) {
-      this.report("budget", `${how} of ${node.name} takes ${lost} of ${ready.length} pods, and ${minAvailable} must stay`);
+      this.report(
+        "budget",
+        `${how} of ${node.name} takes ${lost} of ${ready.length} pods, and ${minAvailable} must stay`,
+      );
     }
   }
 
   #isUp({ isDown, services, ready, agent, isApiBroken, unmounted }: FakeNode): boolean {
-    return !isDown && services["kubelet"] === WELL && ready?.[0] === "True" && agent !== "crashes" && !isApiBroken && !("data" in unmounted);
+    return (
+      !isDown &&
+      services["kubelet"] === WELL &&
+      ready?.[0] === "True" &&
+      agent !== "crashes" &&
+      !isApiBroken &&
+      !("data" in unmounted)
+    );
   }
 
   /** True if a node has a change that has broken it, or will. */
@@ -163,20 +206,24 @@ export class Promises {
       if (node === undefined || servers.get(name) !== (file.generations[name] ?? 0)) return `${name} lacks its server`;
       if (!this.#isUp(node) && !failures.has(name)) return `${name} is not healthy`;
       const config = configOf(patchOf(file, name), authorities);
-      if (node.config !== config || (node.staged ?? config) !== config) return `${name} has, or will boot, another machine config`;
+      if (node.config !== config || (node.staged ?? config) !== config)
+        return `${name} has, or will boot, another machine config`;
       if (node.release[0] !== file.talos || (node.installed ?? node.release)[0] !== file.talos) {
         if (!failures.has(name)) return `${name} runs, or will boot, another Talos`;
       }
       if (node.kubelet !== (file.kubernetes || node.kubelet)) return `${name} runs another Kubernetes`;
       const isOwn = this.#scenario.items.some((item) => "is" in item && item.is === "cordoned" && item.node === name);
       if (node.unschedulable && !isOwn) return `${name} is still cordoned`;
-      if (node.machineType === "controlplane" && !cluster.members.some(([address]) => address === node.address)) return `${name} is no member of etcd`;
+      if (node.machineType === "controlplane" && !cluster.members.some(([address]) => address === node.address))
+        return `${name} is no member of etcd`;
     }
     const addresses = [LOST_MEMBER, ...names.map((name) => this.#world.addressOf(name))];
     const member = cluster.members.find(([address]) => !addresses.includes(address));
     if (member !== undefined) return `etcd still has the member on ${member[0]}`;
     // The step says so when a forced node goes without Kubernetes.
-    const left = cluster.nodes.find(({ name, ready }) => ready !== undefined && ![FOREIGN, ...names, ...this.forced].includes(name));
+    const left = cluster.nodes.find(
+      ({ name, ready }) => ready !== undefined && ![FOREIGN, ...names, ...this.forced].includes(name),
+    );
     if (left !== undefined) return `Kubernetes still has the Node ${left.name}`;
     const { value } = cluster.object("configmap", "app")?.["data"] as { readonly value: string };
     return value === String(file.manifest) ? undefined : "an object does not follow its manifest";

@@ -37,13 +37,17 @@ export class Rotation {
   public refuse({ program, args }: Call, process: StepProcess): Partial<Ended> | undefined {
     if (this.#accepted === undefined) return undefined;
     if (program === "kubectl") {
-      return process.kubeconfigAt < this.#kubernetesAt ? refusal("tls: failed to verify certificate: x509: certificate signed by unknown authority") : undefined;
+      return process.kubeconfigAt < this.#kubernetesAt
+        ? refusal("tls: failed to verify certificate: x509: certificate signed by unknown authority")
+        : undefined;
     }
     const talosconfig = args[1] ?? "";
     const ca = /ca: (\S+)/.exec(this.#calls.read(talosconfig))?.[1] ?? "";
     // This one trusts the new CA, and has a certificate of the old one.
     const isRefused = talosconfig.endsWith("/before") || !this.#accepted.includes(ca);
-    return isRefused ? refusal(`${UNREACHED}"error reading server preface: remote error: tls: bad certificate"`) : undefined;
+    return isRefused
+      ? refusal(`${UNREACHED}"error reading server preface: remote error: tls: bad certificate"`)
+      : undefined;
   }
 
   /** It prints the new CA, lets nodes accept it, and then takes the old one away. It goes on when its caller is killed. */
@@ -51,8 +55,14 @@ export class Rotation {
     const { scheduler, world, promises, disk, faults } = this.#calls;
     const { args, log = "" } = call;
     const isTalos = args.includes("--kubernetes=false");
-    const fault = faults.at(`talosctl rotate-ca ${isTalos ? "talos" : "kubernetes"}`, process.session, scheduler.now)?.fault;
-    this.#calls.note(() => `${process.session.name} rotate: talosctl rotate-ca ${args[7] ?? ""}${fault ? ` [${fault}]` : ""}`);
+    const fault = faults.at(
+      `talosctl rotate-ca ${isTalos ? "talos" : "kubernetes"}`,
+      process.session,
+      scheduler.now,
+    )?.fault;
+    this.#calls.note(
+      () => `${process.session.name} rotate: talosctl rotate-ca ${args[7] ?? ""}${fault ? ` [${fault}]` : ""}`,
+    );
     const print = (text: string) => {
       disk.write(log, disk.read(log) + text);
     };

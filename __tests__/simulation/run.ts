@@ -40,7 +40,7 @@ class Run {
     this.calls = new Calls(scenario, this.#random, isRecorded);
     this.#file = fileOf(scenario);
     this.#edits = scenario.items.filter((item) => "edit" in item);
-    this.#tofu = new OpenTofu(steps, this.calls, this.#random, this.#file, scenario.maxUnavailable);
+    this.#tofu = new OpenTofu(steps, this.calls, this.#random, this.#file);
   }
 
   public async operate(): Promise<void> {
@@ -55,7 +55,11 @@ class Run {
         await scheduler.sleep(120);
         world.cluster.catchUp();
         const { cloud } = this.calls;
-        const flaw = cloud ? cloud.world.left(cloud.keepVolumes).map((one) => `${one} is left`)[0] : isJudged ? promises.findFlaw() : undefined;
+        const flaw = cloud
+          ? cloud.world.left(cloud.keepVolumes).map((one) => `${one} is left`)[0]
+          : isJudged
+            ? promises.findFlaw()
+            : undefined;
         if (flaw !== undefined) promises.report("status 0", flaw);
         return;
       }
@@ -67,6 +71,8 @@ class Run {
       await scheduler.sleep(this.#random.pick([1, 10, 100]));
       world.cluster.catchUp();
       if (!this.#has("rotate") && this.#random.chance(0.5)) disk.keepOnly(SECRETS, "etcd.snapshot");
+      if (this.#has("take back"))
+        this.#edits = this.#edits.filter(({ edit }) => !["talos", "patch", "take back"].includes(edit));
       if (!session.isKilled) this.#followAdvice(errors, apply > 2 && before !== "");
     }
     promises.report("advice", errors);
@@ -97,12 +103,18 @@ class Run {
   async #applyOnce(apply: number): Promise<readonly [Session, boolean]> {
     const { cloud, promises, faults, scheduler } = this.calls;
     const file = this.#file;
-    const environment = { ...cloud?.world.environment, FORCE_NODES: promises.forced.join(" "), RESTORE_FROM: this.#restoreFrom };
+    const environment = {
+      ...cloud?.world.environment,
+      FORCE_NODES: promises.forced.join(" "),
+      RESTORE_FROM: this.#restoreFrom,
+    };
     const start = async (isHit: boolean) => {
       const session = new Session(`apply-${++this.#sessions}`, environment);
       if (isHit) faults.aimAt(session, apply);
       if (this.#has("rotate")) return [session, await this.#tofu.rotate(file, session)] as const;
-      const ended = cloud ? this.#tofu.destroy(file, session, cloud.world.input(cloud.keepVolumes)) : this.#tofu.apply(file, session);
+      const ended = cloud
+        ? this.#tofu.destroy(file, session, cloud.world.input(cloud.keepVolumes))
+        : this.#tofu.apply(file, session);
       return [session, await ended] as const;
     };
     const second = this.#scenario.items.find((item) => "fault" in item && item.fault === "second apply");
@@ -125,15 +137,29 @@ class Run {
     const { world, promises } = this.calls;
     const { cluster } = world;
     const done: string[] = [];
+    const hasBadTalos = this.#scenario.items.some((item) => "harm" in item && item.edit === "talos");
     const words = new Set(errors.split(/[^\w.-]+|\.(?:\s|$)/));
     for (const node of cluster.nodes.filter(({ name, address }) => words.has(name) || words.has(address))) {
       const failure = world.failures.get(node.name);
-      const isStarted = node.isDown && world.servers.has(node.name) && errors.includes(`openstack server start ${node.name}`) && !cluster.hasQuorum;
+      const isStarted =
+        node.isDown &&
+        world.servers.has(node.name) &&
+        errors.includes(`openstack server start ${node.name}`) &&
+        !cluster.hasQuorum;
       if (failure?.isRepairable === true || isStarted) {
         world.repair(node);
         done.push(`repairs ${node.name}`);
       }
-      if (errors.includes(`talosctl -n ${node.address} rollback`) && node.release[0] === TALOS.after && !node.isDown && this.#isHarmful("talos")) {
+      if (failure?.isRepairable === false && errors.includes("raise maxUnavailable")) {
+        this.#edits = [...this.#edits, { edit: "raise maxUnavailable" }];
+        done.push("raises maxUnavailable");
+      }
+      if (
+        errors.includes(`talosctl -n ${node.address} rollback`) &&
+        node.release[0] === TALOS.after &&
+        !node.isDown &&
+        hasBadTalos
+      ) {
         node.installed = [TALOS.before, "old"];
         cluster.boot(node);
         done.push(`rolls ${node.name} back`);
@@ -143,7 +169,7 @@ class Run {
       cluster.removeMember(LOST_MEMBER);
       done.push("removes the lost member");
     }
-    if (/revert|correct the file/.test(errors) && (this.#isHarmful("talos") || this.#isHarmful("patch"))) {
+    if (/revert|correct the file/.test(errors) && this.#edits.some((edit) => "harm" in edit)) {
       this.#edits = this.#edits.filter((edit) => !("harm" in edit));
       done.push("reverts the change");
     }
@@ -160,16 +186,14 @@ class Run {
       done.push("drops RESTORE_FROM");
     }
     // Not where the error says that this loses the cluster.
-    const offered = [...errors.matchAll(/(?<!RESTORE_FROM=nothing )FORCE_NODES=(?:"(.*?)"|(\S+))/g)].flatMap(([, many, one]) => (many ?? one ?? "").split(" "));
+    const offered = [...errors.matchAll(/(?<!RESTORE_FROM=nothing )FORCE_NODES=(?:"(.*?)"|(\S+))/g)].flatMap(
+      ([, many, one]) => (many ?? one ?? "").split(" "),
+    );
     if (done.length === 0 && isRepeated && offered.length > 0) {
       promises.forced = [...new Set([...promises.forced, ...offered])];
       done.push(`sets FORCE_NODES="${promises.forced.join(" ")}"`);
     }
     this.calls.note(() => `the operator ${[...done, "applies again"].join(", ")}`);
-  }
-
-  #isHarmful(edit: Edit["edit"]): boolean {
-    return this.#edits.some((one) => one.edit === edit && "harm" in one);
   }
 }
 

@@ -8,8 +8,7 @@ export interface Harm {
 
 /** The state of the cluster before the edit. */
 export type Condition =
-  | { readonly is: "dead kubelet"; readonly node: string; readonly isRepairable: boolean }
-  | { readonly is: "shut off" | "cordoned" | "sent back"; readonly node: string }
+  | { readonly is: "dead kubelet" | "shut off" | "cordoned" | "sent back"; readonly node: string }
   | { readonly is: "local volume"; readonly node: string; readonly onDataVolume: boolean }
   | { readonly is: "budget"; readonly replicas: number; readonly minAvailable: number }
   | { readonly is: "foreign Node"; readonly hasTalos: boolean }
@@ -20,14 +19,23 @@ export type Edit =
   | { readonly edit: "count"; readonly pool: string; readonly count: number }
   | { readonly edit: "replace"; readonly nodes: string }
   | { readonly edit: "talos"; readonly harm?: Harm }
-  | { readonly edit: "patch"; readonly reboots: boolean; readonly harm?: Harm }
+  | { readonly edit: "patch"; readonly of: "workers" | "all"; readonly reboots: boolean; readonly harm?: Harm }
   | { readonly edit: "kubernetes"; readonly minors: number }
   | { readonly edit: "destroy"; readonly keepVolumes: boolean }
-  | { readonly edit: "manifest" | "rotate" | "restore" };
+  | { readonly edit: "manifest" | "rotate" | "restore" | "raise maxUnavailable" }
+  /** Reverts Talos and patches when the first apply has not succeeded. */
+  | { readonly edit: "take back" };
 
 /** A fault at a call of the first or second apply. Calls are chosen by kind, so that rare ones are hit as often as frequent ones. */
 export interface CallFault {
-  readonly fault: "fails once" | "loses its answer" | "fails for good" | "is late" | "begins an outage" | "kill before" | "kill after";
+  readonly fault:
+    | "fails once"
+    | "loses its answer"
+    | "fails for good"
+    | "is late"
+    | "begins an outage"
+    | "kill before"
+    | "kill after";
   readonly apply: number;
   /** The kind of call: its name, or its number in the order in which kinds first occur. */
   readonly call: string | number;
@@ -60,24 +68,39 @@ export const namesIn = (pools: Scenario["pools"]): readonly string[] =>
 /** Draws a scenario. It knows nothing of the steps. */
 export function drawScenario(seed: number): Scenario {
   const random = new Random(seed);
-  const pools = { cp: random.pick([1, 3, 3, 3, 3, 5]), w: random.pick([1, 2, 2, 3, 3, 4]), ...(random.chance(0.15) ? { db: 1 } : {}) };
+  const pools = {
+    cp: random.pick([1, 1, 1, 3, 3, 3, 3, 3, 3, 5]),
+    w: random.pick([1, 1, 2, 2, 2, 3, 3, 4]),
+    ...(random.chance(0.15) ? { db: 1 } : {}),
+  };
   const edits = drawEdits(random, pools);
   const isAlone = edits.some(({ edit }) => ["destroy", "restore", "rotate"].includes(edit));
-  const conditions = isAlone ? [] : drawConditions(random, pools, edits);
+  const conditions = isAlone ? [] : drawConditions(random, pools);
   const faults = Array.from({ length: random.pick([0, 1, 1, 2, 2, 3, 4]) }, () => drawFault(random, pools));
   return { seed, pools, maxUnavailable: random.pick([1, 1, 1, 2]), items: [...conditions, ...edits, ...faults] };
 }
 
 function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
   if (random.chance(0.12)) {
-    return [random.pick<Edit>([{ edit: "destroy", keepVolumes: random.chance(0.5) }, { edit: "restore" }, { edit: "rotate" }])];
+    return [
+      random.pick<Edit>([
+        { edit: "destroy", keepVolumes: random.chance(0.5) },
+        { edit: "restore" },
+        { edit: "rotate" },
+      ]),
+    ];
   }
   const changesServers = random.chance(0.55);
   // A node that is born with a bad config or image never joins, which is a matter of first applies.
   const harm = (): { readonly harm?: Harm } =>
     changesServers || random.chance(0.65)
       ? {}
-      : { harm: { breaks: random.pick(["kubelet", "pod network", "API server", "data volume"]), after: random.pick([0, 0, 20, 45]) } };
+      : {
+          harm: {
+            breaks: random.pick(["kubelet", "pod network", "API server", "data volume"]),
+            after: random.pick([0, 0, 20, 45]),
+          },
+        };
   const replaceable = namesIn(pools).filter((name) => !name.startsWith("cp") || pools["cp"] !== 1);
   const ofServers: readonly Edit[] = [
     { edit: "count", pool: "cp", count: random.pick([1, 1, 3, 5].filter((count) => count !== pools["cp"])) },
@@ -86,23 +109,23 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
   ];
   const ofNodes: readonly Edit[] = [
     { edit: "talos", ...harm() },
-    { edit: "patch", reboots: random.chance(0.6), ...harm() },
+    { edit: "patch", of: random.pick(["workers", "all"]), reboots: random.chance(0.6), ...harm() },
     random.pick<Edit>([{ edit: "kubernetes", minors: random.pick([1, 1, 2]) }, { edit: "manifest" }]),
   ];
   const edits = [
     ...random.shuffle(ofServers).slice(0, changesServers ? random.pick([1, 1, 2, 3]) : 0),
     ...random.shuffle(ofNodes).slice(0, random.pick(changesServers ? [0, 0, 0, 1] : [1, 1, 2])),
+    ...(!changesServers && random.chance(0.2) ? [{ edit: "take back" } as const] : []),
   ];
   // The only control plane cannot be replaced.
   const becomesSingle = edits.some((one) => one.edit === "count" && one.pool === "cp" && one.count === 1);
   return edits.filter((one) => !(becomesSingle && one.edit === "replace" && /^cp(-0)?$/.test(one.nodes)));
 }
 
-function drawConditions(random: Random, pools: Scenario["pools"], edits: readonly Edit[]): readonly Condition[] {
+function drawConditions(random: Random, pools: Scenario["pools"]): readonly Condition[] {
   const names = namesIn(pools);
   const workers = names.filter((name) => !name.startsWith("cp"));
-  const isReplaced = (name: string) => edits.some((one) => one.edit === "replace" && [name, name.split("-")[0]].includes(one.nodes));
-  const dead = (node: string): Condition => ({ is: "dead kubelet", node, isRepairable: !isReplaced(node) });
+  const dead = (node: string): Condition => ({ is: "dead kubelet", node });
   const replicas = random.between(1, 3);
   // At most one member is missing, so the cluster has a majority to lose.
   const ofEtcd: readonly Condition[] = [{ is: "lost member" }, { is: "shut off", node: random.pick(names) }];
@@ -124,7 +147,15 @@ function drawFault(random: Random, pools: Scenario["pools"]): Fault {
   const nth = random.pick([1, 1, 1, 2, 2, 3, random.between(4, 12), random.between(4, 40)]);
   if (random.chance(0.75)) {
     return {
-      fault: random.pick(["fails once", "loses its answer", "fails for good", "is late", "begins an outage", "kill before", "kill after"]),
+      fault: random.pick([
+        "fails once",
+        "loses its answer",
+        "fails for good",
+        "is late",
+        "begins an outage",
+        "kill before",
+        "kill after",
+      ]),
       apply: random.pick([1, 1, 1, 2]),
       call: random.between(1, 36),
       nth,
@@ -146,7 +177,9 @@ export function simpler(scenario: Scenario): readonly Scenario[] {
   const named = JSON.stringify(items);
   const smaller = Object.entries(pools).flatMap(([pool, count]) => {
     const less = pool === "cp" ? count - 2 : count - 1;
-    const isNamed = Array.from({ length: count - less }, (_, i) => `"${pool}-${less + i}"`).some((name) => named.includes(name));
+    const isNamed = Array.from({ length: count - less }, (_, i) => `"${pool}-${less + i}"`).some((name) =>
+      named.includes(name),
+    );
     return less < ({ cp: 3, w: 1 }[pool] ?? 0) || isNamed ? [] : [{ ...scenario, pools: { ...pools, [pool]: less } }];
   });
   return [

@@ -18,8 +18,8 @@ export class Scheduler {
 
   public sleep(seconds: number): Promise<void> {
     return new Promise((wake) => {
- this.after(seconds, wake);
-});
+      this.after(seconds, wake);
+    });
   }
 
   /** Lets time pass until a task has ended, or until `isOver`. */

@@ -21,13 +21,23 @@ const ENTRIES = {
 export type StepName = keyof typeof ENTRIES;
 
 /** What a simulated process has in place of Node's own. */
-export const GLOBALS = ["require", "process", "performance", "Date", "setTimeout", "clearTimeout", "AbortSignal"] as const;
+export const GLOBALS = [
+  "require",
+  "process",
+  "performance",
+  "Date",
+  "setTimeout",
+  "clearTimeout",
+  "AbortSignal",
+  "JSON",
+] as const;
 
 /** A step with module variables of its own, as in a process. */
 export interface LoadedStep {
   readonly step: (input: unknown) => void | Promise<void>;
   readonly guarded: (work: () => Promise<void>) => Promise<void>;
   readonly programs: typeof programs;
+  readonly removeWork: () => void;
 }
 
 export type Steps = Readonly<Record<StepName, (globals: Record<(typeof GLOBALS)[number], unknown>) => LoadedStep>>;
@@ -57,7 +67,8 @@ export async function loadSteps(commit?: string, mutations: readonly Mutation[] 
       const contents = `import { ${step} } from "./steps/${file}";
         import { guarded } from "./steps/guard";
         import { programs } from "./steps/program";
-        loaded = { step: ${step}, guarded, programs };`;
+        import { removeWork } from "./steps/files";
+        loaded = { step: ${step}, guarded, programs, removeWork };`;
       const { outputFiles } = await build({
         stdin: { contents, resolveDir: root },
         bundle: true,

@@ -1,5 +1,6 @@
+import { gzipSync } from "node:zlib";
 import { FakeCluster, type FakeNode, fakeNode, type Host, ILL, WELL } from "../support/fake-cluster";
-import { type ClusterFile, configOf, fileOf, harmOf, nodesOf, patchOf, TALOS, typeOf } from "./cluster-file";
+import { type ClusterFile, configOf, fileOf, harmOf, nodesOf, patchOf, poolOf, TALOS, typeOf } from "./cluster-file";
 import type { Random } from "./random";
 import type { Condition, Edit, Scenario } from "./scenario";
 
@@ -13,6 +14,24 @@ const ADDRESSES = [1, 10, 11, 12, 100, 101, 110, 2, 20, 21, 200, 3, 30].map((las
 
 const PREPARING = ["Preparing", "?", "Running pre state"] as const;
 
+const manifestWith = (value = "") => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: "app", namespace: "shop" },
+  data: { value },
+});
+
+/** What the first rollout has stored: steps/cluster/applied-manifests.ts. */
+const RECORD = {
+  kind: "Secret",
+  metadata: { name: "talos-openstack-manifests" },
+  data: {
+    applied: gzipSync(
+      JSON.stringify({ names: ["app"], objects: { "ConfigMap/shop/app": JSON.stringify(manifestWith("1")) } }),
+    ).toString("base64"),
+  },
+};
+
 /** The hash that a plan shows for a node. */
 export const markOf = (file: ClusterFile, name: string): string =>
   `${file.talos}-${patchOf(file, name).replace(/\D/g, "")}-${file.generations[name] ?? 0}`;
@@ -23,7 +42,10 @@ export class World {
   /** The `replace` number of each server that exists. */
   public readonly servers = new Map<string, number>();
   /** Failures that no step has caused, by node. */
-  public readonly failures = new Map<string, { readonly is: "dead kubelet" | "shut off"; readonly isRepairable: boolean }>();
+  public readonly failures = new Map<
+    string,
+    { readonly is: "dead kubelet" | "shut off"; readonly isRepairable: boolean }
+  >();
   /** Since when Kubernetes has known that a node is not Ready. */
   public readonly missedSince = new Map<FakeNode, number>();
   /** The CAs in secrets.yaml of the Talos API and of Kubernetes. */
@@ -63,6 +85,8 @@ export class World {
     };
     this.#loadManifest();
     cluster.objects.push(...(cluster.manifests["99-app"] ?? []));
+    // A cluster of 60e8eaa lacks the record, and takes its manifests from the first control plane, which must not be new.
+    if (this.#edits.some(({ edit }) => edit === "replace") || random.chance(0.8)) cluster.objects.push(RECORD);
     for (const item of scenario.items) if ("is" in item) this.#arrange(item);
   }
 
@@ -87,7 +111,9 @@ export class World {
 
   #arrange(condition: Condition): void {
     const { cluster } = this;
-    const workers = cluster.nodes.filter(({ machineType, isForeign, name }) => machineType === "worker" && !isForeign && name !== FOREIGN);
+    const workers = cluster.nodes.filter(
+      ({ machineType, isForeign, name }) => machineType === "worker" && !isForeign && name !== FOREIGN,
+    );
     const node = "node" in condition ? this.find(condition.node) : undefined;
     switch (condition.is) {
       case "budget": {
@@ -123,12 +149,17 @@ export class World {
         if (node !== undefined) node.release = [TALOS.first, "old"];
         return;
       default:
-        if (node !== undefined) this.fail(node, condition.is, !("isRepairable" in condition) || condition.isRepairable, true);
+        if (node !== undefined) this.fail(node, condition.is, true);
     }
   }
 
   /** Lets a node fail by itself. */
-  public fail(node: FakeNode, is: "dead kubelet" | "shut off", isRepairable = true, isNoticed = false): void {
+  public fail(node: FakeNode, is: "dead kubelet" | "shut off", isNoticed = false): void {
+    // Who replaces a node with a dead kubelet has given up on it.
+    const isReplaced = this.#edits.some(
+      (one) => one.edit === "replace" && [node.name, poolOf(node.name)].includes(one.nodes),
+    );
+    const isRepairable = !isNoticed || is === "shut off" || !isReplaced;
     this.failures.set(node.name, { is, isRepairable });
     if (is === "shut off") Object.assign(node, { isDown: true, isEtcdLingering: false });
     else node.services["kubelet"] = ILL;
@@ -207,7 +238,8 @@ export class World {
     if (now?.breaks !== "API server") node.isApiBroken = false;
     // Volumes are mounted at a boot, and then stay.
     if (now?.breaks !== "data volume") Reflect.deleteProperty(node.unmounted, "data");
-    else if (hasBooted && node.machineType === "worker") node.unmounted["data"] = "no disks matched selector for volume";
+    else if (hasBooted && node.machineType === "worker")
+      node.unmounted["data"] = "no disks matched selector for volume";
     if (now?.breaks !== "kubelet" && (hasBooted || node.services["kubelet"] === ILL)) this.#startKubelet(node);
     if (now === undefined) return;
     if (now.breaks === "kubelet" && hasBooted) this.#startKubelet(node);
@@ -271,7 +303,6 @@ export class World {
   /** Control planes list the manifests of their configs, and never change an object: controllers/k8s/manifest_apply.go of Talos. */
   #loadManifest(): void {
     const value = /"manifest":(\d)/.exec(this.find("cp-0")?.config ?? "")?.[1];
-    const metadata = { name: "app", namespace: "shop" };
-    this.cluster.manifests["99-app"] = [{ apiVersion: "v1", kind: "ConfigMap", metadata, data: { value } }];
+    this.cluster.manifests["99-app"] = [manifestWith(value)];
   }
 }

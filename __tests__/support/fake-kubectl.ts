@@ -5,8 +5,21 @@ import { refusal } from "./refusal";
 /** An object as programs print it. */
 export const json = (value: unknown): string => `${JSON.stringify(value)}\n`;
 
+const remembered = new Map<string, string>();
+
+/** Computes a text once for each key. The simulation asks for the same ones millions of times. */
+export function once(key: string, compute: () => string): string {
+  let text = remembered.get(key);
+  if (text === undefined) {
+    if (remembered.size > 20_000) remembered.clear();
+    remembered.set(key, (text = compute()));
+  }
+  return text;
+}
+
 /** Names of kinds as they are typed, in singular. */
-export const kindOf = (typed: string): string => (typed.split(".")[0] ?? "").toLowerCase().replace(/s$/, "");
+export const kindOf = (typed: string): string =>
+  once(typed, () => (typed.split(".")[0] ?? "").toLowerCase().replace(/s$/, ""));
 
 /** Answers a call of kubectl, as 1.36.3 does. */
 export function kubectl(cluster: AnyCluster, args: readonly string[], input = ""): string | Partial<Ended> {
@@ -129,9 +142,13 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
     return isList ? json({ items: found }) : found[0] === undefined ? "" : json(found[0]);
   }
   if (wanted === "pod" && args[args.indexOf("--namespace") + 1] === "kube-system") {
-    const items = cluster.nodes.filter(({ machineType }) => machineType === "controlplane").flatMap(controlPlanePods);
+    const hosts = cluster.nodes.filter(({ machineType }) => machineType === "controlplane");
     const isServer = args.includes("k8s-app=kube-apiserver");
-    return json({ items: items.filter(({ metadata }) => !isServer || metadata.name.startsWith("kube-apiserver")) });
+    const states = hosts.map((node) => `${node.name} ${node.apiServer} ${node.started} ${runsPods(node)}`);
+    return once(`pods ${isServer} ${states.join()}`, () => {
+      const items = hosts.flatMap(controlPlanePods);
+      return json({ items: items.filter(({ metadata }) => !isServer || metadata.name.startsWith("kube-apiserver")) });
+    });
   }
   const reason = /reason=(\w+)/.exec(wanted === "event" ? args.join(" ") : "")?.[1];
   const objects = cluster.objects.filter(
@@ -187,19 +204,22 @@ const agentPod = ({ name, agent, ready }: FakeNode) => ({
   status: { conditions: [{ type: "Ready", status: agent === "runs" && ready?.[0] === "True" ? "True" : "False" }] },
 });
 
+/** An API server needs the member of etcd on its own node. */
+const runsPods = ({ isApiBroken, services }: FakeNode): boolean => !isApiBroken && services["etcd"]?.[0] !== "Finished";
+
 /** The static pods of a control plane. */
-export const controlPlanePods = ({ name, apiServer, started, isApiBroken, services }: FakeNode) =>
+export const controlPlanePods = (node: FakeNode) =>
   ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map((component) => ({
     metadata: {
-      name: `${component}-${name}`,
+      name: `${component}-${node.name}`,
       labels: { tier: "control-plane", "k8s-app": component },
-      annotations: { "kubernetes.io/config.source": "file", "talos.dev/config-version": String(started) },
+      annotations: { "kubernetes.io/config.source": "file", "talos.dev/config-version": String(node.started) },
     },
     spec: {
-      nodeName: name,
-      containers: [{ name: component, image: `registry.k8s.io/${component}:${apiServer}@sha256:ab` }],
+      nodeName: node.name,
+      containers: [{ name: component, image: `registry.k8s.io/${component}:${node.apiServer}@sha256:ab` }],
     },
     status: {
-      conditions: [{ type: "Ready", status: isApiBroken || services["etcd"]?.[0] === "Finished" ? "False" : "True" }],
+      conditions: [{ type: "Ready", status: runsPods(node) ? "True" : "False" }],
     },
   }));

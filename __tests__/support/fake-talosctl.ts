@@ -1,6 +1,6 @@
 import type { Ended } from "../../steps/program";
 import type { AnyCluster, FakeNode } from "./fake-cluster";
-import { controlPlanePods, json } from "./fake-kubectl";
+import { controlPlanePods, once } from "./fake-kubectl";
 import { refusal } from "./refusal";
 import type { FakeService } from "./talosctl";
 
@@ -40,8 +40,12 @@ function askNode(
   switch (verb) {
     case "get":
       return resource(cluster, node, what, more);
-    case "service":
-      return cluster.output.service(node.address, what, serviceOn(cluster, node, what));
+    case "service": {
+      const service = serviceOn(cluster, node, what);
+      return once(`service ${cluster.output.version} ${node.address} ${what} ${service.join()}`, () =>
+        cluster.output.service(node.address, what, service),
+      );
+    }
     case "list": {
       const names = node.files[what];
       if (names === undefined) return refusal(`lstat ${what}: no such file or directory`);
@@ -129,7 +133,8 @@ function etcd(cluster: AnyCluster, node: FakeNode, what: string, more: string): 
     const name = isLearner ? "" : (cluster.nodes.find((one) => one.address === address)?.name ?? "");
     return { id: `id-${address}`, name, peerUrls: [`https://${address}:2380`], isLearner };
   });
-  return cluster.output.members(asked, ...members);
+  const key = members.map(({ id, name, isLearner }) => `${id} ${name} ${isLearner}`).join();
+  return once(`members ${cluster.output.version} ${asked} ${key}`, () => cluster.output.members(asked, ...members));
 }
 
 /** Names of the manifests that machine configs add, fetched or not. */
@@ -144,7 +149,8 @@ const volumeStatus = ({ unmounted }: FakeNode, volume: string) =>
     : { phase: "ready", location: "/dev/vdb1", parentLocation: "/dev/vdb" };
 
 function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string): string | Partial<Ended> {
-  const one = (spec: unknown, name = id) => json({ metadata: { id: name }, node: node.address, spec });
+  const one = (spec: unknown, name = id) =>
+    `{"metadata":{"id":"${name}"},"node":"${node.address}","spec":${JSON.stringify(spec)}}\n`;
   const volume = id.replace(/^u-/, "");
   switch (type) {
     case "machineconfig":
@@ -169,6 +175,10 @@ function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string)
         : one({ target: `/var/mnt/${volume}` });
     case "volumestatus":
       return id === "ETCD" ? one({ type: "directory" }) : one(volumeStatus(node, volume));
+    case "staticpodstatus": {
+      const conditions = [{ type: "Ready", status: cluster.isApiDown || node.isApiBroken ? "False" : "True" }];
+      return one({ conditions }, `kube-system/kube-apiserver-${node.name}`);
+    }
     case "systemdisk":
       return one({ devPath: "/dev/vda" });
     case "manifests":
@@ -176,13 +186,15 @@ function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string)
         .map(([name, objects]) => one(objects, name))
         .join("");
     case "staticpods":
-      return controlPlanePods(node)
-        .map(({ metadata: { labels } }) => {
-          const name = labels["k8s-app"];
-          const annotations = { "talos.dev/config-version": String(node.settings) };
-          return one({ apiVersion: "v1", kind: "Pod", metadata: { name, labels, annotations } }, name);
-        })
-        .join("");
+      return once(`staticpods ${node.address} ${node.settings}`, () =>
+        controlPlanePods(node)
+          .map(({ metadata: { labels } }) => {
+            const name = labels["k8s-app"];
+            const annotations = { "talos.dev/config-version": String(node.settings) };
+            return one({ apiVersion: "v1", kind: "Pod", metadata: { name, labels, annotations } }, name);
+          })
+          .join(""),
+      );
     case "extramanifestsconfig":
       return one({ extraManifests: addedManifests(cluster).map((name) => ({ name, priority: "99" })) });
     default:

@@ -95,6 +95,13 @@ export async function everyControlPlaneVotes(cluster: Cluster): Promise<Yes> {
     return progressOf(node, state?.known === true ? state.value.state : "", reason, members);
   });
   const healthy = controlPlanes.length - waiting.length;
+  // etcd takes no new member while one is unreachable.
+  const own = controlPlanes.map((node) => memberOn(node, members));
+  for (const { id, peerUrls } of members.filter((member) => !own.includes(member))) {
+    progress.push(
+      `the member on ${peerUrls.join(",")} is no control plane of the cluster file (if its server is gone for good: talosctl etcd remove-member ${id})`,
+    );
+  }
   return unknown(`${healthy} of ${controlPlanes.length} are healthy voters; ${progress.join(", ")}`);
 }
 

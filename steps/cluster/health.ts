@@ -37,6 +37,19 @@ export async function servesApi({ kubernetes, talos }: Cluster, nodes: readonly 
   return YES;
 }
 
+/** Check that a control plane runs an API server, by Talos alone: for when Kubernetes does not answer. */
+export const runsApiServer = ({ talos }: Cluster, { name, address }: ClusterNode): Promise<Check> =>
+  all(
+    () => talos.isHealthy(address, "etcd"),
+    () => talos.isHealthy(address, "kubelet"),
+    async () => {
+      const pods = await talos.list<Pod["status"]>(address, "staticpodstatus");
+      if (!pods.known) return pods;
+      const status = pods.value.get(`kube-system/kube-apiserver-${name}`) ?? {};
+      return reportsReady({ status }) ? YES : no(`the API server on ${name} is not Ready`);
+    },
+  );
+
 /** True if a node is Ready, or would be if it had a pod network and none is expected. */
 export function isReady({ status }: KubernetesNode, podNetwork: boolean): boolean {
   const ready = conditionOf(status, "Ready");

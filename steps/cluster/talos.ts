@@ -83,7 +83,7 @@ export class Talos {
   /** Check that a service is running and healthy. */
   public async isHealthy(address: string, name: string): Promise<Check> {
     const answer = await this.service(address, name);
-    if (!answer.known) return answer;
+    if (!answer.known) return unknown(`${name} on ${address} cannot be checked: ${answer.reason}`);
     const { state, health } = answer.value;
     if (state === "Running" && health === "OK") return YES;
     // Talos has not checked a service yet that has just started.

@@ -37,7 +37,7 @@ export async function needVolumes(
   orFail(
     await waitFor(seconds, `the data volumes of ${node.name}`, () => areMounted(cluster, node, volumes)),
     (reason) =>
-      `a data volume of ${node.name} is not mounted after ${seconds}s: ${reason}. Until then, pods write to the root disk, which is deleted with the server. See 'talosctl get volumestatus' and 'talosctl get disks', repair that, then apply again`,
+      `a data volume of ${node.name} is not mounted after ${seconds}s: ${reason}. Until then, pods write to the root disk, which is deleted with the server. See 'talosctl get volumestatus' and 'talosctl get disks', repair that or revert the change, then apply again`,
   );
 }
 

@@ -21,17 +21,29 @@ import type { NodeChange, Rollout, WantedNode } from "./wanted";
  */
 const CANARY_SECONDS = 60;
 
+/** Annotation of a node that is up to date, with its mark. */
+export const APPLIED = "talos-openstack/applied";
+
+/** Place of a node in a rollout. */
+export interface Placement {
+  readonly pool: Pool;
+  /** True for the first nodes of a pool, which are watched for longer. */
+  readonly isCanary: boolean;
+  /** True if the comparison has found that the change needs a reboot. */
+  readonly reboots: boolean;
+}
+
 /** Changes a node while it holds the lock. Returns what its health was measured against. */
 export async function changeNode(
   rollout: Rollout,
   node: ClusterNode,
   wanted: WantedNode,
-  { pool, isCanary }: { readonly pool: Pool; readonly isCanary: boolean },
+  { pool, isCanary, reboots }: Placement,
 ): Promise<Expected> {
   const { cluster, lock, seconds } = rollout;
   const { name } = node;
   const volumes = volumesOf(wanted);
-  const [controlPlane, room] = conditionsFor(rollout, node, pool);
+  const [controlPlane, room] = conditionsFor(rollout, node, pool, reboots);
   const terms = { besides: pool.maxUnavailable - 1, volumes, conditions: [controlPlane, room] };
   const { excused = [] } = await lock.take(node, terms);
   const change: NodeChange = {
@@ -47,6 +59,11 @@ export async function changeNode(
     },
   };
   try {
+    // Otherwise an apply of the old file would skip the node, if this one is killed before it has noted the new mark.
+    orFail(
+      await cluster.kubernetes.annotate(name, { [APPLIED]: undefined }),
+      (reason) => `${name} is not touched, since it cannot be annotated: ${reason}. Apply again`,
+    );
     let missing = await missingOf(rollout, node, wanted);
     if (missing.installer !== undefined) {
       await upgradeTalos(rollout, change, missing.installer);
@@ -67,17 +84,20 @@ export async function changeNode(
 }
 
 /** A node that is unhealthy already waits for less, since its change may be the repair. */
-function conditionsFor({ cluster }: Rollout, node: ClusterNode, pool: Pool): readonly [Condition, Condition] {
+function conditionsFor(
+  { cluster }: Rollout,
+  node: ClusterNode,
+  pool: Pool,
+  reboots: boolean,
+): readonly [Condition, Condition] {
   const { name } = node;
-  const unless = async (check: Check, isBroken: () => Promise<boolean>) =>
-    check.known || (await isBroken()) ? YES : check;
   return [
     {
       holds: async (_, isBroken) => {
         const healthy = await othersHealthy(cluster, node);
         if (!isControlPlane(node)) return healthy;
-        const mayGo = await unless(healthy, isBroken);
-        return mayGo.known && healthy.known ? await mayStop(cluster, node, "reboot") : mayGo;
+        if (healthy.known) return reboots ? await mayStop(cluster, node, "reboot") : YES;
+        return (await isBroken()) ? YES : healthy;
       },
       refusal: (reason) =>
         `${name} is not touched while the control plane is not healthy: ${reason}. Repair that, then apply again`,

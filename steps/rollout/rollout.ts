@@ -1,7 +1,7 @@
-import { type Answer, known, orFail } from "../answer";
+import { type Answer, isNo, known, orFail } from "../answer";
 import { Cluster, type ClusterInput } from "../cluster/cluster";
 import { CORDONED, isForced } from "../cluster/drain";
-import { type Expected, isHealthy, isReady } from "../cluster/health";
+import { type Expected, isHealthy, isReady, runsApiServer } from "../cluster/health";
 import type { KubernetesNode } from "../cluster/kubernetes";
 import { changedNodes } from "../cluster/lease";
 import { Lock } from "../cluster/lock";
@@ -11,7 +11,7 @@ import { waitFor } from "../wait";
 import { missingOf } from "./compare";
 import { checkKubernetes, upgradeKubernetes } from "./kubernetes";
 import { followManifests, rememberManifests } from "./manifests";
-import { changeNode, checkUnchanged, repairControlPlane } from "./node";
+import { APPLIED, changeNode, checkUnchanged, repairControlPlane } from "./node";
 import { Pool } from "./pool";
 import type { Rollout, WantedNode } from "./wanted";
 
@@ -45,10 +45,7 @@ export interface RolloutInput extends ClusterInput {
   readonly kubernetesImages: readonly string[];
 }
 
-/** Annotation of a node that is up to date, with its mark. */
-const APPLIED = "talos-openstack/applied";
-
-/** Annotation beside it: the ID that Talos creates at its first boot. A node with another one is back at its first config. */
+/** Annotation beside the mark: the ID that Talos creates at its first boot. A node with another one is back at its first config. */
 const MACHINE_ID = "talos-openstack/machine-id";
 
 /** Annotation by which Talos reports the schematic of its image. */
@@ -79,8 +76,10 @@ export async function rollOut(input: RolloutInput): Promise<void> {
   const found = await findNodes(rollout, all);
   const { left, objects } = found;
   const due = dueNodes(all, found);
+  const rebooting = new Set<Work>();
   const looked = await inParallel(due, LOOKS, async (work) => {
     const missing = await missingOf(rollout, work.node, work.wanted);
+    if (missing.installer !== undefined || missing.config?.reboots === true) rebooting.add(work);
     return { work, isMissing: Object.keys(missing).length > 0 || left.has(work.node.name) };
   });
   const changes = looked.filter(({ isMissing }) => isMissing).map(({ work }) => work);
@@ -103,7 +102,8 @@ export async function rollOut(input: RolloutInput): Promise<void> {
     await inParallel(works, pool.maxUnavailable, async (work) => {
       const { node, wanted } = work;
       say(`${node.name} is changed now (node ${order.indexOf(work) + 1} of ${order.length})`);
-      changed.push([node, await changeNode(rollout, node, wanted, { pool, isCanary: works.indexOf(work) < canaries })]);
+      const placement = { pool, isCanary: works.indexOf(work) < canaries, reboots: rebooting.has(work) };
+      changed.push([node, await changeNode(rollout, node, wanted, placement)]);
       await note(cluster, work, objects);
       say(`${node.name} has what the cluster file says`);
     });
@@ -152,16 +152,20 @@ async function findNodes(rollout: Rollout, all: readonly Work[]): Promise<Found>
   const wait = (limit: number) => waitFor(limit, "the Kubernetes API", () => readNodes(cluster));
   let found = await wait(Math.min(seconds, API_TIMEOUT));
   if (found.known) return found.value;
-  const repaired = all.filter(({ node }) => isControlPlane(node) && (controlPlanes.length === 1 || isForced(node)));
-  for (const { node, wanted } of repaired) {
+  const repaired: string[] = [];
+  for (const { node, wanted } of all.filter((work) => isControlPlane(work.node))) {
+    // Silence alone may be that of the way to the API.
+    if (!isForced(node) && !(controlPlanes.length === 1 && isNo(await runsApiServer(cluster, node)))) continue;
+    await rememberManifests(rollout);
     await repairControlPlane(rollout, node, wanted);
+    repaired.push(node.name);
     found = await wait(seconds);
-    if (found.known) return found.value;
+    if (found.known) return { ...found.value, left: new Set([...found.value.left, ...repaired]) };
   }
   const names = controlPlanes.map(({ name }) => name).join(" ");
   const way =
     repaired.length > 0
-      ? "See 'talosctl service' on the control planes, repair them or revert the change, then apply again"
+      ? `See 'talosctl service' on the control planes, repair them or revert the change, then apply again. If an upgrade of Talos is the cause: 'talosctl -n ${controlPlanes[0]?.address ?? ""} rollback'`
       : `If a machine config is the cause, correct the file, and give it to the control planes without Kubernetes: FORCE_NODES="${names}" tofu apply`;
   return orFail(
     found,
