@@ -29,13 +29,15 @@ export class Promises {
   /** The step that has begun to drain each node, and when. */
   readonly #drains = new Map<FakeNode, { readonly by: StepProcess; readonly at: number }>();
 
+  #lastStop = "";
+
   public constructor(world: World, scenario: Scenario, file: ClusterFile) {
     this.#world = world;
     this.#scenario = scenario;
     this.#edits = scenario.items.filter((item) => "edit" in item);
     this.file = file;
     world.cluster.onQuorumLost = () => {
-      this.report("majority", "etcd has lost its majority");
+      this.report("majority", `etcd has lost its majority by the ${this.#lastStop}`);
     };
   }
 
@@ -48,6 +50,7 @@ export class Promises {
     if (node.name === FOREIGN && ["reboot", "shutdown", "upgrade", "apply-config"].includes(verb ?? "")) {
       this.report("ownership", `${verb ?? ""} of a node that the file does not have`);
     }
+    if (verb === "reboot" || verb === "shutdown" || what === "leave" || what === "remove-member") this.#noteStop(node, verb === "etcd" ? "removal of a member" : verb ?? "");
     if (verb === "reboot" || verb === "shutdown") this.#beforeStop(node, verb);
     if (verb === "apply-config" && !isDryRun) this.#beforeChange(node);
     if (verb === "etcd" && (what === "leave" || what === "remove-member") && this.#world.cluster.hasQuorum) {
@@ -92,7 +95,14 @@ export class Promises {
     if (this.#scenario.items.some(hasData) && !this.forced.includes(name)) {
       this.report("data", `the server of ${name} is deleted with a local volume`);
     }
-    if (node?.isDown === false) this.#beforeStop(node, "deletion");
+    if (node === undefined || node.isDown) return;
+    this.#noteStop(node, "deletion");
+    this.#beforeStop(node, "deletion");
+  }
+
+  #noteStop({ name, machineType }: FakeNode, how: string): void {
+    const count = ["none", "one", "two", "three", "four", "five", "six"][this.#world.cluster.members.length] ?? "more";
+    if (machineType === "controlplane") this.#lastStop = `${how} on ${name}, with ${count} members`;
   }
 
   #beforeStop(node: FakeNode, how: string): void {

@@ -24,6 +24,7 @@ const CHAPTERS = {
   minors: "From one minor version to the next",
   "many-workers": "Many workers",
   departures: "Nodes that leave, and that get new servers",
+  quorum: "A majority through late calls and kills",
   backup: "Backup and restore",
   disasters: "Disasters",
   etcd: "A full etcd",
