@@ -180,7 +180,9 @@ class Leaving {
     );
     const anew = `To lose the cluster: RESTORE_FROM=nothing ${this.#forced}`;
     if (only.known && !only.value) return false;
-    if (isForced(this.#node) && (only.known || (process.env["RESTORE_FROM"] ?? "") !== "")) return true;
+    // In a cluster with one control plane, its name is enough: the bootstrap still refuses an empty etcd.
+    const isMeant = (process.env["RESTORE_FROM"] ?? "") !== "" || !this.#others.some(isControlPlane);
+    if (isForced(this.#node) && isMeant) return true;
     throw new Failure(
       only.known
         ? `${name} is the only control plane, and the cluster would be lost with its server. ${anew}`

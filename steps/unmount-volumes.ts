@@ -24,6 +24,8 @@ export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork
   readonly whole: string;
   /** Address of the resource that runs this step. */
   readonly carrier: string;
+  /** `maxUnavailable` by pool; 1 by default. */
+  readonly maxUnavailable?: Readonly<Record<string, number>>;
   readonly allowReboots: boolean;
   readonly seconds: number;
   readonly drainSeconds: number;
@@ -65,7 +67,7 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
   for (const [node, volumes] of work) {
     say(`${node.name} unmounts ${volumes.join(", ")}, which this apply detaches`);
     await changeNode(rollout, node, withoutVolumes(node, volumes), {
-      pool: new Pool(cluster, node.pool, 1),
+      pool: new Pool(cluster, node.pool, input.maxUnavailable?.[node.pool] ?? 1),
       isCanary: false,
       reboots: true,
     });

@@ -6,7 +6,7 @@ import { MUTATIONS } from "./mutations";
 import { kindOf, report } from "./report";
 import { simulate } from "./run";
 import { drawScenario } from "./scenario";
-import { loadSteps } from "./steps";
+import { loadSteps, type Steps } from "./steps";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -41,6 +41,14 @@ function load() {
   return loadSteps(commit, mutations);
 }
 
+/** A planted fault also shifts the timing. So it is found only by a scenario that passes without it, with several timings. */
+async function isClean(steps: Steps, seed: number): Promise<boolean> {
+  for (let other = 0; other < 8; other++) {
+    if ((await simulate(steps, { ...drawScenario(seed), seed: seed + other })).breach !== undefined) return false;
+  }
+  return true;
+}
+
 async function runShare(share: number): Promise<Share> {
   const steps = await load();
   const unplanted = values.plant === undefined ? undefined : await loadSteps(values.commit);
@@ -51,8 +59,7 @@ async function runShare(share: number): Promise<Share> {
       throw new Error(`seed ${seed} cannot be simulated`, { cause });
     });
     calls += result.calls;
-    // A planted fault is found only by a seed that passes without it.
-    if (result.breach === undefined || (unplanted && (await simulate(unplanted, drawScenario(seed))).breach)) continue;
+    if (result.breach === undefined || (unplanted && !(await isClean(unplanted, seed)))) continue;
     breaches.push({ seed, kind: kindOf(result.breach) });
     if (unplanted !== undefined) break;
   }

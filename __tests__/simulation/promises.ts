@@ -50,7 +50,8 @@ export class Promises {
     if (node.name === FOREIGN && ["reboot", "shutdown", "upgrade", "apply-config"].includes(verb ?? "")) {
       this.report("ownership", `${verb ?? ""} of a node that the file does not have`);
     }
-    if (verb === "reboot" || verb === "shutdown" || what === "leave" || what === "remove-member") this.#noteStop(node, verb === "etcd" ? "removal of a member" : verb ?? "");
+    if (verb === "reboot" || verb === "shutdown" || what === "leave" || what === "remove-member")
+      this.#noteStop(node, verb === "etcd" ? "removal of a member" : (verb ?? ""));
     if (verb === "reboot" || verb === "shutdown") this.#beforeStop(node, verb);
     if (verb === "apply-config" && !isDryRun) this.#beforeChange(node);
     if (verb === "etcd" && (what === "leave" || what === "remove-member") && this.#world.cluster.hasQuorum) {

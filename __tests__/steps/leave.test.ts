@@ -148,6 +148,7 @@ describe("a PersistentVolume", () => {
   test.each([
     ["on the root disk", ON_ROOT, "Bound"],
     ["in a directory whose name begins like a data volume", { local: { path: "/var/mnt/data2/pvc-1" } }, "Bound"],
+    ["of a driver that uses a directory", { csi: { driver: "hostpath.csi.k8s.io" } }, "Bound"],
     ["that is released and retained", { ...ON_ROOT, persistentVolumeReclaimPolicy: "Retain" }, "Released"],
   ])("%s keeps its server until FORCE_NODES names the node", async (_, source, phase) => {
     add(source, "w-0", phase);
@@ -167,6 +168,12 @@ describe("a PersistentVolume", () => {
   ])("%s keeps no server", async (_, node, changes) => {
     add({ local: { path: "/var/mnt/data/pvc-1" } }, node);
     expect((await run("w-0", changes)).failure).toBeUndefined();
+  });
+
+  test("in the directory of a data volume that the node has not mounted keeps the server", async () => {
+    add({ local: { path: "/var/mnt/data/pvc-1" } });
+    cluster.node("w-0").unmounted["data"] = "no disks matched selector for volume";
+    expect((await run("w-0", { returns: true, volumes: ["data"] })).failure).toContain("pvc-1 (shop/data-db-0)");
   });
 
   test("that cannot be listed keeps the server", async () => {
@@ -191,8 +198,16 @@ test("the only control plane does not go by accident", async () => {
     /^cp-1 is the only control plane.*: RESTORE_FROM=nothing FORCE_NODES=cp-1 tofu apply$/,
   );
   cluster.operator.export({ FORCE_NODES: "cp-1" });
-  expect((await run("cp-1")).failure).toBeUndefined();
+  expect((await run("cp-1", { nodes: without("cp-0", "cp-2") })).failure).toBeUndefined();
   expect(cluster.changes).toEqual([]);
+});
+
+test("FORCE_NODES alone does not delete the last member of a cluster that has three control planes in its file", async () => {
+  cluster.isApiDown = true;
+  cluster.operator.export({ FORCE_NODES: "cp-0 cp-1 cp-2" });
+  const failures = [];
+  for (const name of ["cp-0", "cp-1", "cp-2"]) failures.push((await run(name, { returns: true })).failure);
+  expect(failures).toEqual([undefined, undefined, expect.stringMatching(/^cp-2 is the only control plane/)]);
 });
 
 test("a node whose pods cannot move stays and is schedulable again, and blocks no other node", async () => {

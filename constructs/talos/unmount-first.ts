@@ -59,6 +59,7 @@ export class UnmountFirst extends Construct {
       ...{ cluster: config.name, podNetwork, sharedAddress, whole, numbers, carrier: carrier.address },
       pools: Object.fromEntries(nodes.map(({ name, pool }) => [name, pool])),
       attachments: nodes.flatMap(({ attachments }) => attachments.map(({ fqn }) => bare(fqn))),
+      maxUnavailable: Object.fromEntries(config.workers.map((pool) => [pool.name, pool.maxUnavailable])),
       allowReboots: config.talos.allowReboots,
       seconds: config.timeouts.nodesReady,
       drainSeconds: config.timeouts.drain,

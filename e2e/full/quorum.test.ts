@@ -33,9 +33,11 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     process.stderr.write(`${row.join(" | ")}\n`);
   };
   const addressOf = async (name: string) => internalAddress((await client.nodes()).get(name)) ?? "";
-  const ids = async () => Object.fromEntries(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]));
+  const ids = async () =>
+    Object.fromEntries(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]));
   const boots = () => client.kubectl("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.bootID}");
-  const resize = (count: number) => run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count } }));
+  const resize = (count: number) =>
+    run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count } }));
 
   /** Expects exactly these nodes: Ready and schedulable in Kubernetes, and in etcd, which takes a write. */
   async function expectNodes(names: readonly string[]): Promise<void> {
@@ -43,8 +45,13 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     expect(nodes.map((node) => [node.metadata.name, isReady(node), node.spec.unschedulable ?? false])).toEqual(
       names.map((name) => [name, true, false]),
     );
-    const members = (await client.talosctl("-n", await addressOf(FIRST), "etcd", "members")).trim().split("\n").slice(1);
-    expect(members.map((line) => line.split(/\s+/)[2]).sort()).toEqual(names.filter((name) => CONTROL_PLANES.includes(name)));
+    const members = (await client.talosctl("-n", await addressOf(FIRST), "etcd", "members"))
+      .trim()
+      .split("\n")
+      .slice(1);
+    expect(members.map((line) => line.split(/\s+/)[2]).sort()).toEqual(
+      names.filter((name) => CONTROL_PLANES.includes(name)),
+    );
     await client.kubectl("annotate", "namespace", "default", `written=${Date.now()}`, "--overwrite");
   }
 
@@ -82,7 +89,9 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     const id = `kube-system/kube-apiserver-${FIRST}`;
     const status = await client.talosctl("-n", await addressOf(FIRST), "get", "staticpodstatus", id, "-o", "json");
     expect(JSON.parse(status)).toMatchObject({
-      spec: { conditions: expect.arrayContaining([expect.objectContaining({ type: "Ready", status: "True" })]) as unknown },
+      spec: {
+        conditions: expect.arrayContaining([expect.objectContaining({ type: "Ready", status: "True" })]) as unknown,
+      },
     });
   });
 
@@ -94,8 +103,12 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     await client.talosctl("-n", await addressOf(DEAD), "patch", "machineconfig", "--patch", broken);
     await client.wait(180, "--for=condition=Ready=Unknown", `node/${DEAD}`);
     // By this event a rollout of a large pool learns of such a node.
-    expect(await client.kubectl("get", "events", "-A", "--field-selector", "involvedObject.kind=Node,reason=NodeNotReady")).toContain(DEAD);
-    await run.first.synth((file = { ...file, workers: { general: { ...run.file.workers.general, replace: { [DEAD]: 1 } } } }));
+    expect(
+      await client.kubectl("get", "events", "-A", "--field-selector", "involvedObject.kind=Node,reason=NodeNotReady"),
+    ).toContain(DEAD);
+    await run.first.synth(
+      (file = { ...file, workers: { general: { ...run.file.workers.general, replace: { [DEAD]: 1 } } } }),
+    );
     const { seconds, text } = await applyWell(run.project, run.first);
     expect(text).toContain(`${DEAD} is not Ready, so its pods are not waited for`);
     const after = await ids();
@@ -114,29 +127,36 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     note("a patch that needs a reboot", seconds, "three nodes have rebooted");
   });
 
-  step("three control planes become one, although the apply is killed after each call that changes something", async () => {
-    await resize(3);
-    await applyWell(run.project, run.first);
-    await expectNodes(NODES);
-    await resize(1);
-    const start = Date.now();
-    const kills = killAfterChanges(join(run.project.directory, "kills"));
-    for (let count = 0; ; count++) {
-      const aim = (_: unknown, { pid = 0 }: { readonly pid?: number | undefined }) => {
-        kills.aimAt(pid);
-      };
-      const { code, text } = await apply(run.project, run.first, [], aim, kills.env);
-      if (code === 0) break;
-      if (kills.calls().length <= count) throw new Error(`this apply has failed without a kill:\n${text}`);
-      count = kills.calls().length - 1;
-      process.stderr.write(`killed after: ${kills.calls().at(-1) ?? ""}\n`);
-      await unlock(run.project, run.first);
-    }
-    expect(kills.calls().filter((call) => /etcd leave|shutdown|delete node/.test(call))).toHaveLength(6);
-    await expectNodes([FIRST, ...WORKERS]);
-    await run.first.expectNoDiff();
-    note("three control planes to one, killed after each change", secondsSince(start), `${kills.calls().length} kills`);
-  });
+  step(
+    "three control planes become one, although the apply is killed after each call that changes something",
+    async () => {
+      await resize(3);
+      await applyWell(run.project, run.first);
+      await expectNodes(NODES);
+      await resize(1);
+      const start = Date.now();
+      const kills = killAfterChanges(join(run.project.directory, "kills"));
+      for (let count = 0; ; count++) {
+        const aim = (_: unknown, { pid = 0 }: { readonly pid?: number | undefined }) => {
+          kills.aimAt(pid);
+        };
+        const { code, text } = await apply(run.project, run.first, [], aim, kills.env);
+        if (code === 0) break;
+        if (kills.calls().length <= count) throw new Error(`this apply has failed without a kill:\n${text}`);
+        count = kills.calls().length - 1;
+        process.stderr.write(`killed after: ${kills.calls().at(-1) ?? ""}\n`);
+        await unlock(run.project, run.first);
+      }
+      expect(kills.calls().filter((call) => /etcd leave|shutdown|delete node/.test(call))).toHaveLength(6);
+      await expectNodes([FIRST, ...WORKERS]);
+      await run.first.expectNoDiff();
+      note(
+        "three control planes to one, killed after each change",
+        secondsSince(start),
+        `${kills.calls().length} kills`,
+      );
+    },
+  );
 
   check("when a rotation is done, the API answers and CoreDNS trusts it", async () => {
     const start = Date.now();
@@ -144,7 +164,9 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     client = run.first.client();
     const seconds = secondsSince(start);
     await expectNodes([FIRST, ...WORKERS]);
-    expect(await client.kubectl("-n", "kube-system", "logs", "-l", "k8s-app=kube-dns", "--tail=-1")).not.toContain("failed to verify certificate");
+    expect(await client.kubectl("-n", "kube-system", "logs", "-l", "k8s-app=kube-dns", "--tail=-1")).not.toContain(
+      "failed to verify certificate",
+    );
     note("`npm run rotate`", seconds, "CoreDNS trusts the new CA");
   });
 

@@ -1,5 +1,6 @@
-import { type Answer, known } from "../answer";
+import { type Answer, isNo, known } from "../answer";
 import type { Cluster } from "./cluster";
+import { areReady } from "./health";
 import type { KubernetesObject } from "./kubernetes";
 import type { ClusterNode } from "./nodes";
 
@@ -17,12 +18,16 @@ interface PersistentVolume extends KubernetesObject {
   readonly spec: {
     readonly local?: { readonly path: string };
     readonly hostPath?: { readonly path: string };
+    readonly csi?: { readonly driver: string };
     readonly claimRef?: { readonly namespace: string; readonly name: string };
     readonly persistentVolumeReclaimPolicy?: string;
     readonly nodeAffinity?: { readonly required?: { readonly nodeSelectorTerms: readonly Term[] } };
   };
   readonly status?: { readonly phase?: string };
 }
+
+/** CSI drivers that keep their volumes in a directory, which a PersistentVolume does not name. */
+const IN_DIRECTORY = /hostpath|rawfile/;
 
 /** True if only this node can use a volume. Each provisioner has its own label for that, whose value is the node's name. */
 function isTiedTo({ name }: ClusterNode, { spec }: PersistentVolume): boolean {
@@ -51,7 +56,7 @@ async function isOnOtherDisk({ talos }: Cluster, { address }: ClusterNode, volum
 /**
  * PersistentVolumes whose data is deleted with the server of a node, each with its claim.
  *
- * @param dataVolumes - names of the node's data volumes, which outlive the server; if the file lacks the node, Talos is asked
+ * @param dataVolumes - names of the node's data volumes, which outlive the server; undefined if the file lacks the node
  */
 export async function volumesOnRootDisk(
   cluster: Cluster,
@@ -66,9 +71,12 @@ export async function volumesOnRootDisk(
     const mount = /^\/var\/mnt\/([^/]+)/.exec(path ?? "")?.[1];
     let outlives: Answer<boolean> = known(false);
     // A device, or a volume of a driver for LVM or ZFS, is on a data volume if the node has one: the root disk has no room for it.
-    if (path === undefined || path.startsWith("/dev/")) outlives = known((dataVolumes ?? []).length > 0);
-    else if (mount !== undefined) {
-      outlives = dataVolumes ? known(dataVolumes.includes(mount)) : await isOnOtherDisk(cluster, node, mount);
+    if (path === undefined || path.startsWith("/dev/")) {
+      outlives = known((dataVolumes ?? []).length > 0 && !IN_DIRECTORY.test(spec.csi?.driver ?? ""));
+    } else if (mount !== undefined && (dataVolumes?.includes(mount) ?? true)) {
+      // The file may have got the volume just now, or it may never have been mounted. Only for a dead node is its word enough.
+      outlives = await isOnOtherDisk(cluster, node, mount);
+      if (!outlives.known && dataVolumes !== undefined && isNo(await areReady(cluster, [node]))) outlives = known(true);
     }
     if (!outlives.known) return outlives;
     const claim = spec.claimRef === undefined ? "" : ` (${spec.claimRef.namespace}/${spec.claimRef.name})`;

@@ -106,7 +106,7 @@ export class Lock {
       refusal: () => `${name} is not touched, the lock cannot be taken: ${reason}. Repair that, then apply again`,
     });
     await needOpentofu(name);
-    const read = await readLease(this.#cluster);
+    const read = await this.#read();
     if (!read.known) return unanswered(read);
     const lease = read.value;
     this.#transitions = lease.transitions;
@@ -128,8 +128,10 @@ export class Lock {
     const excused = before?.excused === undefined ? await failingDaemons(this.#cluster, node) : known(before.excused);
     if (!excused.known) return unanswered(excused);
     const expected = { excused: excused.value, ...(volumes === undefined ? {} : { volumes }) };
+    // Not by the volumes that it is about to get.
     let broken: Promise<boolean> | undefined;
-    const isBroken = () => (broken ??= isHealthy(this.#cluster, node, expected).then(isNo));
+    const isBroken = () =>
+      (broken ??= isHealthy(this.#cluster, node, { ...before, excused: excused.value }).then(isNo));
 
     const left: { readonly entry: ChangedNode; readonly reason: string }[] = [];
     for (const entry of counted.filter((one) => !inProgress.includes(one))) {
@@ -164,6 +166,13 @@ export class Lock {
     }
     const taken = await this.#put(lease, { node: name, ...expected });
     return taken.known ? expected : unanswered(taken);
+  }
+
+  /** While the Lease cannot be read, its holder may be unable to renew it, so that time does not count against it. */
+  async #read(): Promise<Answer<Lease>> {
+    const read = await readLease(this.#cluster);
+    if (!read.known) this.#seen.clear();
+    return read;
   }
 
   /** True until an entry of another process has failed, or has stayed the same for too long. */
@@ -214,7 +223,7 @@ export class Lock {
     const isInherited = (entry: ChangedNode) =>
       entry.isMaintenance === true || (isRotation && entry.isRotation === true);
     return await waitFor(EXPIRY + RENEWAL, "the lock", async () => {
-      const read = await readLease(this.#cluster);
+      const read = await this.#read();
       if (!read.known) return read;
       const { nodes } = read.value;
       const isOther = (entry: ChangedNode) => entry.apply !== applyName() && !entry.hasFailed;

@@ -1,7 +1,7 @@
 import { type Answer, isNo, known, orFail } from "../answer";
 import { Cluster, type ClusterInput } from "../cluster/cluster";
 import { CORDONED, isForced } from "../cluster/drain";
-import { type Expected, isHealthy, isReady, runsApiServer } from "../cluster/health";
+import { type Expected, isHealthy, isReady, isUp, runsApiServer } from "../cluster/health";
 import type { KubernetesNode } from "../cluster/kubernetes";
 import { changedNodes } from "../cluster/lease";
 import { Lock } from "../cluster/lock";
@@ -87,18 +87,17 @@ export async function rollOut(input: RolloutInput): Promise<void> {
     await checkKubernetes(rollout, kubernetes, all.find(({ node }) => isControlPlane(node))?.wanted.version);
   }
   await rememberManifests(rollout);
-  // Unhealthy nodes come first, since they block the others.
-  const isUnhealthy = ({ node: { name } }: Work) => {
-    const object = objects.get(name);
-    return Number(left.has(name) || object === undefined || !isReady(object, cluster.podNetwork));
-  };
-  const order = [...changes].sort((a, b) => isUnhealthy(b) - isUnhealthy(a));
+  // Unhealthy nodes come first, since they block the others; then those that an earlier apply has begun.
+  const broken = new Set<Work>();
+  for (const work of changes) if (await isBroken(cluster, work.node, found)) broken.add(work);
+  const urgency = (work: Work) => (broken.has(work) ? 2 : Number(left.has(work.node.name)));
+  const order = [...changes].sort((a, b) => urgency(b) - urgency(a));
   const changed: (readonly [ClusterNode, Expected])[] = [];
   for (const works of poolsOf(order)) {
     const name = works[0]?.node.pool ?? "";
     const pool = new Pool(cluster, name, maxUnavailable[name] ?? 1);
     // A node that was unhealthy says little about what the change does to a healthy one.
-    const canaries = works.filter(isUnhealthy).length + pool.maxUnavailable;
+    const canaries = works.filter((work) => urgency(work) > 0).length + pool.maxUnavailable;
     await inParallel(works, pool.maxUnavailable, async (work) => {
       const { node, wanted } = work;
       say(`${node.name} is changed now (node ${order.indexOf(work) + 1} of ${order.length})`);
@@ -145,6 +144,13 @@ async function readNodes(cluster: Cluster): Promise<Answer<Found>> {
   return known({ objects: objects.value, left });
 }
 
+/** A control plane can be Ready without its API server. */
+async function isBroken(cluster: Cluster, node: ClusterNode, { objects }: Found): Promise<boolean> {
+  const object = objects.get(node.name);
+  if (object === undefined || !isReady(object, cluster.podNetwork)) return true;
+  return isControlPlane(node) && isNo(await isUp(cluster, node));
+}
+
 /** Waits for Kubernetes. If it is down, the only control plane, or those of FORCE_NODES, get their configs first: that may repair it. */
 async function findNodes(rollout: Rollout, all: readonly Work[]): Promise<Found> {
   const { cluster, seconds } = rollout;
@@ -166,7 +172,7 @@ async function findNodes(rollout: Rollout, all: readonly Work[]): Promise<Found>
   const way =
     repaired.length > 0
       ? `See 'talosctl service' on the control planes, repair them or revert the change, then apply again. If an upgrade of Talos is the cause: 'talosctl -n ${controlPlanes[0]?.address ?? ""} rollback'`
-      : `If a machine config is the cause, correct the file, and give it to the control planes without Kubernetes: FORCE_NODES="${names}" tofu apply`;
+      : `If a machine config is the cause, correct the file, and give it to the control planes without Kubernetes, and without regard to disruption budgets of their pods: FORCE_NODES="${names}" tofu apply`;
   return orFail(
     found,
     (reason) => `the Kubernetes API does not answer, so the rollout cannot begin: ${reason}. ${way}`,

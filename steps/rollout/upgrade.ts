@@ -19,6 +19,9 @@ const AGAIN = "again";
 
 const TRIES = 3;
 
+/** Seconds after which a node that still has its boot ID is asked again, if the call had no answer. */
+const RETRY_SECONDS = 30;
+
 /** Retries, since a registry may be unreachable for a moment, and Image Factory builds a new installer on the first request. */
 async function pull({ talos }: Cluster, { name, address }: ClusterNode, image: string): Promise<void> {
   say(`${name} pulls ${image}: at most 600s`);
@@ -38,16 +41,20 @@ async function pull({ talos }: Cluster, { name, address }: ClusterNode, image: s
 export async function reboot({ cluster, seconds }: Rollout, change: NodeChange, boot: string): Promise<Yes> {
   const { name, address } = change.node;
   const ask = async () => {
-    await change.needConsent();
     const begun = await cluster.talos.call(address, ["reboot", "--wait=false"], 60);
     if (!begun.known) say(`${name} may be rebooting already: ${begun.reason}`);
-    return begun.known;
+    return begun.known ? Infinity : clock.now() + RETRY_SECONDS;
   };
-  let isAsked = await ask();
+  const isUnchanged = async () => isNo(await hasRebooted(cluster, change.node, boot));
+  await change.needConsent();
+  let retryAt = await ask();
   return await waitFor(seconds, `${name} to reboot`, async () => {
-    const rebooted = await hasRebooted(cluster, change.node, boot);
-    if (!isAsked && isNo(rebooted)) isAsked = await ask();
-    return rebooted;
+    if (clock.now() >= retryAt && (await isUnchanged())) {
+      await change.needConsent();
+      // That may have waited for this very reboot.
+      if (await isUnchanged()) retryAt = await ask();
+    }
+    return await hasRebooted(cluster, change.node, boot);
   });
 }
 

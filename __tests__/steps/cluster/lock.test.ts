@@ -163,6 +163,17 @@ describe("a healthy node that another apply is draining", () => {
     expect(fake.operator.seconds).toBeLessThan(660);
   });
 
+  test("is not taken for abandoned while the API is down, when nobody can renew the Lease", async () => {
+    renewFor(0);
+    const renew = fake.operator.before;
+    fake.operator.before = (call) => {
+      fake.isApiDown = clock.now() > 5 && clock.now() < 50;
+      return renew(call);
+    };
+    expect((await change("w-1")).failure).toBeUndefined();
+    expect(fake.operator.seconds).toBeGreaterThanOrEqual(90);
+  });
+
   test("blocks others for a day at most", async () => {
     renewFor(Infinity);
     expect((await change("w-1")).failure).toMatch(/^w-1 is not touched, .* a day: another apply is changing w-0/);

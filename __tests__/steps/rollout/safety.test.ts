@@ -96,6 +96,32 @@ test("a node does not reboot after another apply has taken its lock over during 
   ]);
 });
 
+test("a control plane that is about to get a data volume does not count as broken, and waits for the others", async () => {
+  cluster.rendered = CHANGED;
+  cluster.node("cp-0").unmounted["data"] = "not configured yet";
+  cluster.node("cp-1").isApiBroken = true;
+  const { failure } = await runRollout(cluster, { only: ["cp-0"], wanted: { volumes: "data xfs 6f0f4b3e" } });
+  expect([failure, cluster.node("cp-0").config]).toEqual([expect.stringMatching(/^cp-0 is not touched/), CONFIG]);
+});
+
+test.each([
+  ["has not arrived", false],
+  ["has lost its answer", true],
+])("a node reboots once if the first call for it %s", async (_, hasArrived) => {
+  const failures = [refusal("EOF")];
+  cluster.answers.push([
+    " reboot ",
+    () => {
+      if (hasArrived && failures.length > 0)
+        cluster.later(10, () => {
+          cluster.reboot(cluster.node("w-0"));
+        });
+      return failures.pop();
+    },
+  ]);
+  expect([(await upgrade("w-0")).failure, cluster.node("w-0").boots]).toEqual([undefined, 1]);
+});
+
 describe("a change that breaks nodes", () => {
   test("stops at the first worker on which the pod network crashes, in the next apply too", async () => {
     for (const name of WORKERS) cluster.node(name).agent = "runs";

@@ -39,7 +39,11 @@ export function clusterFindings(sources: ClusterSources): Finding[] {
   }
   found.push(...apiFindings(sources), ...loadBalancerFindings(sources), ...backupFindings(sources));
   found.push(...planFindings(sources));
-  if (turn?.failed === true) {
+  if (answers.changed.some(({ isRotation }) => isRotation === true)) {
+    const text =
+      "a rotation of the CAs is running or was interrupted, and no apply can change a node; finish it: npm run rotate";
+    found.push(finding("attention", text));
+  } else if (turn?.failed === true) {
     found.push(finding("attention", `a change of ${turn.node} has failed; the next apply continues with that node`));
   } else if (turn !== null) {
     found.push(finding("note", `an apply is changing ${turn.node}, or was killed during the change`));
