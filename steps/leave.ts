@@ -71,11 +71,13 @@ class Leaving {
     if (isControlPlane(node) && (await this.#isOnlyControlPlane())) return;
     await this.#protectData();
     if (this.#object === undefined && !isControlPlane(node)) {
+      await this.#lock.drop(node);
       say(`${name} is not in the cluster`);
       return;
     }
     if (await this.#isDown()) {
       await this.#forget();
+      await this.#lock.drop(node);
       say(`${name} was down, and has left the cluster`);
       return;
     }
@@ -83,6 +85,7 @@ class Leaving {
     if (!isControlPlane(node) && (await this.#staysNotReady())) {
       say(`${name} is not Ready, so its pods are not waited for`);
       await this.#stop();
+      await this.#lock.drop(node);
     } else await this.#leaveInTurn();
     say(`${name} has left the cluster${returns ? ", and gets a new server" : ""}`);
   }

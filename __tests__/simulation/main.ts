@@ -14,6 +14,7 @@ const { values, positionals } = parseArgs({
     seed: { type: "string", default: "1" },
     commit: { type: "string" },
     plant: { type: "string" },
+    workers: { type: "string", multiple: true },
     log: { type: "boolean", default: false },
     jobs: { type: "string", default: String(availableParallelism()) },
     share: { type: "string" },
@@ -77,16 +78,31 @@ const inChild = (share: number): Promise<Share> =>
     });
   });
 
+/** Prints what an upgrade of Talos reads, without faults. */
+async function measure(sizes: readonly number[]): Promise<void> {
+  const steps = await load();
+  for (const w of sizes) {
+    const scenario = { seed: first, pools: { cp: 3, w }, maxUnavailable: 1, items: [{ edit: "talos" } as const] };
+    const { calls, nodesRead, breach } = await simulate(steps, scenario);
+    if (breach !== undefined) throw new Error(`${w} workers break the promise "${breach.promise}": ${breach.what}`);
+    console.log(`${w} workers: ${calls} calls, ${nodesRead} Node objects read`);
+  }
+}
+
 async function main(): Promise<void> {
   if (![runs, first, jobs].every((number) => Number.isInteger(number) && number > 0)) {
     throw new Error(
-      "usage: npm run simulate -- [RUNS] [--seed FIRST] [--commit COMMIT] [--plant FAULT] [--jobs N] [--log]",
+      "usage: npm run simulate -- [RUNS] [--seed FIRST] [--commit COMMIT] [--plant FAULT] [--workers N] [--jobs N] [--log]",
     );
   }
   if (values.share !== undefined) {
     process.send?.(await runShare(Number(values.share)), () => {
       process.disconnect();
     });
+    return;
+  }
+  if (values.workers !== undefined) {
+    await measure(values.workers.map(Number));
     return;
   }
   const start = performance.now();

@@ -236,6 +236,13 @@ export class Promises {
       ({ name, ready }) => ready !== undefined && ![FOREIGN, ...names, ...this.forced].includes(name),
     );
     if (left !== undefined) return `Kubernetes still has the Node ${left.name}`;
+    const { holderIdentity = "" } = (cluster.object("lease", "talos-openstack-turn")?.["spec"] ?? {}) as {
+      holderIdentity?: string;
+    };
+    const locked = holderIdentity
+      .split(",")
+      .find((name) => /^\w+-\d+$/.test(name) && ![...names, ...this.forced].includes(name));
+    if (locked !== undefined) return `the Lease still names ${locked}, which has left`;
     const { value } = cluster.object("configmap", "app")?.["data"] as { readonly value: string };
     return value === String(file.manifest) ? undefined : "an object does not follow its manifest";
   }

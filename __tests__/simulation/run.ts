@@ -19,6 +19,8 @@ export interface Result {
   /** The scenario, with the names of the calls that its faults have hit. */
   readonly scenario: Scenario;
   readonly calls: number;
+  /** Number of Node objects that the steps have read. */
+  readonly nodesRead: number;
   /** Calls, errors and what the operator did, if the run was recorded. */
   readonly log: readonly string[];
 }
@@ -48,7 +50,8 @@ class Run {
     this.#prepare();
     let errors = "";
     for (let apply = 1; apply <= APPLIES; apply++) {
-      promises.file = this.#file = this.#edits.reduce(edited, fileOf(this.#scenario));
+      this.#file = this.#edits.reduce(edited, fileOf(this.#scenario));
+      promises.file = this.#has("destroy") ? { ...this.#file, pools: {} } : this.#file;
       const isJudged = this.#has("rotate") || this.#tofu.plan(this.#file).rollout;
       const [session, hasSucceeded] = await this.#applyOnce(apply);
       if (hasSucceeded) {
@@ -203,7 +206,13 @@ export async function simulate(steps: Steps, scenario: Scenario, isRecorded = fa
   const { scheduler, promises, faults } = run.calls;
   await scheduler.run(run.operate(), () => promises.breach !== undefined);
   const items = scenario.items.map((item) => faults.named.get(item) ?? item);
-  return { breach: promises.breach, scenario: { ...scenario, items }, calls: run.calls.count, log: run.calls.calls };
+  return {
+    breach: promises.breach,
+    scenario: { ...scenario, items },
+    calls: run.calls.count,
+    nodesRead: run.calls.world.cluster.nodesRead,
+    log: run.calls.calls,
+  };
 }
 
 /** Takes away whatever a scenario does not need to break the same promise. */

@@ -92,7 +92,8 @@ export class World {
 
   /** A node keeps its port, and with it its address. */
   public addressOf(name: string): string {
-    if (!this.#addresses.has(name)) this.#addresses.set(name, this.#free.pop() ?? "");
+    const { size } = this.#addresses;
+    if (!this.#addresses.has(name)) this.#addresses.set(name, this.#free.pop() ?? `10.1.${size >> 8}.${size & 255}`);
     return this.#addresses.get(name) ?? "";
   }
 

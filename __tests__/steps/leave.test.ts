@@ -3,6 +3,7 @@ import { opentofu } from "../../steps/guard";
 import { leave } from "../../steps/leave";
 import { FakeCluster, type FakeNode, fakeNode, ILL } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
+import { leaveChanged } from "../support/rollout";
 
 const WHOLE = "terraform_data.whole";
 
@@ -243,7 +244,8 @@ describe("a node that does not answer", () => {
 
   test("goes when an earlier apply has shut it down", async () => {
     cluster.node("w-0").annotations["talos-openstack/leaving"] = "yes";
-    expect((await run()).failure).toBeUndefined();
+    leaveChanged(cluster, "w-0");
+    expect([(await run()).failure, locked()]).toEqual([undefined, "[]"]);
     expect(cluster.changes).toEqual(["delete node w-0 --ignore-not-found"]);
   });
 

@@ -42,3 +42,8 @@ test("a state that cannot be read says nothing about resources", async () => {
   const answer = await isInState(WHOLE);
   expect(answer.known ? "" : answer.reason).toMatch(/fails: Error: No state file was found State/);
 });
+
+test("an empty list says nothing about resources either, so no step takes it for a destroy", async () => {
+  operator.install("tofu", () => "");
+  expect(await isInState(WHOLE)).toMatchObject({ known: false });
+});

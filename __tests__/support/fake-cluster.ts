@@ -141,6 +141,8 @@ export class FakeCluster<Machine extends Host = Operator> {
   public onQuorumLost: () => void = () => {
     throw new Error("this call has ended the majority of etcd");
   };
+  /** Number of calls that the load balancer has spread. */
+  public connections = 0;
   /** The last resource version of an object. */
   public version = 100;
   #members: readonly Member[] | undefined;

@@ -22,8 +22,9 @@ export function talosctl(cluster: AnyCluster, args: readonly string[]): string |
     return cluster.rendered;
   }
   if (args[0] !== "--talosconfig") return "";
-  // The endpoint is a control plane, which answers for itself at 127.0.0.1, and passes other calls on (app/apid).
-  const endpoint = cluster.nodes.find(({ machineType, isDown }) => machineType === "controlplane" && !isDown);
+  // The load balancer takes control planes in turn. Each answers for itself at 127.0.0.1, and passes other calls on (app/apid).
+  const endpoints = cluster.nodes.filter(({ machineType, isDown }) => machineType === "controlplane" && !isDown);
+  const endpoint = endpoints[args[5] === "127.0.0.1" ? cluster.connections++ % endpoints.length : 0];
   const isAsked = ({ address }: FakeNode) => address === args[5];
   const node = args[5] === "127.0.0.1" ? endpoint : (cluster.nodes.find(isAsked) ?? cluster.elsewhere.find(isAsked));
   if (endpoint === undefined || node === undefined || node.isDown || node.isForeign) return refusal(SILENT);

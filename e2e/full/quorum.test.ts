@@ -35,7 +35,13 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
   const addressOf = async (name: string) => internalAddress((await client.nodes()).get(name)) ?? "";
   const ids = async () =>
     Object.fromEntries(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]));
-  const boots = () => client.kubectl("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.bootID}");
+  /** From Talos: the kubelets of the lab all report the boot ID of the machine. */
+  const boots = async () => {
+    const addresses = [...(await client.nodes()).values()].map((node) => internalAddress(node) ?? "");
+    return await Promise.all(
+      addresses.map((address) => client.talosctl("-n", address, "read", "/proc/sys/kernel/random/boot_id")),
+    );
+  };
   const resize = (count: number) =>
     run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count } }));
 
@@ -114,15 +120,17 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     const after = await ids();
     expect(Object.keys(after).filter((name) => after[name] !== before[name])).toEqual([DEAD]);
     await expectNodes([FIRST, ...WORKERS]);
+    // It has no controller, so it would keep the new node from being drained.
+    await client.kubectl("delete", "pod", "stuck", "--ignore-not-found");
     note("`replace` of a worker whose kubelet is dead", seconds, "it has a new server");
   });
 
   check("a patch reboots each node, the only control plane too", async () => {
-    const before = (await boots()).split(" ");
+    const before = await boots();
     const patches = { global: [...run.file.patches.global, REBOOT] };
     await run.first.synth((file = { ...file, talos: { ...file.talos, allowReboots: true }, patches }));
     const { seconds } = await applyWell(run.project, run.first);
-    expect((await boots()).split(" ").filter((id) => before.includes(id))).toEqual([]);
+    expect((await boots()).filter((id) => before.includes(id))).toEqual([]);
     await expectNodes([FIRST, ...WORKERS]);
     note("a patch that needs a reboot", seconds, "three nodes have rebooted");
   });

@@ -254,6 +254,15 @@ export class Lock {
     }));
   }
 
+  /** Forgets a node that has left the cluster, which a killed apply may have locked. */
+  public async drop({ name }: ClusterNode): Promise<void> {
+    const dropped = await this.#keepTrying((lease) => ({
+      ...lease,
+      nodes: lease.nodes.filter(({ node }) => node !== name),
+    }));
+    orFail(dropped, (reason) => `the lock of ${name} cannot be released: ${reason}. Apply again`);
+  }
+
   #isControlPlane(name: string): boolean {
     return this.#cluster.controlPlanes.some((node) => node.name === name);
   }

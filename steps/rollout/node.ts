@@ -23,6 +23,8 @@ const CANARY_SECONDS = 60;
 
 /** Annotation of a node that is up to date, with its mark. */
 export const APPLIED = "talos-openstack/applied";
+/** Its value during a change. */
+export const CHANGING = "changing";
 
 /** Place of a node in a rollout. */
 export interface Placement {
@@ -61,7 +63,7 @@ export async function changeNode(
   try {
     // Otherwise an apply of the old file would skip the node, if this one is killed before it has noted the new mark.
     orFail(
-      await cluster.kubernetes.annotate(name, { [APPLIED]: undefined }),
+      await cluster.kubernetes.annotate(name, { [APPLIED]: CHANGING }),
       (reason) => `${name} is not touched, since it cannot be annotated: ${reason}. Apply again`,
     );
     let missing = await missingOf(rollout, node, wanted);

@@ -11,7 +11,7 @@ import { waitFor } from "../wait";
 import { missingOf } from "./compare";
 import { checkKubernetes, upgradeKubernetes } from "./kubernetes";
 import { followManifests, rememberManifests } from "./manifests";
-import { APPLIED, changeNode, checkUnchanged, repairControlPlane } from "./node";
+import { APPLIED, changeNode, CHANGING, checkUnchanged, repairControlPlane } from "./node";
 import { Pool } from "./pool";
 import type { Rollout, WantedNode } from "./wanted";
 
@@ -139,8 +139,12 @@ async function readNodes(cluster: Cluster): Promise<Answer<Found>> {
   if (!changed.known) return changed;
   const objects = await cluster.kubernetes.nodes(cluster.nodes.map(({ name }) => name));
   if (!objects.known) return objects;
-  const cordoned = [...objects.value].filter(([, { metadata }]) => metadata.annotations?.[CORDONED] !== undefined);
-  const left = new Set([...changed.value.map(({ node }) => node), ...cordoned.map(([name]) => name)]);
+  // The Lease may have been deleted, or another step may have found the node healthy.
+  const begun = [...objects.value].filter(
+    ([, { metadata }]) =>
+      metadata.annotations?.[CORDONED] !== undefined || metadata.annotations?.[APPLIED] === CHANGING,
+  );
+  const left = new Set([...changed.value.map(({ node }) => node), ...begun.map(([name]) => name)]);
   return known({ objects: objects.value, left });
 }
 

@@ -52,3 +52,8 @@ test("an etcd that refuses every change needs attention, though all nodes are we
   ]);
   expect(findingsOf({ alarm: "" })).toEqual([]);
 });
+
+test("a rotation that holds the lock needs attention, with the command that finishes it", () => {
+  const changed = [{ node: "all nodes", apply: "killed", hasFailed: false, isRotation: true }];
+  expect(findingsOf({ changed })).toContainEqual(expect.stringMatching(/^attention: a rotation .*: npm run rotate$/));
+});

@@ -82,7 +82,7 @@ test("a node that has everything already is noted, and left alone", async () => 
 });
 
 test("a node that cannot be annotated is looked at again, and fails nothing", async () => {
-  cluster.answers.push([`annotate node w-0 --overwrite ${APPLIED}`, refusal("connection refused")]);
+  cluster.answers.push([`annotate node w-0 --overwrite ${APPLIED}=${MARK}`, refusal("connection refused")]);
   const { failure, said } = await apply({ only: ["w-0"] });
   expect([failure, said]).toEqual([
     undefined,

@@ -122,6 +122,21 @@ test.each([
   expect([(await upgrade("w-0")).failure, cluster.node("w-0").boots]).toEqual([undefined, 1]);
 });
 
+test("an apply of the old file takes back what a killed one has staged, also after the Lease was deleted", async () => {
+  await runRollout(cluster);
+  cluster.rendered = CHANGED;
+  cluster.dryRun = "Applied configuration with a reboot\n";
+  cluster.node("w-0").unschedulable = true;
+  during(" reboot ", () => {
+    throw new Error("killed");
+  });
+  await runRollout(cluster, { changes: [{ node: "w-0", machineType: "worker", mark: "new" }], allowReboots: true });
+  expect(cluster.node("w-0").staged).toBe(CHANGED);
+  putLease(cluster, {});
+  cluster.rendered = CONFIG;
+  expect([(await runRollout(cluster)).failure, cluster.node("w-0").staged]).toEqual([undefined, undefined]);
+});
+
 describe("a change that breaks nodes", () => {
   test("stops at the first worker on which the pod network crashes, in the next apply too", async () => {
     for (const name of WORKERS) cluster.node(name).agent = "runs";
