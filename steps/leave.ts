@@ -228,8 +228,9 @@ class Leaving {
 
   /** True if Kubernetes says for a while that the node is not Ready; one that is just rebooting is drained. */
   async #staysNotReady(): Promise<boolean> {
-    for (const start = clock.now(); isNo(await areReady(this.#cluster, [this.#node])); await clock.sleep(5)) {
+    for (const start = clock.now(); isNo(await areReady(this.#cluster, [this.#node]));) {
       if (clock.now() - start >= BROKEN_AFTER) return true;
+      await clock.sleep(5);
     }
     return false;
   }

@@ -63,6 +63,8 @@ async function runShare(share: number): Promise<Share> {
     if (result.breach === undefined || (unplanted && !(await isClean(unplanted, seed)))) continue;
     breaches.push({ seed, kind: kindOf(result.breach) });
     if (unplanted !== undefined) break;
+    // A long run tells at once.
+    if (breaches.length <= 20) console.error(`seed ${seed}: ${kindOf(result.breach)}`);
   }
   return { calls, breaches };
 }

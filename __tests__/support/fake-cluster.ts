@@ -211,9 +211,10 @@ export class FakeCluster<Machine extends Host = Operator> {
 
   /** Makes a change for which a step is responsible, and reports if etcd has no majority after it. A single member has none to keep. */
   public guardQuorum(change: () => void): void {
-    const had = this.hasQuorum && this.members.length > 1;
+    const had = this.members.length > 1 && this.hasQuorum;
+    const has = () => this.hasQuorum;
     change();
-    if (had && !this.hasQuorum) this.onQuorumLost();
+    if (had && !has()) this.onQuorumLost();
   }
 
   /** Talos stops its API first and etcd later, and does not leave etcd: `Shutdown` in v1alpha1_sequencer.go. */

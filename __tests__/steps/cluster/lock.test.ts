@@ -25,7 +25,7 @@ afterEach(() => {
 
 type NodeOf = (name: string) => ClusterNode;
 /** Does something as the steps of an apply do it, each of which has a lock of its own. */
-const run = (work: (newLock: () => Lock, of: NodeOf) => Promise<void>) =>
+const run = (work: (newLock: () => Lock, of: NodeOf) => Promise<unknown>) =>
   fake.operator.run(async () => {
     const cluster = await Cluster.open(fake.input);
     const [first] = cluster.nodes as [ClusterNode];
