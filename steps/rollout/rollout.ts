@@ -132,6 +132,8 @@ interface Found {
   readonly objects: ReadonlyMap<string, KubernetesNode>;
   /** Nodes whose change an earlier apply has not finished. */
   readonly left: ReadonlySet<string>;
+  /** What the health of those in the Lease is measured against. */
+  readonly expected: ReadonlyMap<string, Expected>;
 }
 
 async function readNodes(cluster: Cluster): Promise<Answer<Found>> {
@@ -145,13 +147,14 @@ async function readNodes(cluster: Cluster): Promise<Answer<Found>> {
       metadata.annotations?.[CORDONED] !== undefined || metadata.annotations?.[APPLIED] === CHANGING,
   );
   const left = new Set([...changed.value.map(({ node }) => node), ...begun.map(([name]) => name)]);
-  return known({ objects: objects.value, left });
+  return known({ objects: objects.value, left, expected: new Map(changed.value.map((entry) => [entry.node, entry])) });
 }
 
-/** A control plane can be Ready without its API server. */
-async function isBroken(cluster: Cluster, node: ClusterNode, { objects }: Found): Promise<boolean> {
+/** A node can be Ready without its API server, its pod network or its volumes. */
+async function isBroken(cluster: Cluster, node: ClusterNode, { objects, expected }: Found): Promise<boolean> {
   const object = objects.get(node.name);
   if (object === undefined || !isReady(object, cluster.podNetwork)) return true;
+  if (expected.has(node.name)) return isNo(await isHealthy(cluster, node, expected.get(node.name)));
   return isControlPlane(node) && isNo(await isUp(cluster, node));
 }
 
