@@ -26,6 +26,8 @@ beforeEach(() => {
   [directory, commands, said] = [mkdtempSync(join(tmpdir(), "rotate-")), [], ""];
   mkdirSync(join(directory, "bin"));
   writeFileSync(join(directory, "bin/talosctl"), TALOSCTL, { mode: 0o755 });
+  // A cluster without a Lease, which takes one.
+  writeFileSync(join(directory, "bin/kubectl"), "#!/bin/sh\n", { mode: 0o755 });
   writeFileSync(join(directory, "secrets.yaml"), "certs: { os: { crt: Y3J0, key: a2V5 } }\n");
 });
 afterEach(async () => {

@@ -300,14 +300,23 @@ describe("the quorum", () => {
     expect(touched).toEqual(["cp-0"]);
   });
 
-  test("a single control plane needs no lock, and can be repaired while the Kubernetes API is down", async () => {
+  test("a single control plane is repaired while its API server is down, and leaves no lock", async () => {
     cluster.nodes.splice(1, 2);
     cluster.isApiDown = true;
     touched = noteTouched(cluster, () => {
       cluster.isApiDown = false;
     });
     expect((await apply({ node: "cp-0" })).failure).toBeUndefined();
-    expect([touched, lease()]).toEqual([["cp-0"], undefined]);
+    expect([touched, changedNodes(cluster)]).toEqual([["cp-0"], []]);
+  });
+
+  test("a single control plane whose API server runs is not touched when only the way to it fails", async () => {
+    cluster.nodes.splice(1, 2);
+    cluster.answers.push(["kubectl", refusal("i/o timeout")]);
+    expect([(await apply({ node: "cp-0" })).failure, touched]).toEqual([
+      expect.stringContaining('FORCE_NODES="cp-0"'),
+      [],
+    ]);
   });
 
   test("of several control planes none is touched while the lock cannot be seen", async () => {

@@ -1,7 +1,7 @@
 import { clock } from "../../../steps/wait";
 import { CONFIG, FakeCluster, fakeNode, ILL } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
-import { changedNodes, MARK, noteTouched, putLease, runRollout, withBackup } from "../../support/rollout";
+import { changedNodes, leaveChanged, MARK, noteTouched, putLease, runRollout, withBackup } from "../../support/rollout";
 
 const UPGRADE = { version: "v1.13.10" };
 const WORKERS = ["w-0", "w-1", "w-2"];
@@ -135,6 +135,17 @@ test("an apply of the old file takes back what a killed one has staged, also aft
   putLease(cluster, {});
   cluster.rendered = CONFIG;
   expect([(await runRollout(cluster)).failure, cluster.node("w-0").staged]).toEqual([undefined, undefined]);
+});
+
+test("of two nodes in the Lease, the one whose pod network has failed is changed first", async () => {
+  cluster.rendered = CHANGED;
+  leaveChanged(cluster, "cp-0", "cp-1");
+  cluster.node("cp-1").agent = "crashes";
+  const touched = noteTouched(cluster, (node) => (node.agent = "runs"));
+  expect([(await runRollout(cluster, { only: ["cp-0", "cp-1"] })).failure, touched]).toEqual([
+    undefined,
+    ["cp-1", "cp-0"],
+  ]);
 });
 
 describe("a change that breaks nodes", () => {
