@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { transformSync } from "esbuild";
 import { command } from "../bin/lib/cli/command";
 import { stepsProgram } from "../constructs/core/steps-program";
 
@@ -15,6 +16,15 @@ function compile(): void {
     stdio: "inherit",
   });
   if (status !== 0) throw new Error("tsc -p tsconfig.build.json failed: see above");
+}
+
+/** Nobody reads the compiled steps, which the package does not export; their comments would only make it larger. */
+function stripComments(): void {
+  const directory = join(DIST, "steps");
+  for (const file of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
+    const path = join(directory, file);
+    if (file.endsWith(".js")) writeFileSync(path, transformSync(readFileSync(path, "utf8")).code);
+  }
 }
 
 /**
@@ -42,6 +52,7 @@ void command(
   () => {
     rmSync(DIST, { recursive: true, force: true });
     compile();
+    stripComments();
     writeFileSync(join(DIST, "steps.cjs"), stepsProgram());
     writeBindings();
   },
