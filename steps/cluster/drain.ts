@@ -91,6 +91,7 @@ function whatStays(output: string): string {
  */
 export async function drain(cluster: Cluster, node: ClusterNode, seconds: number, lock?: Holder): Promise<void> {
   const { name } = node;
+  const before = await listed(`the Node ${name}`, () => cluster.kubernetes.node(name));
   orFail(
     await waitFor(60, `${name} to be cordoned`, () => cordon(cluster, node)),
     (reason) => `${name} cannot be cordoned: ${reason}. Apply again`,
@@ -113,7 +114,10 @@ export async function drain(cluster: Cluster, node: ClusterNode, seconds: number
     say(`${name} is not Ready, so its pods are not waited for`);
     return YES;
   });
-  if (!moved.known) await waitFor(60, `${name} to take pods again`, () => uncordon(cluster, node));
+  // An earlier apply may have left it cordoned for a reason, such as a volume that is not mounted.
+  if (!moved.known && before.spec.unschedulable !== true) {
+    await waitFor(60, `${name} to take pods again`, () => uncordon(cluster, node));
+  }
   orFail(
     moved,
     (reason) =>

@@ -5,8 +5,10 @@ import { staysHealthy } from "../cluster/health";
 import { type ClusterNode, isControlPlane } from "../cluster/nodes";
 import { backUpBefore } from "../cluster/snapshot";
 import { minor } from "../cluster/versions";
+import { areMounted } from "../cluster/volumes";
 import { Failure, say } from "../operator";
 import { clock, waitFor } from "../wait";
+import { volumesOf } from "./compare";
 import { installerFor, inWords, isWanted, releaseOf } from "./release";
 import type { NodeChange, Rollout } from "./wanted";
 
@@ -160,8 +162,9 @@ export async function upgradeTalos(rollout: Rollout, change: NodeChange, install
     await (rebootsItself ? change.needConsent() : rollout.lock.check(node));
     say(`${name} installs Talos ${version}: at most 900s`);
     const done = await install(cluster, node, { installer, isRepeated }, boot);
-    // A node that may be about to reboot takes no pods.
-    if (!done.known && !rebootsItself) await uncordon(cluster, node);
+    // A node takes no pods if it may be about to reboot, or lacks a volume.
+    if (!done.known && !rebootsItself && (await areMounted(cluster, node, volumesOf(wanted))).known)
+      await uncordon(cluster, node);
     orFail(
       done,
       (reason) =>

@@ -93,6 +93,15 @@ test.each([
   expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
 });
 
+test("a node that an earlier apply has left cordoned stays so when its pods do not move", async () => {
+  Object.assign(fake.node("w-0"), { unschedulable: true, annotations: { [OURS]: "yes" } });
+  fake.answers.push([" drain ", refusal("error: connection refused")]);
+  expect([(await run(drain)).failure, fake.node("w-0").unschedulable]).toEqual([
+    expect.stringContaining("have not moved"),
+    true,
+  ]);
+});
+
 test("a node that an administrator has cordoned stays so", async () => {
   fake.node("w-0").unschedulable = true;
   expect([(await run(drain)).failure, (await run(uncordon)).failure]).toEqual([undefined, undefined]);
