@@ -90,7 +90,10 @@ class Run {
     const { world } = calls;
     for (const edit of this.#edits) {
       if (edit.edit === "destroy") {
-        calls.cloud = { world: new CloudWorld(this.#random.next, () => calls.seconds), keepVolumes: edit.keepVolumes };
+        calls.cloud = {
+          world: new CloudWorld(new Random(edit.projectSeed).next, () => calls.seconds),
+          keepVolumes: edit.keepVolumes,
+        };
       }
       if (edit.edit !== "restore") continue;
       const { onQuorumLost } = world.cluster;

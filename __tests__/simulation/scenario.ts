@@ -21,7 +21,7 @@ export type Edit =
   | { readonly edit: "talos"; readonly harm?: Harm }
   | { readonly edit: "patch"; readonly of: "workers" | "all"; readonly reboots: boolean; readonly harm?: Harm }
   | { readonly edit: "kubernetes"; readonly minors: number }
-  | { readonly edit: "destroy"; readonly keepVolumes: boolean }
+  | { readonly edit: "destroy"; readonly keepVolumes: boolean; readonly projectSeed: number }
   | { readonly edit: "manifest" | "rotate" | "restore" | "raise maxUnavailable" }
   /** Reverts Talos and patches when the first apply has not succeeded. */
   | { readonly edit: "take back" };
@@ -84,7 +84,7 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
   if (random.chance(0.12)) {
     return [
       random.pick<Edit>([
-        { edit: "destroy", keepVolumes: random.chance(0.5) },
+        { edit: "destroy", keepVolumes: random.chance(0.5), projectSeed: random.between(1, 1e6) },
         { edit: "restore" },
         { edit: "rotate" },
       ]),
