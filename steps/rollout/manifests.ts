@@ -49,6 +49,18 @@ export async function rememberManifests({ cluster }: Pick<Rollout, "cluster">): 
   keep(draftOf(cluster), JSON.stringify(first));
 }
 
+/** The record in Kubernetes. A draft goes there first, since the next apply may run on another machine. */
+export async function needRecord(cluster: Cluster): Promise<AppliedManifests> {
+  const stored = orFail(
+    await waitFor(SECONDS, "the manifests that were applied last", () => readApplied(cluster)),
+    (reason) => `the manifests that were applied last cannot be read: ${reason}. Apply again`,
+  );
+  const before = stored ?? readDraft(cluster) ?? NOTHING;
+  if (stored === undefined) await store(cluster, before);
+  rmSync(draftOf(cluster), { force: true });
+  return before;
+}
+
 /** What Talos has installed: not the manifests that it has failed to fetch. */
 async function installed(cluster: Cluster): Promise<AppliedManifests> {
   const added = await settled(cluster, cluster.controlPlanes.slice(0, 1));
@@ -76,13 +88,7 @@ async function settled(cluster: Cluster, nodes: readonly ClusterNode[]): Promise
  * leaves those that are gone from the cluster file to their new owners.
  */
 export async function followManifests({ cluster, seconds }: Rollout): Promise<void> {
-  const stored = orFail(
-    await waitFor(SECONDS, "the manifests that were applied last", () => readApplied(cluster)),
-    (reason) => `the manifests that were applied last cannot be read: ${reason}. Apply again`,
-  );
-  const before = stored ?? readDraft(cluster) ?? NOTHING;
-  if (stored === undefined) await store(cluster, before);
-  rmSync(draftOf(cluster), { force: true });
+  const before = await needRecord(cluster);
   const now = orFail(
     await settled(cluster, cluster.controlPlanes),
     (reason) => `the control planes do not list their manifests: ${reason}. Apply again`,

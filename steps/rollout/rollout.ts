@@ -10,7 +10,7 @@ import { complain, Failure, messageOf, say } from "../operator";
 import { waitFor } from "../wait";
 import { missingOf } from "./compare";
 import { checkKubernetes, upgradeKubernetes } from "./kubernetes";
-import { followManifests, rememberManifests } from "./manifests";
+import { followManifests, needRecord, rememberManifests } from "./manifests";
 import { APPLIED, changeNode, CHANGING, checkUnchanged, repairControlPlane } from "./node";
 import { Pool } from "./pool";
 import type { Rollout, WantedNode } from "./wanted";
@@ -87,6 +87,7 @@ export async function rollOut(input: RolloutInput): Promise<void> {
     await checkKubernetes(rollout, kubernetes, all.find(({ node }) => isControlPlane(node))?.wanted.version);
   }
   await rememberManifests(rollout);
+  await needRecord(cluster);
   // Unhealthy nodes come first, since they block the others; then those that an earlier apply has begun.
   const broken = new Set<Work>();
   for (const work of changes) if (await isBroken(cluster, work.node, found)) broken.add(work);
