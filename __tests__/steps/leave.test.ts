@@ -79,8 +79,8 @@ test("a control plane leaves etcd before it is shut down", async () => {
 
 test("a control plane that cannot leave etcd keeps its server", async () => {
   cluster.answers.push(["etcd leave", refusal("etcdserver: re-configuration failed")]);
-  expect((await run("cp-1")).failure).toMatch(
-    /^cp-1 is still a member of etcd, so its server is kept: etcdserver: re-configuration failed\. .* then apply again/,
+  expect((await run("cp-1")).failure).toBe(
+    "cp-1 is still a member of etcd, so its server is kept: etcdserver: re-configuration failed. etcd needs a majority of its members for this: start the servers of control planes that are shut off (openstack server start NAME), then apply again. If most of them are lost: npm run restore -- SNAPSHOT",
   );
   expect(cluster.node("cp-1").isDown).toBe(false);
 });
