@@ -20,6 +20,7 @@ import { strangeText } from "./config/reader/strange-text";
 import { readYaml } from "./config/reader/yaml";
 import { FILE_RULES, RULES } from "./config/rules";
 import type { Rule } from "./config/rules/rule";
+import { inClusterFile, inPatchFile } from "./machine/literals";
 import { manifestNames } from "./machine/manifest-names";
 import { patchSchema } from "./machine/patch-schema";
 import { userDataSize } from "./machine/user-data";
@@ -60,7 +61,12 @@ export function loadConfig(path: string): ResolvedFile {
  * @throws ConfigError with every problem of the text and of its patches.
  */
 export function loadText(text: string, path: string): ResolvedFile {
-  const yaml = readYaml(text, path);
+  const remarks: Finding[] = [];
+  const yaml = readYaml(
+    text,
+    path,
+    inClusterFile((remark) => remarks.push(remark)),
+  );
   const problems = [...yaml.problems];
   if (yaml.documents.length === 0 && problems.length === 0) {
     problems.push(problem(path, { line: 1, column: 1 }, [], "is empty; a cluster needs at least a name"));
@@ -76,7 +82,8 @@ export function loadText(text: string, path: string): ResolvedFile {
     );
   }
   if (!yaml.readable) throw new ConfigError(path, problems);
-  return check(yaml.documents[0], dirname(path), { ...yaml, locate: (p) => yaml.locate(p) }, FILE_RULES, problems);
+  const origin: Origin = { ...yaml, locate: (p) => yaml.locate(p) };
+  return check(yaml.documents[0], dirname(path), origin, FILE_RULES, problems, remarks);
 }
 
 /**
@@ -118,6 +125,7 @@ function check(
   origin: Origin,
   rules: readonly Rule[],
   earlier: readonly Problem[],
+  remarked: readonly Finding[] = [],
 ): ResolvedFile {
   const place = ({ path, message }: Finding) => problem(origin.name, origin.locate(path), path, message);
   const { findings, readings } = parseWritten(raw, origin.numberAt);
@@ -133,7 +141,9 @@ function check(
   const problems = [...found, ...Array.from(templatesIn(raw), place).filter(({ path }) => !paths.has(path))];
   const [first] = checked;
   if (problems.length > 0 || first === undefined) throw new ConfigError(origin.name, problems);
-  const remarks = Array.from(pastedIn(raw), ({ path, message }) => printable(`${formatPath(path)}: ${message}`));
+  const remarks = [...remarked, ...pastedIn(raw)].map(({ path, message }) =>
+    printable(`${formatPath(path)}: ${message}`),
+  );
   return remarks.length === 0 ? first.resolved : { ...first.resolved, remarks };
 }
 
@@ -151,7 +161,7 @@ function overTheFile({ config, settings: { state } }: ResolvedFile, { name, loca
 
 /** Resolved cluster from one reading of its file, with the violations of the cluster and its patches. */
 function checkReading({ written }: Reading, directory: string, origin: Origin, rules: readonly Rule[]) {
-  const reader = new PatchReader(directory, origin);
+  const reader = new PatchReader(directory, origin, inPatchFile);
   const surroundings = {
     path: (path: string) => pathFrom(directory, path),
     patches: reader.readAll.bind(reader),

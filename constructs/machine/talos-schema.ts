@@ -41,13 +41,31 @@ export function* undecodable(document: unknown, kind: string, talos = MACHINE_CO
   else yield* mistakesIn(document, shape, [], talos);
 }
 
+/** True if Talos expects text at a path of a document of a kind, or of the main config for "". */
+export function isText(kind: string, path: KeyPath): boolean {
+  let shape = resolved(schema().documents[kind] ?? {});
+  for (const [i, key] of path.entries()) {
+    // These two decode themselves, so the schema does not have their types.
+    if (shape.type === undefined)
+      return path.slice(0, i).some((one) => one === "extraArgs" || one === "inlineManifests");
+    const { items, properties, additionalProperties: others } = shape;
+    const below = typeof key === "number" ? items : (properties?.[key] ?? others);
+    if (typeof below !== "object") return false;
+    shape = resolved(below);
+  }
+  return shape.type?.includes("string") ?? path.at(-2) === "extraArgs";
+}
+
+const resolved = (shape: Shape): Shape =>
+  shape.$ref === undefined ? shape : (schema().$defs[shape.$ref.replace("#/$defs/", "")] ?? {});
+
 const isLater = ({ since }: Shape, talos: string): boolean => since !== undefined && isNewerThan(since, talos);
 
 const later = (what: string, { since = "" }: Shape, talos: string): string =>
   `Talos ${minorOf(talos)} has no ${what}, ${since} has; remove it, or upgrade talos.version first`;
 
-function* mistakesIn(value: unknown, { $ref, ...own }: Shape, path: KeyPath, talos: string): Iterable<Finding> {
-  const shape = $ref === undefined ? own : (schema().$defs[$ref.replace("#/$defs/", "")] ?? {});
+function* mistakesIn(value: unknown, written: Shape, path: KeyPath, talos: string): Iterable<Finding> {
+  const shape = resolved(written);
   // Talos removes deleted parts from the document before it decodes it.
   if (shape.type === undefined || (isMapping(value) && value["$patch"] === "delete")) return;
   if (!accepts(shape.type, value)) {

@@ -8,14 +8,14 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
     [
       "no colon",
       "a: 1\ndomain k8s\nb:\n  c: 1\n",
-      '2:1 "domain" has no colon; write "key: value", or "key:" above the lines that belong to it',
+      '2:1 this line has no colon; write "key: value", or "key:" above the lines that belong to it',
     ],
     [
       "no colon in what may be a secret",
       "a: 1\nMIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQ\nb: 1\n",
       '2:1 this line has no colon; write "key: value", or "key:" above the lines that belong to it',
     ],
-    ["no space", "a:1\nb: 2\n", '1:1 "a:" needs a space after its colon; write "a: …"'],
+    ["no space", "a:1\nb: 2\n", '1:1 the key needs a space after its colon; write "key: value"'],
     [
       "a colon in a value",
       "a: b: c\n",
@@ -53,23 +53,23 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
       "a: {b: 1\nc: 3\n",
       '2:1 a mapping that begins with "{" has no closing "}"; add it',
     ],
-    ["a character that YAML keeps", "a: @b\n", '1:4 text that begins with "@" must be in quotes; add them'],
+    ["a character that YAML keeps", "a: @b\n", "1:4 text that begins with this character must be in quotes; add them"],
     [
       "an escape",
       'a: "\\d"\n',
-      "1:5 \\d is not a valid escape in double quotes; use single quotes, or \\\\ for a backslash",
+      "1:5 this is not a valid escape in double quotes; use single quotes, or \\\\ for a backslash",
     ],
     ["keys that are no text", "? [a]\n: 1\n", "1:3 keys must be text, not mappings or lists"],
-    ["a tag", "a: !b c\n", "1:4 tag !b is not supported; remove it, or put the text in quotes"],
+    ["a tag", "a: !b c\n", '1:4 "!" begins a tag, and this one is not supported; remove it, or put the text in quotes'],
     [
       "an asterisk",
       "a: *.example.org\n",
-      '1:4 there is no anchor "&.example.org" above; define it, or put "*.example.org" in quotes if it is text',
+      '1:4 "*" begins an alias, and this one has no anchor above; define it, or put the text in quotes',
     ],
     [
       "an alias of what it stands in",
       "a: &v { b: *v }\n",
-      '1:12 alias "*v" refers to a value that contains the alias itself; remove it',
+      "1:12 this alias refers to a value that contains the alias itself; remove it",
     ],
     [
       "a merge of text",
@@ -80,7 +80,7 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
       "a merge of a list in itself",
       "x: &x [*x]\n<<: *x\n",
       [
-        '1:8 alias "*x" refers to a value that contains the alias itself; remove it',
+        "1:8 this alias refers to a value that contains the alias itself; remove it",
         '2:1 "<<" merges mappings into this one; its value must be a mapping, an alias of one, or a list of these',
       ].join("\n"),
     ],
@@ -93,9 +93,13 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
     [
       "an old octal number",
       "a: 0644\n",
-      "1:4 0644 is read as 644: write 644, 0o644 for an octal number, or put it in quotes",
+      "1:4 a number that begins with 0 may be decimal or octal; remove the 0, write 0o for octal, or put it in quotes",
     ],
-    ["a number with a leading zero", "a: 08", "1:4 08 is read as 8: write 8, or put it in quotes"],
+    [
+      "a number with a leading zero",
+      "a: 08",
+      "1:4 a number that begins with 0 may be decimal or octal; remove the 0, write 0o for octal, or put it in quotes",
+    ],
     [
       "the fence of a chat",
       "```yaml\na: b\n```\n",
@@ -111,15 +115,11 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
       "a:\n\u00a0\u00a0b: c\n",
       "2:1 is indented with no-break spaces; use ordinary spaces",
     ],
-    [
-      "no number",
-      "a: .nan\n",
-      "1:4 .nan is not a number that a configuration can contain; put it in quotes if it is text",
-    ],
+    ["no number", "a: .nan\n", "1:4 is not a number that a configuration can contain; put it in quotes if it is text"],
     [
       "a number that is too long",
       "a: 12345678901234567890\n",
-      "1:4 12345678901234567890 has too many digits for a number; put it in quotes if it is text",
+      "1:4 has too many digits for a number; put it in quotes if it is text",
     ],
     [
       "depth",

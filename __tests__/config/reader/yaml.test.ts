@@ -50,8 +50,34 @@ test("fails on aliases that unfold without end, by a problem", () => {
   expect(readable).toBe(false);
 });
 
+test.each([
+  [
+    "documents that are small enough one by one",
+    `a: &a [${"x,".repeat(300)}]\nb: [${"*a,".repeat(300)}]\n---\n`.repeat(3),
+  ],
+  ["aliases of a long text", `a: &a ${"x".repeat(100_000)}\nb: [${"*a,".repeat(999)}]`],
+  ["aliases of a long key", `a: &a { ? ${"x".repeat(100_000)} : 1 }\nb: [${"*a,".repeat(999)}]`],
+  [
+    "aliases behind many other mistakes",
+    `${"k: 1\n".repeat(200)}a: &a [${"x,".repeat(300)}]\nb: [${"*a,".repeat(999)}]`,
+  ],
+])("the limit of a file counts %s", (_, text) => {
+  const { problems, readable } = readYaml(text, "x.yaml");
+  expect(problems.filter(({ message }) => message.startsWith("expands to more than"))).toHaveLength(1);
+  expect(readable).toBe(false);
+});
+
+test("the limit of aliases is for all documents of a file together", () => {
+  const { problems } = readYaml(`a: &a x\nb: [${"*a,".repeat(600)}]\n---\n`.repeat(5), "x.yaml");
+  expect(problems).toMatchObject([{ line: 4, message: "has more than 1000 aliases; write out their values" }]);
+});
+
 test("fails on unknown tags, by a problem", () => {
   expect(readYaml("a: !secret b", "x.yaml").problems).toMatchObject([
-    { line: 1, column: 4, message: "tag !secret is not supported; remove it, or put the text in quotes" },
+    {
+      line: 1,
+      column: 4,
+      message: '"!" begins a tag, and this one is not supported; remove it, or put the text in quotes',
+    },
   ]);
 });

@@ -2,6 +2,7 @@ import type { Json } from "../json";
 import { type Position, type Problem, problem } from "./errors";
 import { pathFrom, readText } from "./files";
 import { formatPath, isMapping, type KeyPath } from "./key-path";
+import type { Meaning } from "./literals";
 import { readYaml } from "./yaml";
 
 /** Patch as written in the cluster file: a path, one document, or several. */
@@ -38,6 +39,7 @@ export class PatchReader {
   public constructor(
     private readonly directory: string,
     private readonly clusterFile: Origin,
+    private readonly meaning?: Meaning,
   ) {}
 
   /** Reads a list of patches, which are paths or inline documents. */
@@ -82,7 +84,7 @@ export class PatchReader {
     const known = this.files.get(file);
     if (known !== undefined) return known;
     const result = readText(file);
-    const yaml = "problem" in result ? result : readYaml(result.text, file);
+    const yaml = "problem" in result ? result : readYaml(result.text, file, this.meaning);
     this.files.set(file, yaml);
     return yaml;
   }

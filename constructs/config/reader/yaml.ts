@@ -16,6 +16,7 @@ import {
 import { objectionTo, strangeCharactersOf } from "./characters";
 import { type Position, type Problem, problem } from "./errors";
 import type { KeyPath } from "./key-path";
+import { dataOf, isExact, Literal, type Meaning } from "./literals";
 import { strangeText } from "./strange-text";
 
 /** Parsed YAML text. */
@@ -32,8 +33,8 @@ interface YamlSource {
   readonly numberAt: (path: KeyPath) => string | undefined;
 }
 
-/** Reads a YAML text with one or more documents; throws nothing. */
-export function readYaml(text: string, name: string): YamlSource {
+/** Reads a YAML text with one or more documents; throws nothing. No message quotes a value, which may be a secret. */
+export function readYaml(text: string, name: string, meaning?: Meaning): YamlSource {
   const lines = new LineCounter();
   const position = (offset: number): Position => {
     const { line, col } = lines.linePos(offset);
@@ -42,12 +43,20 @@ export function readYaml(text: string, name: string): YamlSource {
   const mistakes: YamlMistake[] = [];
   const report = (more: readonly YamlMistake[]) => mistakes.push(...more);
   const readable = () => mistakes.every((mistake) => mistake.readable);
+  const valueOf: Meaning = (literal, document, path) => {
+    const meant = meaning?.(literal, document, path);
+    const value = meant ?? literal.value;
+    const message = numberObjection(value, meant === undefined ? literal.text : "");
+    if (message !== undefined && mistakes.length < MANY) report([{ offset: literal.offset, message, readable: true }]);
+    return value;
+  };
+  const spent = { aliases: 0, size: 0 };
   const read = parse(text, lines, report).flatMap((document) => {
     const syntax = syntaxMistakes(document, text);
     report(syntax);
     // After a syntax error the data is unreliable, and may be too large.
-    if (syntax.every((mistake) => mistake.readable)) report(valueMistakes(document));
-    const data: unknown = readable() ? document.toJS({ maxAliasCount: -1 }) : undefined;
+    if (syntax.every((mistake) => mistake.readable)) report(valueMistakes(document, spent));
+    const data: unknown = readable() ? dataOf(document, valueOf) : undefined;
     return data === null || data === undefined ? [] : [{ data, placeOf: placesOf(document) }];
   });
   const strange = strangeCharactersOf(text);
@@ -73,7 +82,9 @@ export function readYaml(text: string, name: string): YamlSource {
     locate: (path, index = 0) => position(placeOf(path, index).offset),
     numberAt: (path) => {
       const { node } = placeOf(path, 0);
-      return isScalar(node) && typeof node.value === "number" ? node.source : undefined;
+      return isScalar(node) && (typeof node.value === "number" || node.value instanceof Literal)
+        ? node.source
+        : undefined;
     },
   };
 }
@@ -173,32 +184,28 @@ function say(code: string, said: string, text: string, offset: number): string {
     case "BAD_INDENT":
       return badIndent(said);
     case "BAD_SCALAR_START":
-      return `text that begins with ${JSON.stringify(rest.charAt(0))} must be in quotes; add them`;
+      return "text that begins with this character must be in quotes; add them";
     case "UNEXPECTED_TOKEN":
       return "there is more text after the end of the value; put all of it in quotes, or remove the rest";
     case "BAD_DQ_ESCAPE":
-      return `${rest.slice(0, 2)} is not a valid escape in double quotes; use single quotes, or \\\\ for a backslash`;
+      return "this is not a valid escape in double quotes; use single quotes, or \\\\ for a backslash";
     case "NON_STRING_KEY":
       return text.charAt(offset - 1) === "{" || rest.startsWith("{{")
         ? 'looks like a template placeholder, "{{ … }}"; render the template first, or put the text in quotes'
         : "keys must be text, not mappings or lists";
     case "TAG_RESOLVE_FAILED":
-      return `tag ${/^\S+/.exec(rest)?.[0] ?? ""} is not supported; remove it, or put the text in quotes`;
+      return '"!" begins a tag, and this one is not supported; remove it, or put the text in quotes';
     default:
       if (said.includes("call stack")) return TOO_DEEP;
-      return `not valid YAML: ${lowerFirst(said.split("\n")[0] ?? "").replace(/ at line \d+, column \d+:?$/, "")}`;
+      // The parser's own messages quote the text.
+      return `not valid YAML (${code.toLowerCase().replaceAll("_", " ")}); if this is text, put it in quotes`;
   }
 }
 
-/** Message with at most the first word, and only if it may be a key: lines may contain secrets. */
-function noColon(line: string): string {
-  const [, word = "", colon = ""] = /^([A-Za-z][\w.-]{0,30})(:?)(?=\s|$|\S*)/.exec(line) ?? [];
-  if (colon !== "") return `"${word}:" needs a space after its colon; write "${word}: …"`;
-  const what = word === "" || word.length < firstWord(line).length ? "this line" : `"${word}"`;
-  return `${what} has no colon; write "key: value", or "key:" above the lines that belong to it`;
-}
-
-const firstWord = (line: string): string => /^\S*/.exec(line)?.[0] ?? "";
+const noColon = (line: string): string =>
+  /^[A-Za-z][\w.-]*:/.test(line)
+    ? 'the key needs a space after its colon; write "key: value"'
+    : 'this line has no colon; write "key: value", or "key:" above the lines that belong to it';
 
 function badIndent(said: string): string {
   if (said.startsWith("Flow sequence")) return 'a list that begins with "[" has no closing "]"; add it';
@@ -209,11 +216,19 @@ function badIndent(said: string): string {
 const lineFrom = (text: string, offset: number): string =>
   /^[^\r\n]*/.exec(text.slice(offset, offset + 1000))?.[0].trimEnd() ?? "";
 
-const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
-
-/** Limits for aliases and values, since both take more than linear time. */
+/** Limits for all documents of a file together, since aliases and values take more than linear time. */
 const MAX_ALIASES = 1_000;
 const MAX_VALUES = 100_000;
+/** Length of a text that counts as one more value. */
+const CHARACTERS = 20;
+
+/** What the documents of a file have used of the limits. */
+interface Spent {
+  aliases: number;
+  size: number;
+}
+
+const isOver = ({ aliases, size }: Spent): boolean => aliases > MAX_ALIASES || size > MAX_VALUES;
 
 /** Node with an anchor, and its number of values; undefined while they are counted. */
 interface Anchored {
@@ -222,26 +237,25 @@ interface Anchored {
 }
 
 /**
- * Mistakes that the parser does not find, or not in bounded time: duplicate keys, aliases without an anchor, aliases that expand
- * to too many values, and numbers that change their value.
+ * Mistakes that the parser does not find, or not in bounded time: duplicate keys, aliases without an anchor, and aliases that
+ * expand to too many values.
  */
-function valueMistakes({ contents }: Document.Parsed): readonly YamlMistake[] {
+function valueMistakes({ contents }: Document.Parsed, spent: Spent): readonly YamlMistake[] {
+  if (isOver(spent)) return [];
   const mistakes: YamlMistake[] = [];
   const anchors = new Map<string, Anchored>();
-  let aliases = 0;
   const say = (node: Node | null, message: string, readable = false) =>
     mistakes.push({ offset: node?.range?.[0] ?? 0, message, readable });
 
   /** Number of values of a node, with aliases expanded. */
   const sizeOf = (node: unknown, depth: number): number => {
     if (isAlias(node)) {
-      aliases++;
-      const { source } = node;
-      const target = anchors.get(source);
+      spent.aliases++;
+      const target = anchors.get(node.source);
       if (target === undefined)
-        say(node, `there is no anchor "&${source}" above; define it, or put "*${source}" in quotes if it is text`);
+        say(node, '"*" begins an alias, and this one has no anchor above; define it, or put the text in quotes');
       else if (target.size === undefined)
-        say(node, `alias "*${source}" refers to a value that contains the alias itself; remove it`);
+        say(node, "this alias refers to a value that contains the alias itself; remove it");
       return target?.size ?? 1;
     }
     if (!isNode(node)) return 1;
@@ -258,13 +272,13 @@ function valueMistakes({ contents }: Document.Parsed): readonly YamlMistake[] {
       const keys = new Set<string>();
       return node.items.reduce((sum, { key, value }) => {
         if (isScalar(key)) checkKey(key, value, keys);
-        return sum + sizeOf(value, depth);
+        return sum + lengthOf(key) + sizeOf(value, depth);
       }, 0);
     }
-    const objection = isScalar(node) ? numberObjection(node.value, node.source ?? "") : undefined;
-    if (objection !== undefined) say(node, objection, true);
-    return 0;
+    return lengthOf(node);
   };
+
+  const lengthOf = (node: unknown): number => (isScalar(node) ? (node.source?.length ?? 0) / CHARACTERS : 0);
 
   const checkKey = (key: Scalar, value: unknown, keys: Set<string>) => {
     const name = String(key.value);
@@ -287,28 +301,28 @@ function valueMistakes({ contents }: Document.Parsed): readonly YamlMistake[] {
   const meantBy = (value: unknown): unknown =>
     isAlias(value) ? (anchors.get(value.source)?.node ?? new YAMLMap()) : value;
 
-  const size = sizeOf(contents, 0);
-  if (aliases > MAX_ALIASES)
-    say(contents, `has ${aliases} aliases; at most ${MAX_ALIASES} are possible; write out their values`);
-  else if (size > MAX_VALUES)
-    say(contents, `expands to more than ${MAX_VALUES} values; use fewer aliases, or make it shorter`);
-  return mistakes.slice(0, MANY);
+  spent.size += sizeOf(contents, 0);
+  if (spent.aliases > MAX_ALIASES) say(contents, `has more than ${MAX_ALIASES} aliases; write out their values`);
+  else if (spent.size > MAX_VALUES) {
+    const limits = `${MAX_VALUES} values or ${(MAX_VALUES * CHARACTERS) / 1e6} MB of text`;
+    say(contents, `expands to more than ${limits}; use fewer aliases, or make it shorter`);
+  }
+  // The limit must be among the mistakes, or the data would be expanded.
+  return [...mistakes.filter(({ readable }) => !readable), ...mistakes.filter(({ readable }) => readable)].slice(
+    0,
+    MANY,
+  );
 }
 
 /** Objection to a number as it was written; undefined for a good one, and for other values. */
 function numberObjection(value: unknown, source: string): string | undefined {
   if (typeof value !== "number") return undefined;
   if (!Number.isFinite(value))
-    return `${source} is not a number that a configuration can contain; put it in quotes if it is text`;
+    return "is not a number that a configuration can contain; put it in quotes if it is text";
   if (/^[-+]?0\d/.test(source)) {
-    const octal = /^0+([0-7]+)$/.exec(source)?.[1];
-    const meant = octal === undefined ? "" : ` 0o${octal} for an octal number,`;
-    return `${source} is read as ${value}: write ${value},${meant} or put it in quotes`;
+    return "a number that begins with 0 may be decimal or octal; remove the 0, write 0o for octal, or put it in quotes";
   }
-  if (Number.isInteger(value) && !Number.isSafeInteger(value)) {
-    return `${source} has too many digits for a number; put it in quotes if it is text`;
-  }
-  return undefined;
+  return isExact(value) ? undefined : "has too many digits for a number; put it in quotes if it is text";
 }
 
 /** Node at a path, with the offset of its key or item; the offset is that of the nearest parent if it does not exist. */

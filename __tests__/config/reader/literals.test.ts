@@ -1,0 +1,88 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { loadText } from "../../../constructs/load";
+
+const directory = mkdtempSync(join(tmpdir(), "literals-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const load = (more: string, pool = "") =>
+  loadText(
+    `name: demo
+talos: { version: v1.14.1 }
+kubernetes: { version: v1.37.3 }
+network: { create: { externalNetwork: public } }
+loadBalancer: { flavor: m1.small, image: debian-12, keyPair: demo }
+dns: { kind: none }
+controlPlane: { count: 1, flavor: m1.large, ${pool} }
+workers: { patches: { count: 1, flavor: m1.large, ${pool} } }
+access: { kubernetesApi: [192.0.2.0/24], talosApi: [192.0.2.0/24] }
+${more}`,
+    join(directory, "cluster.yaml"),
+  );
+
+const label = (value: string) => `{ machine: { nodeAnnotations: { a: ${value} } } }`;
+const file = (mode: string) =>
+  `{ machine: { files: [{ op: create, path: /var/a, content: a, permissions: ${mode} }] } }`;
+const kubelet = (key: string) => (value: string) => `{ machine: { kubelet: { ${key}: { maxPods: ${value} } } } }`;
+const sysctl = (value: string) => `{ machine: { sysctls: { kernel.shmmax: ${value} } } }`;
+const service = (value: string) =>
+  `{ apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: a, configFiles: [{ mountPath: /a, content: ${value} }] }`;
+
+/** The meanings are those of talosctl 1.14.1. */
+describe.each<[string, (value: string) => string, string, unknown]>([
+  ...["1.10", "0x1F", "1e3", "0644", "08", "+1", "1.", "-0", ".inf", "True", "1_000", "off"].map(
+    (text): [string, typeof label, string, string] => ["an annotation", label, text, text],
+  ),
+  ["an annotation", label, "1.5", 1.5],
+  ["an annotation", label, "true", true],
+  ["a sysctl", sysctl, "18446744073692774399", "18446744073692774399"],
+  ["an argument", kubelet("extraArgs"), "0110", "0110"],
+  ["a list of arguments", kubelet("extraArgs"), "[1.10]", ["1.10"]],
+  ["a text of another document", service, "1.10", "1.10"],
+  ["a mode", file, "0644", 420],
+  ["a mode", file, "0o644", 420],
+  ["a mode", file, "0b110_100_100", 420],
+  ["a mode", file, "420", 420],
+  ["the kubelet's config", kubelet("extraConfig"), "0110", 72],
+  ["the kubelet's config", kubelet("extraConfig"), "1e2", 100],
+  ["the kubelet's config", kubelet("extraConfig"), '"0110"', "0110"],
+])("%s", (_, patch, written, meant) => {
+  const expected = [
+    JSON.parse(patch("0").replace(/[\w./]+/g, (word) => (word === "0" ? JSON.stringify(meant) : `"${word}"`))),
+  ];
+
+  test(`has ${written} as ${JSON.stringify(meant)}, in a patch file and inline`, () => {
+    writeFileSync(join(directory, "patch.yaml"), patch(written));
+    const { worker } = load(`patches: { worker: [patch.yaml, ${patch(written)}, [${patch(written)}]] }`).config.patches;
+    expect(worker.map(({ documents }) => documents)).toEqual([expected, expected, expected]);
+  });
+});
+
+test("numbers stay as they are written in the patches of pools and nodes", () => {
+  const list = `[${label("1.10")}]`;
+  const { config } = load(`patches: { nodes: { demo-patches-0: ${list} } }`, `patches: ${list}`);
+  const lists = [config.controlPlane.patches, config.workers[0]?.patches, ...Object.values(config.patches.nodes)];
+  expect(lists).toMatchObject(Array(3).fill([{ documents: [{ machine: { nodeAnnotations: { a: "1.10" } } }] }]));
+});
+
+test("an alias has the meaning of the place where it stands", () => {
+  const { worker } = load(`patches: { worker: [${label("&m 0644")}, ${file("*m")}] }`).config.patches;
+  expect(JSON.stringify(worker)).toMatch(/"a":"0644".*"permissions":420/);
+});
+
+test("a number that would lose digits is refused where Talos expects no text", () => {
+  expect(() => load(`patches: { worker: [${kubelet("extraConfig")("18446744073692774399")}] }`)).toThrow(
+    "too many digits",
+  );
+});
+
+test("values for Helm are read as Helm reads numbers, with a warning where the text changes", () => {
+  const { config, remarks } = load('cni: { cilium: { values: { a: 1.10, b: 0644, c: 1.5, d: "1.10", e: off } } }');
+  expect(config.cni.cilium.values).toEqual({ a: 1.1, b: 420, c: 1.5, d: "1.10", e: "off" });
+  expect(remarks).toEqual([
+    expect.stringMatching(/^cni.cilium.values.a: reaches Helm as a number.*put it in quotes/),
+    expect.stringMatching(/^cni.cilium.values.b: reaches Helm as a number/),
+    expect.stringMatching(/^cni.cilium.values.e: reaches Helm as text; write true or false/),
+  ]);
+});

@@ -1,0 +1,61 @@
+/** Unquoted values whose meaning depends on the program that reads them, such as 1.10, 0644 and off. */
+import { type Document, visit } from "yaml";
+import { isMapping, type KeyPath } from "./key-path";
+
+/** Unquoted value as it is written, with its meaning in YAML 1.2. */
+export class Literal {
+  public constructor(
+    public readonly text: string,
+    public readonly value: unknown,
+    public readonly offset: number,
+  ) {}
+}
+
+/** Value of a literal for the program that a place of a document is written for; undefined if that is this program. */
+export type Meaning = (literal: Literal, document: unknown, path: KeyPath) => unknown;
+
+/** Booleans of YAML 1.1, which are text in YAML 1.2. */
+export const OLD_BOOLEAN = /^(y|Y|yes|Yes|YES|on|On|ON|n|N|no|No|NO|off|Off|OFF)$/;
+
+/** Data of a document, in which `read` gives each literal its value; a literal with an anchor is read at each of its aliases. */
+export function dataOf(document: Document.Parsed, read: Meaning): unknown {
+  let count = 0;
+  visit(document, {
+    Scalar: (key, node) => {
+      const { value, source = "", type, tag, range } = node;
+      const isAmbiguous =
+        typeof value === "string"
+          ? type === "PLAIN" && tag === undefined && (OLD_BOOLEAN.test(source) || goNumber(source) !== undefined)
+          : (typeof value === "number" || typeof value === "boolean") && (String(value) !== source || !isExact(value));
+      if (key === "key" || !isAmbiguous) return;
+      node.value = new Literal(source, value, range?.[0] ?? 0);
+      count++;
+    },
+  });
+  const data: unknown = document.toJS({ maxAliasCount: -1 });
+  const resolved = (value: unknown, path: KeyPath): unknown => {
+    if (value instanceof Literal) return read(value, data, path);
+    if (!Array.isArray(value) && !isMapping(value)) return value;
+    const before = Object.entries(value);
+    const after = before.map(([key, item]) => resolved(item, [...path, Array.isArray(value) ? Number(key) : key]));
+    // Aliases of an unchanged value stay the same object, whose mistakes are reported once.
+    if (before.every(([, item], i) => item === after[i])) return value;
+    return Array.isArray(value) ? after : Object.fromEntries(before.map(([key], i) => [key, after[i]]));
+  };
+  return count === 0 ? data : resolved(data, []);
+}
+
+/** False for a number that JSON would not carry unchanged. */
+export const isExact = (value: unknown): boolean =>
+  typeof value !== "number" || (Number.isInteger(value) ? Number.isSafeInteger(value) : Number.isFinite(value));
+
+/** Number that Talos and Helm read in a text, with Go's prefixes and underscores: https://github.com/yaml/go-yaml */
+export function goNumber(text: string): number | undefined {
+  const [, sign, digits = ""] = /^([-+]?)(.*)$/.exec(/^[-+\d]/.test(text) ? text.replaceAll("_", "") : text) ?? [];
+  if (!/^(0x[\da-f]+|0o[0-7]+|0b[01]+|(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?)$/i.test(digits)) return undefined;
+  const number = Number(digits.replace(/^0(?=[0-7]+$)/, "0o"));
+  return sign === "-" ? 0 - number : number;
+}
+
+/** Value of a literal at a place where Talos or Helm does not expect text. */
+export const goValue = ({ text, value }: Literal): unknown => goNumber(text) ?? value;
