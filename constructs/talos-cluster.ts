@@ -267,6 +267,7 @@ export class TalosCluster extends Construct {
       talosconfigPath: this.talosconfigPath,
       cni: config.cni.kind,
       timeoutSeconds: config.timeouts.nodesReady,
+      rolloutFollows: true,
       dependsOn: [access.done, checkpoint.done],
     });
     const backup = new EtcdBackup(this, "backup", {

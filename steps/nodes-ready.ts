@@ -1,4 +1,5 @@
 import { orFail, unknown, type Yes, YES } from "./answer";
+import { needBooted } from "./cluster/boot";
 import { endCiliumRights } from "./cluster/cilium";
 import { Cluster, type ClusterInput } from "./cluster/cluster";
 import { everyControlPlaneVotes, withAlarm } from "./cluster/etcd";
@@ -15,9 +16,11 @@ export interface NodesReadyInput extends ClusterInput {
   /** Path of the operator's talosconfig. */
   readonly talosconfig: string;
   readonly seconds: number;
+  /** True if a rollout follows. It waits for the end of each boot instead, since it may bring the config that a boot waits for. */
+  readonly rolloutFollows?: boolean;
 }
 
-/** Labels workers with their role and nodes with their zone, then waits until all nodes are Ready. */
+/** Labels workers with their role and nodes with their zone, then waits until all nodes are Ready and have booted. */
 export async function nodesReady(input: NodesReadyInput): Promise<void> {
   const { cni, seconds, podNetwork } = input;
   const cluster = await Cluster.open(input);
@@ -61,6 +64,7 @@ export async function nodesReady(input: NodesReadyInput): Promise<void> {
     );
     if (cni === "cilium") await endCiliumRights(cluster, seconds);
   }
+  if (input.rolloutFollows !== true) for (const node of nodes) await needBooted(cluster, node, seconds);
 }
 
 async function areRegistered({ kubernetes, workers }: Cluster): Promise<Yes> {

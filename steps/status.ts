@@ -1,4 +1,5 @@
-import { type Answer, all, known, unknown, type Yes } from "./answer";
+import { type Answer, all, known, unknown, type Yes, YES } from "./answer";
+import { adviseBoot, hasBooted } from "./cluster/boot";
 import { Cluster, type ClusterInput } from "./cluster/cluster";
 import { etcdAlarm, etcdMembers, memberOn } from "./cluster/etcd";
 import { type Database, databaseOn, quotaIn } from "./cluster/etcd-database";
@@ -116,12 +117,16 @@ async function askNode(
   if (!config.known) return { ...fromKubernetes, silence: reasonOf(config.reason) };
   const version = isUp ? fromKubernetes.talos : await versionOf(cluster, address);
   // Without the Kubernetes API, only the services of Talos can be checked.
-  const health = isUp
+  const serves = isUp
     ? await isHealthy(cluster, node)
     : await all(
         () => talos.isHealthy(address, "kubelet"),
         ...(isControlPlane(node) ? [() => talos.isHealthy(address, "etcd")] : []),
       );
+  const booted = await hasBooted(cluster, node);
+  // A service that holds up the boot may be why the node does not serve.
+  const failures = [serves, booted].flatMap((check) => (check.known ? [] : reasonOf(check.reason)));
+  const advice = booted.known ? "" : adviseBoot(node.name, booted.reason);
   const database = isControlPlane(node) ? await databaseOn(cluster, node) : unknown("");
   // The kubelet renews this certificate by itself, long before it expires. The file holds its key too.
   const certificate = await talos.call(address, ["read", "/var/lib/kubelet/pki/kubelet-client-current.pem"]);
@@ -130,7 +135,7 @@ async function askNode(
     talos: version,
     running: config.value,
     ...(wanted === undefined ? {} : await renderWanted(cluster, node, wanted, config.value, version)),
-    health: health.known ? health : unknown(reasonOf(health.reason)),
+    health: failures.length === 0 ? YES : unknown([...failures, advice].filter(Boolean).join(". ")),
     database: database.known ? { ...database.value, quota: quotaIn(config.value) } : undefined,
     certificate: certificate.known
       ? /-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/.exec(certificate.value)?.[0]

@@ -45,6 +45,8 @@ export function edited(file: ClusterFile, edit: Edit): ClusterFile {
       return { ...file, maxUnavailable: file.maxUnavailable + 1 };
     case "talos":
       return { ...file, talos: TALOS.after };
+    case "extension":
+      return { ...file, talos: TALOS.after, patch: { controlplane: 2, worker: 2 } };
     case "patch":
       return { ...file, patch: { controlplane: edit.of === "all" ? 2 : 1, worker: 2 } };
     case "manifest":

@@ -184,7 +184,7 @@ export class OpenTofu {
   #inputOf(step: StepName, file: ClusterFile): object {
     const common = { ...this.#clusterInput(file), ...TIMEOUTS, talosconfig: "talos/talosconfig" };
     if (step === "bootstrap") return { ...common, loadBalancer: "demo.example.org", whole: WHOLE };
-    if (step === "nodes-ready") return { ...common, cni: "flannel", zones: "" };
+    if (step === "nodes-ready") return { ...common, cni: "flannel", zones: "", rolloutFollows: true };
     const wanted = { ...WANTED, version: file.talos, blocksMetadata: false };
     return {
       ...common,

@@ -2,7 +2,7 @@ import { type FakeNode, WELL } from "../support/fake-cluster";
 import { type ClusterFile, configOf, harmOf, nodesOf, patchOf, poolOf, typeOf } from "./cluster-file";
 import type { StepProcess } from "./process";
 import type { Edit, Scenario } from "./scenario";
-import { FOREIGN, LOST_MEMBER, type World } from "./world";
+import { EXTENSION, FOREIGN, LOST_MEMBER, type World } from "./world";
 
 export type PromiseName = "majority" | "budget" | "maxUnavailable" | "ownership" | "data" | "status 0" | "advice";
 
@@ -203,6 +203,7 @@ export class Promises {
   #isHarmed(node: FakeNode): boolean {
     const { breaks } = harmOf(this.#edits, node.release[0], node.config) ?? {};
     if (breaks === "data volume") return "data" in node.unmounted;
+    if (breaks === "boot") return EXTENSION in node.services;
     return breaks !== undefined && (breaks !== "API server" || node.machineType === "controlplane");
   }
 
@@ -216,6 +217,7 @@ export class Promises {
       const node = this.#world.find(name);
       if (node === undefined || servers.get(name) !== (file.generations[name] ?? 0)) return `${name} lacks its server`;
       if (!this.#isUp(node) && !failures.has(name)) return `${name} is not healthy`;
+      if (EXTENSION in node.services && !failures.has(name)) return `${name} has not ended its boot`;
       const config = configOf(patchOf(file, name), authorities);
       if (node.config !== config || (node.staged ?? config) !== config)
         return `${name} has, or will boot, another machine config`;

@@ -2,7 +2,7 @@ import { Random } from "./random";
 
 /** What a bad change does to each node that gets it. */
 export interface Harm {
-  readonly breaks: "kubelet" | "pod network" | "API server" | "data volume";
+  readonly breaks: "kubelet" | "pod network" | "API server" | "data volume" | "boot";
   readonly after: number;
 }
 
@@ -20,6 +20,8 @@ export type Edit =
   | { readonly edit: "replace"; readonly nodes: string }
   | { readonly edit: "talos"; readonly harm?: Harm }
   | { readonly edit: "patch"; readonly of: "workers" | "all"; readonly reboots: boolean; readonly harm?: Harm }
+  /** A Talos with an extension whose service waits for a config, and the patch that has it. */
+  | { readonly edit: "extension" }
   | { readonly edit: "kubernetes"; readonly minors: number }
   | { readonly edit: "destroy"; readonly keepVolumes: boolean; readonly projectSeed: number }
   | { readonly edit: "manifest" | "rotate" | "restore" | "raise maxUnavailable" }
@@ -97,7 +99,7 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
       ? {}
       : {
           harm: {
-            breaks: random.pick(["kubelet", "pod network", "API server", "data volume"]),
+            breaks: random.pick(["kubelet", "pod network", "API server", "data volume", "boot"]),
             after: random.pick([0, 0, 20, 45]),
           },
         };
@@ -108,7 +110,7 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
     { edit: "replace", nodes: random.pick([random.pick(replaceable), "w", pools["cp"] === 1 ? "w" : "cp"]) },
   ];
   const ofNodes: readonly Edit[] = [
-    { edit: "talos", ...harm() },
+    random.chance(0.2) ? { edit: "extension" } : { edit: "talos", ...harm() },
     { edit: "patch", of: random.pick(["workers", "all"]), reboots: random.chance(0.6), ...harm() },
     random.pick<Edit>([{ edit: "kubernetes", minors: random.pick([1, 1, 2]) }, { edit: "manifest" }]),
   ];
@@ -119,7 +121,11 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
   ];
   // The only control plane cannot be replaced.
   const becomesSingle = edits.some((one) => one.edit === "count" && one.pool === "cp" && one.count === 1);
-  return edits.filter((one) => !(becomesSingle && one.edit === "replace" && /^cp(-0)?$/.test(one.nodes)));
+  // An extension brings a patch of its own.
+  const hasExtension = edits.some(({ edit }) => edit === "extension");
+  return edits
+    .filter((one) => !(becomesSingle && one.edit === "replace" && /^cp(-0)?$/.test(one.nodes)))
+    .filter(({ edit }) => !(hasExtension && edit === "patch"));
 }
 
 function drawConditions(random: Random, pools: Scenario["pools"]): readonly Condition[] {

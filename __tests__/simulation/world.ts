@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { FakeCluster, type FakeNode, fakeNode, type Host, ILL, WELL } from "../support/fake-cluster";
+import { FakeCluster, type FakeNode, fakeNode, type Host, ILL, UNCONFIGURED, WELL } from "../support/fake-cluster";
 import { type ClusterFile, configOf, fileOf, harmOf, nodesOf, patchOf, poolOf, TALOS, typeOf } from "./cluster-file";
 import type { Random } from "./random";
 import type { Condition, Edit, Scenario } from "./scenario";
@@ -8,6 +8,8 @@ export const APPLIED = "talos-openstack/applied";
 const WORKER = "node-role.kubernetes.io/worker";
 export const LOST_MEMBER = "10.0.0.199";
 export const FOREIGN = "w-00";
+/** A service that a node has only while it holds up the boot. */
+export const EXTENSION = "ext-tailscale";
 
 /** Addresses that begin like each other. */
 const ADDRESSES = [1, 10, 11, 12, 100, 101, 110, 2, 20, 21, 200, 3, 30].map((last) => `10.0.0.${last}`);
@@ -241,6 +243,13 @@ export class World {
     if (now?.breaks !== "data volume") Reflect.deleteProperty(node.unmounted, "data");
     else if (hasBooted && node.machineType === "worker")
       node.unmounted["data"] = "no disks matched selector for volume";
+    // A boot that has ended stays so; one that waits ends as soon as the config allows it.
+    const lacksConfig =
+      this.#edits.some(({ edit }) => edit === "extension") &&
+      node.release[0] === TALOS.after &&
+      !node.config.includes('"patch":2');
+    if (now?.breaks !== "boot" && !lacksConfig) Reflect.deleteProperty(node.services, EXTENSION);
+    else if (hasBooted) node.services[EXTENSION] = UNCONFIGURED;
     if (now?.breaks !== "kubelet" && (hasBooted || node.services["kubelet"] === ILL)) this.#startKubelet(node);
     if (now === undefined) return;
     if (now.breaks === "kubelet" && hasBooted) this.#startKubelet(node);

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import type { WantedNode } from "../../steps/rollout/wanted";
 import { askCluster, type ClusterAnswers, type NodeAnswers } from "../../steps/status";
-import { FakeCluster, ILL } from "../support/fake-cluster";
+import { FakeCluster, ILL, UNCONFIGURED } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
 import { leaveChanged, rolloutInput } from "../support/rollout";
 
@@ -140,4 +140,13 @@ test("etcd has an alarm, and how full it is", async () => {
   const { answers, controlPlane, worker } = await ask();
   expect([answers?.alarm, worker.database]).toEqual(["NOSPACE", undefined]);
   expect(controlPlane.database).toEqual({ size: 2.1e9, inUse: 2e9, isLeader: true, quota: 2 * 1024 ** 3 });
+});
+
+test("a node that is Ready and has not ended its boot is not healthy, with the service that waits and what to do", async () => {
+  cluster.node("w-0").services["ext-tailscale"] = UNCONFIGURED;
+  expect((await ask()).worker.health).toEqual({
+    known: false,
+    reason:
+      "Talos is still booting; ext-tailscale on 10.0.0.20 is Waiting: Waiting for extension service config. Talos reboots a node after 70 minutes of this. Add its ExtensionServiceConfig in a patch, or take the extension out of image.schematic (if it is the last one, write extensions: [])",
+  });
 });

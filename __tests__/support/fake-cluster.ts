@@ -8,6 +8,8 @@ import { type FakeService, TALOSCTL_1_13 } from "./talosctl";
 
 export const WELL: FakeService = ["Running", "OK", "Health check successful"];
 export const ILL: FakeService = ["Running", "Fail", "Started task"];
+/** The service of an extension that lacks its `ExtensionServiceConfig`, and so holds up the boot. */
+export const UNCONFIGURED: FakeService = ["Waiting", "?", "Waiting for extension service config"];
 
 /** A node, with what Talos and Kubernetes know of it. */
 export interface FakeNode {

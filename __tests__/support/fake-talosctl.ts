@@ -42,6 +42,7 @@ function askNode(
     case "get":
       return resource(cluster, node, what, more);
     case "service": {
+      if (what === "") return cluster.output.services(node.address, node.services);
       const service = serviceOn(cluster, node, what);
       return once(`service ${cluster.output.version} ${node.address} ${what} ${service.join()}`, () =>
         cluster.output.service(node.address, what, service),
@@ -109,6 +110,13 @@ function serviceOn(cluster: AnyCluster, node: FakeNode, name: string): FakeServi
   return isCutOff ? ["Running", "Fail", "Health check failed", "context deadline exceeded"] : service;
 }
 
+/**
+ * A boot ends when each service has been up once, so not before etcd is bootstrapped or joined; a service that fails or ends later
+ * does not change the stage: `StartAllServices` in app/machined/pkg/runtime/v1alpha1/v1alpha1_sequencer_tasks.go.
+ */
+export const isBooting = ({ services }: FakeNode): boolean =>
+  Object.values(services).some(([state]) => state === "Waiting" || state === "Preparing");
+
 /** Lists and changes of members need a leader: `WithRequireLeader` in app/machined/internal/server/v1alpha1/v1alpha1_server.go. */
 function etcd(cluster: AnyCluster, node: FakeNode, what: string, more: string): string | Partial<Ended> {
   const { address: asked } = node;
@@ -160,6 +168,8 @@ function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string)
       return one({ image: `ghcr.io/siderolabs/kubelet:${node.kubelet}@sha256:abc` });
     case "apiserverconfig":
       return one({ image: `registry.k8s.io/kube-apiserver:${node.apiServer}` });
+    case "machinestatus":
+      return one({ stage: isBooting(node) ? "booting" : "running" });
     case "machinetype":
       return one(node.machineType);
     case "nodelabelspecs":

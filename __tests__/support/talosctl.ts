@@ -36,6 +36,8 @@ export interface Talosctl {
   readonly list: (node: string, ...names: readonly string[]) => string;
   /** `talosctl service NAME` */
   readonly service: (node: string, name: string, service: FakeService) => string;
+  /** `talosctl service` */
+  readonly services: (node: string, services: Readonly<Record<string, FakeService>>) => string;
   /** `talosctl etcd members` */
   readonly members: (node: string, ...members: readonly FakeMember[]) => string;
   /** `talosctl etcd alarm list` */
@@ -69,6 +71,18 @@ export const TALOSCTL_1_13: Talosctl = {
       ...(lastMessage === "" ? [] : [["LAST HEALTH MESSAGE", lastMessage]]),
       ["EVENTS", `[${state}]: ${event} (2s ago)`],
       ["", "[Starting]: Starting service (1m3s ago)"],
+    ]),
+  services: (node, services) =>
+    table([
+      ["NODE", "SERVICE", "STATE", "HEALTH", "LAST CHANGE", "LAST EVENT"],
+      ...Object.entries(services).map(([name, [state, health, event = ""]]) => [
+        node,
+        name,
+        state,
+        health,
+        "1m3s ago",
+        event,
+      ]),
     ]),
   members: (node, ...members) =>
     members.length === 0 ? "" : table([MEMBERS, ...members.map((member) => memberRow(node, member))]),

@@ -23,6 +23,12 @@ export interface NodesReadyProps {
   readonly cni: string;
   /** How long to wait, in seconds. */
   readonly timeoutSeconds: number;
+  /**
+   * True if a rollout follows, which then waits until the nodes have ended their boot.
+   *
+   * @default false
+   */
+  readonly rolloutFollows?: boolean;
   /** The bootstrap and the servers. */
   readonly dependsOn: readonly ITerraformDependable[];
 }
@@ -56,6 +62,7 @@ export class NodesReady extends Construct {
           zones: zones.length === 0 ? "" : Fn.join("\n", new TerraformLocal(this, "zones", [...zones]).asList),
           talosconfig: props.talosconfigPath,
           seconds: props.timeoutSeconds,
+          rolloutFollows: props.rolloutFollows ?? false,
         }),
       ],
       dependsOn: [...props.dependsOn],

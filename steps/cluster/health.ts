@@ -132,7 +132,10 @@ export const isUp = (cluster: Cluster, node: ClusterNode): Promise<Check> =>
     () => areReady(cluster, [node]),
   );
 
-/** Definition of a healthy node, for all steps. */
+/**
+ * Definition of a healthy node, for all steps. A change also needs `hasBooted`, which is no part of this: a node whose boot has not
+ * ended serves all the same, so it must not be taken for one that is lost already.
+ */
 export const isHealthy = (cluster: Cluster, node: ClusterNode, expected: Expected = {}): Promise<Check> =>
   all(
     () => isUp(cluster, node),

@@ -2,6 +2,7 @@ import { type Answer, type Check, isNo, known, orFail, unknown, type Yes, YES } 
 import { applyName, needOpentofu } from "../guard";
 import { Failure, say } from "../operator";
 import { clock, waitFor } from "../wait";
+import { hasBooted } from "./boot";
 import type { Cluster } from "./cluster";
 import { uncordon } from "./drain";
 import { databaseOn } from "./etcd-database";
@@ -274,8 +275,8 @@ export class Lock {
     const stays = await staysHealthy(this.#cluster, node, entry);
     if (!stays.known) return stays.reason;
     // A member that is being defragmented does not answer, which Talos notices only after a while.
-    const database = entry.isMaintenance === true ? await databaseOn(this.#cluster, node) : stays;
-    return database.known ? undefined : database.reason;
+    const done = await (entry.isMaintenance === true ? databaseOn : hasBooted)(this.#cluster, node);
+    return done.known ? undefined : done.reason;
   }
 
   /** Lets a healthy node that another apply has left take pods again. The entry goes first, which stops a holder that has only paused. */

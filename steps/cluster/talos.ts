@@ -80,6 +80,17 @@ export class Talos {
     return known({ state: value(/^STATE (.*)$/m), health, reason });
   }
 
+  /** All services of a node by name, each with its last event. `talosctl get services` has only those that run. */
+  public async services(address: string): Promise<Answer<ReadonlyMap<string, Service>>> {
+    const answer = await this.call(address, ["service"]);
+    if (!answer.known) return answer;
+    // NODE, SERVICE, STATE, HEALTH, LAST CHANGE, LAST EVENT
+    const rows = [...answer.value.matchAll(/^\S+ +(\S+) +(\w+) +(OK|Fail|\?) +\S* ago +(.*)$/gm)];
+    return known(
+      new Map(rows.map(([, name = "", state = "", health = "", reason = ""]) => [name, { state, health, reason }])),
+    );
+  }
+
   /** Check that a service is running and healthy. */
   public async isHealthy(address: string, name: string): Promise<Check> {
     const answer = await this.service(address, name);

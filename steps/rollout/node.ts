@@ -1,4 +1,5 @@
 import { all, type Check, orFail, YES } from "../answer";
+import { needBooted } from "../cluster/boot";
 import { endCiliumRights } from "../cluster/cilium";
 import { isForced, movePods, uncordon } from "../cluster/drain";
 import { type Expected, isUp, othersHealthy, staysHealthy } from "../cluster/health";
@@ -14,6 +15,7 @@ import { applyConfig, type ConfigChange, missingOf, running, volumesOf, wantedCo
 import type { Pool } from "./pool";
 import { keepRelease, reboot, upgradeTalos } from "./upgrade";
 import type { NodeChange, Rollout, WantedNode } from "./wanted";
+import { isUnmounting } from "./without-volumes";
 
 /**
  * Seconds for which the first nodes of a pool must stay healthy before the next one is touched. Kubernetes misses a kubelet only after
@@ -191,7 +193,7 @@ async function needHealthy({ seconds }: Rollout, { name }: ClusterNode, check: (
   );
 }
 
-/** Completes a change: the node stays healthy, keeps its version of Talos at the next boot, has its volumes, and is uncordoned. */
+/** Completes a change: the node stays healthy, keeps its version of Talos at the next boot, has its volumes, has booted, and is uncordoned. */
 async function finish(rollout: Rollout, change: NodeChange, isCanary: boolean): Promise<void> {
   const { cluster, lock, seconds } = rollout;
   const { node, wanted, expected } = change;
@@ -204,6 +206,8 @@ async function finish(rollout: Rollout, change: NodeChange, isCanary: boolean): 
   );
   // The kubelet does not wait for them.
   await needVolumes(cluster, node, volumesOf(wanted), seconds);
+  // Not earlier: an extension may wait for the new config. A node that only unmounts has not got that yet.
+  if (!isUnmounting(wanted)) await needBooted(cluster, node, seconds);
   orFail(
     await waitFor(60, `${name} to take pods again`, () => uncordon(cluster, node)),
     (reason) => `${name} cannot be uncordoned: ${reason}. Apply again`,
@@ -223,6 +227,7 @@ export async function checkUnchanged(rollout: Rollout, node: ClusterNode, wanted
   // The apply that changed the config may have been killed before this step.
   await endManifests(rollout, node);
   await needVolumes(cluster, node, volumesOf(wanted), seconds);
+  await needBooted(cluster, node, seconds);
 }
 
 /** Cleans up after a change of manifests, which are part of a control plane's config. */

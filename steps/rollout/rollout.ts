@@ -1,4 +1,5 @@
 import { type Answer, isNo, known, orFail } from "../answer";
+import { hasBooted } from "../cluster/boot";
 import { Cluster, type ClusterInput } from "../cluster/cluster";
 import { CORDONED, isForced } from "../cluster/drain";
 import { type Expected, isHealthy, isReady, isUp, runsApiServer } from "../cluster/health";
@@ -151,11 +152,13 @@ async function readNodes(cluster: Cluster): Promise<Answer<Found>> {
   return known({ objects: objects.value, left, expected: new Map(changed.value.map((entry) => [entry.node, entry])) });
 }
 
-/** A node can be Ready without its API server, its pod network or its volumes. */
+/** A node can be Ready without its API server, its pod network, its volumes or the end of its boot. */
 async function isBroken(cluster: Cluster, node: ClusterNode, { objects, expected }: Found): Promise<boolean> {
   const object = objects.get(node.name);
   if (object === undefined || !isReady(object, cluster.podNetwork)) return true;
-  if (expected.has(node.name)) return isNo(await isHealthy(cluster, node, expected.get(node.name)));
+  if (expected.has(node.name)) {
+    return isNo(await isHealthy(cluster, node, expected.get(node.name))) || isNo(await hasBooted(cluster, node));
+  }
   return isControlPlane(node) && isNo(await isUp(cluster, node));
 }
 
