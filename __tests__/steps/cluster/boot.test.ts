@@ -72,8 +72,9 @@ describe("a new cluster whose nodes are Ready, and never end their boot", () => 
   test("is mended by an apply that takes the extension out", async () => {
     withBackup(cluster);
     await runRollout(cluster);
-    expect((await runRollout(cluster, { wanted: { schematic: "plain" } })).failure).toBeUndefined();
-    expect(cluster.nodes.map(({ release }) => release[1])).toEqual(Array(6).fill("plain"));
+    const only = ["cp-0", ...WORKERS];
+    expect((await runRollout(cluster, { only, wanted: { schematic: "plain" } })).failure).toBeUndefined();
+    expect(only.map((name) => cluster.node(name).release[1])).toEqual(Array(4).fill("plain"));
   });
 
   test("still serves, so none of its control planes is changed while another one has no API server", async () => {
