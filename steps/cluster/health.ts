@@ -106,13 +106,19 @@ async function unreadyDaemons(cluster: Cluster, { name }: ClusterNode): Promise<
   );
 }
 
-/** Critical DaemonSets that fail on a node by themselves. On a node that is not Ready all pods do, which says nothing about them. */
+/** Seconds that pods get to start on a node that has just become Ready. */
+const POD_START = 30;
+
+/** Critical DaemonSets that fail on a node by themselves. On a node that is not Ready, or has just returned, all pods do. */
 export async function failingDaemons(cluster: Cluster, node: ClusterNode): Promise<Answer<readonly string[]>> {
   const unready = await unreadyDaemons(cluster, node);
   if (!unready.known || unready.value.length === 0) return unready;
   const missing = await notReady(cluster, [node.name]);
   if (!missing.known) return missing;
-  return missing.value.length > 0 ? known([]) : unready;
+  if (missing.value.length > 0) return known([]);
+  await clock.sleep(POD_START);
+  const later = await unreadyDaemons(cluster, node);
+  return later.known ? known(later.value.filter((name) => unready.value.includes(name))) : later;
 }
 
 async function runsDaemons(cluster: Cluster, node: ClusterNode, excused: readonly string[]): Promise<Check> {

@@ -163,6 +163,14 @@ describe("a change that breaks nodes", () => {
     expect([(await upgrade(...WORKERS)).failure, rebooted()]).toEqual([undefined, WORKERS]);
   });
 
+  test("is noticed on a worker whose pod network was still starting before the change", async () => {
+    cluster.node("w-0").agent = "crashes";
+    cluster.later(8, () => (cluster.node("w-0").agent = "runs"));
+    cluster.after = (node) => (node.agent = "crashes");
+    expect((await upgrade(...WORKERS)).failure).toContain("kube-system/kube-flannel on w-0 is not Ready");
+    expect(rebooted()).toEqual(["w-0"]);
+  });
+
   test("stops at the first worker that is NotReady 50 seconds later", async () => {
     cluster.rendered = CHANGED;
     const touched = noteTouched(cluster, (node) => {
