@@ -141,6 +141,8 @@ export class ClusterStack extends TerraformStack {
     };
     output("api_endpoint", `https://${endpoint.asString}:6443`, "Address of the Kubernetes API");
     output("load_balancer_address", address.asString, "Address of the load balancer");
+    const { ipv6Addresses } = cluster.endpoint;
+    if (ipv6Addresses) output("load_balancer_ipv6_addresses", ipv6Addresses, "IPv6 addresses of the load balancer");
     output(
       "nodes",
       Object.fromEntries(cluster.nodes.map((n) => [n.name, n.address])),

@@ -103,6 +103,12 @@ export interface INodePool {
 export interface IApiEndpoint {
   /** IPv4 addresses that clients use, at least one. Tokens. */
   readonly addresses: readonly string[];
+  /**
+   * IPv6 addresses that clients use, by name only: certificates do not have them. Tokens.
+   *
+   * @default - none
+   */
+  readonly ipv6Addresses?: readonly string[];
   /** IPv4 address for the nodes: in their own network, if the load balancer has an address there. A token. */
   readonly nodeAddress: string;
   /**

@@ -1,5 +1,6 @@
 import { Annotations, Aspects, type IResolvable, type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
+import { familiesOf } from "./config/families";
 import { allPools, fixedAddresses } from "./config/nodes";
 import type { ResolvedClusterConfig } from "./config/cluster";
 import type { MachineType } from "./config/sections/pool";
@@ -22,6 +23,7 @@ import { SecurityGroups } from "./openstack/firewall/groups";
 import { firewallInputs } from "./openstack/firewall/inputs";
 import { NodeImage } from "./openstack/image";
 import { loadBalancer } from "./openstack/load-balancer";
+import { addressFor } from "./openstack/load-balancer/address";
 import { ingressNodes } from "./openstack/load-balancer/ingress";
 import { MadeByKubernetes } from "./openstack/made-by-kubernetes";
 import { nodeNetwork } from "./openstack/network";
@@ -159,6 +161,7 @@ export class TalosCluster extends Construct {
       dns: config.dns,
       name: config.fqdn,
       endpoint: this.endpoint,
+      families: familiesOf(config),
       timeoutSeconds: config.timeouts.dns,
     });
     this.host = dns.host;
@@ -226,7 +229,7 @@ export class TalosCluster extends Construct {
     const bootstrap = new TalosBootstrap(this, "bootstrap", {
       api,
       firstServerId: controlPlanes[0]?.serverId ?? "",
-      loadBalancerAddress: this.endpoint.addresses[0] ?? "",
+      loadBalancerAddress: addressFor(this.endpoint, config.access, "kubernetesApi"),
       talosconfigPath: this.talosconfigPath,
       timeouts: config.timeouts,
       whole,

@@ -80,6 +80,11 @@ export async function awaitNames({ names, addresses, hint, seconds }: NamesInput
       (reason) =>
         `${name} does not resolve to ${wanted} after ${seconds}s: ${reason}. Correct the record if it is wrong. If a resolver still caches an older answer, apply again later; timeouts.dns is the bound`,
     );
+    // Nothing removes a record that was made by hand when the load balancer gives up its family.
+    if (hint === "" || families.length !== 1) continue;
+    const others = listed(await dns.resolve(name, families.includes(4) ? 6 : 4));
+    if (others !== "")
+      say(`warning: ${name} also resolves to ${others}; remove that record unless clients are served there`);
   }
 }
 

@@ -7,6 +7,7 @@ import type { ClusterNode } from "./cluster/nodes";
 import { noteRestore } from "./cluster/revision";
 import { snapshotKind, transferLimit } from "./cluster/snapshot";
 import { needOpentofu } from "./guard";
+import { withPort } from "./load-balancer";
 import { Failure, say } from "./operator";
 import { isInState, NO_STATE } from "./state";
 import { waitFor } from "./wait";
@@ -57,15 +58,14 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
     if (recovery.length > 0) warning = noteRestore(said, input.talosconfig);
   }
   const { loadBalancer, kubernetesApiSeconds: seconds, talosconfig } = input;
-  const serving = await waitFor(seconds, `the Kubernetes API on https://${loadBalancer}:6443`, () =>
-    serves(cluster, first, loadBalancer),
-  );
+  const url = `https://${withPort(loadBalancer, 6443)}`;
+  const serving = await waitFor(seconds, `the Kubernetes API on ${url}`, () => serves(cluster, first, loadBalancer));
   // Also after a timeout: the next apply finds a running etcd, and knows nothing of the restore.
   if (warning !== undefined) say(warning);
   orFail(
     serving,
     (reason) =>
-      `https://${loadBalancer}:6443 does not answer 200 or 401 after ${seconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi is the bound`,
+      `${url} does not answer 200 or 401 after ${seconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi is the bound`,
   );
 }
 

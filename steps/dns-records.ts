@@ -67,7 +67,7 @@ export async function removeRecord({ record, service }: DnsRecordInput): Promise
     const removed = await update(service, deletionsOf(record)).catch((error: unknown) => unknown(messageOf(error)));
     if (!removed.known) {
       say(
-        `warning: the record of ${record.name} is still in zone ${zone} on ${server}: ${removed.reason}; remove it by hand`,
+        `warning: the ${record.type === "AAAA" ? "AAAA " : ""}record of ${record.name} is still in zone ${zone} on ${server}: ${removed.reason}; remove it by hand`,
       );
     }
     return;
@@ -136,7 +136,7 @@ async function whose({ name, type }: RecordInput, { server }: ServiceInput): Pro
       : "";
   };
   const record = await lookUp(name, type);
-  const notes = `${await lookUp(name, "TXT")} ${await lookUp(`a-${name}`, "TXT")}`;
+  const notes = `${await lookUp(name, "TXT")} ${await lookUp(`${type.toLowerCase()}-${name}`, "TXT")}`;
   const note = /heritage=[^"]*/.exec(notes)?.[0];
   return (record === "" ? "" : `: ${record}`) + (note === undefined ? "" : ` (${note})`);
 }

@@ -1,4 +1,5 @@
 import { accessSync, constants, existsSync, symlinkSync } from "node:fs";
+import { isIPv6 } from "node:net";
 import { join, resolve } from "node:path";
 import { type Answer, known, orFail, unknown, type Yes, YES } from "./answer";
 import { workBeside } from "./files";
@@ -8,6 +9,8 @@ import { clock, waitFor } from "./wait";
 
 export interface HaproxyInput {
   readonly host: string;
+  /** IPv6 address of its port, if clients use it. */
+  readonly ipv6Address?: string;
   /** ID of the server, since a new server at the same address has another host key. */
   readonly server: string;
   /** Its address in OpenTofu's state. */
@@ -128,7 +131,7 @@ export async function configureHaproxy(input: HaproxyInput): Promise<void> {
   orFail(await waitFor(seconds, `SSH of the load balancer ${host}`, reachable), (reason) =>
     REFUSED.test(reason)
       ? forKey
-      : `the load balancer ${host} cannot be reached by SSH after ${seconds}s: ${reason}. Check access.ssh, the floating IP and the server's console, then apply again; timeouts.loadBalancer is the bound`,
+      : `the load balancer ${host} cannot be reached by SSH after ${seconds}s: ${reason}. Check access.ssh, ${isIPv6(host) ? "that this machine has IPv6," : "the floating IP"} and the server's console, then apply again; timeouts.loadBalancer is the bound`,
   );
   orFail(
     await waitFor(seconds, "cloud-init of the load balancer", () => isInitialised(server)),
@@ -137,6 +140,20 @@ export async function configureHaproxy(input: HaproxyInput): Promise<void> {
   );
   await load(server, host, haproxy);
   if (keepalived !== undefined) await load(server, host, keepalived, "keepalived", keepalived.address);
+  const { ipv6Address } = input;
+  if (ipv6Address === undefined) return;
+  // HAProxy binds all addresses, so it starts without this one too.
+  orFail(
+    await waitFor(seconds, `the load balancer to have ${ipv6Address}`, () => hasAddress(server, ipv6Address)),
+    (reason) =>
+      `the load balancer ${host} does not serve ${ipv6Address} after ${seconds}s: ${reason}. A server that is older than the address learns it from router advertisements only. Configure it there, or apply again with -replace=${resource}`,
+  );
+}
+
+async function hasAddress(server: Server, address: string): Promise<Yes> {
+  const answer = await server.run(command(["ip", "-o", "-6", "address", "show", "to", address]));
+  if (!answer.known) return answer;
+  return answer.value.includes(address) ? YES : unknown("none of its interfaces has the address");
 }
 
 function isReadable(path: string): boolean {

@@ -1,3 +1,5 @@
+import { createSocket } from "node:dgram";
+import { isIPv4, isIPv6 } from "node:net";
 import { connect } from "node:tls";
 import { orFail, unknown, type Yes, YES } from "./answer";
 import { say } from "./operator";
@@ -32,6 +34,11 @@ export async function awaitLoadBalancer({ addresses, backends, lookAt, seconds }
     );
   }
   for (const address of addresses) {
+    // Many CI runners lack IPv6, and can apply by IPv4.
+    if (isIPv6(address) && addresses.some(isIPv4) && (await routes.lack(address))) {
+      say(`warning: this machine has no route to ${address}; check port ${TALOS_API} there from one with IPv6`);
+      continue;
+    }
     orFail(
       await waitFor(seconds, `the load balancer ${address} to forward the Talos API`, () => agreesOnTls(address)),
       (reason) =>
@@ -39,6 +46,23 @@ export async function awaitLoadBalancer({ addresses, backends, lookAt, seconds }
     );
   }
 }
+
+/** A host with a port, as in a URL. */
+export const withPort = (host: string, port: number): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+
+/** Routes of this machine, replaced in tests. */
+export const routes = {
+  /** True if the kernel says that it has no route to an IPv6 address; no packet is sent. */
+  lack: (address: string): Promise<boolean> =>
+    new Promise((resolve) => {
+      const socket = createSocket("udp6");
+      const end = (error?: NodeJS.ErrnoException) => {
+        socket.close();
+        resolve(["ENETUNREACH", "EHOSTUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"].includes(error?.code ?? ""));
+      };
+      socket.once("error", end).once("connect", end).connect(TALOS_API, address);
+    }),
+};
 
 /** A TLS handshake shows that a control plane answers; more would need a client certificate. */
 const agreesOnTls = (host: string, port = TALOS_API): Promise<Yes> =>
@@ -53,7 +77,7 @@ const agreesOnTls = (host: string, port = TALOS_API): Promise<Yes> =>
     });
     for (const event of ["error", "timeout", "close"]) {
       socket.once(event, () => {
-        end(unknown(`no TLS on ${host}:${port}`));
+        end(unknown(`no TLS on ${withPort(host, port)}`));
       });
     }
   });

@@ -121,3 +121,12 @@ test("addresses of a family that is not wanted are none of the cluster's", async
 test("first prints the records to create by hand", async () => {
   expect((await wait({ hint: "records must have" })).said).toMatch(/^records must have 192\.0\.2\.10\n/);
 });
+
+test("warns of a record of the other family where records are made by hand, since nothing else removes it", async () => {
+  resolver[NAME] = ["192.0.2.10", "2001:db8::1"];
+  expect((await wait()).said).not.toContain("warning");
+  expect(await wait({ hint: "create it" })).toEqual({
+    failure: undefined,
+    said: expect.stringContaining(`warning: ${NAME} also resolves to 2001:db8::1; remove that record`) as string,
+  });
+});

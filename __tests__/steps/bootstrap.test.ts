@@ -430,6 +430,13 @@ describe("while the Kubernetes API does not serve, says where it is stuck:", () 
     );
   });
 
+  test("an IPv6 address is in brackets", async () => {
+    answer = "closed";
+    expect((await run({ loadBalancer: "::ffff:127.0.0.1" })).failure).toContain(
+      "https://[::ffff:127.0.0.1]:6443 does not answer",
+    );
+  });
+
   test("etcd is up, and the API server comes next", async () => {
     cluster.node("cp-0").services.etcd = WELL;
     expect(await failure("closed")).toContain(

@@ -144,6 +144,11 @@ describe("by dynamic updates", () => {
         said: `warning: the record of ${NAME} is still in zone example.org on 192.0.2.53:5353: ; Communication with 192.0.2.53#5353 failed: timed out; remove it by hand\n`,
       });
     });
+
+    test("names the type of an AAAA record that is left, since the A record may stay", async () => {
+      server(() => refusal("update failed: REFUSED", 2));
+      expect((await remove(WILDCARD)).said).toContain(`warning: the AAAA record of ${WILDCARD.name} is still`);
+    });
   });
 });
 

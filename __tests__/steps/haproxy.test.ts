@@ -276,3 +276,27 @@ test("fails when the load balancer refuses the configuration, and says why", asy
     "the load balancer did not take its configuration: haproxy refuses it: [ALERT] : unknown keyword. Correct that on 192.0.2.10, then apply again",
   );
 });
+
+describe("with IPv6", () => {
+  const ADDRESS = "2001:db8::10";
+  const has = { ip: `2: ens3    inet6 ${ADDRESS}/64 scope global\n` };
+
+  test("ssh gets the address without brackets, also behind a jump host", async () => {
+    serve(has);
+    const way = await route({ host: ADDRESS, ipv6Address: ADDRESS, bastion: BASTION });
+    expect(way.map(({ host }) => host)).toEqual([ADDRESS, BASTION.host]);
+    expect(way[1]?.options["-W"]).toBe(`[${ADDRESS}]:22`);
+  });
+
+  test("the step is done when the server has the address of its port", async () => {
+    serve(has);
+    expect(await push({ ipv6Address: ADDRESS })).toMatchObject({ failure: undefined });
+    expect(calls.at(-1)?.args.at(-1)).toBe(`ip -o -6 address show to ${ADDRESS}`);
+  });
+
+  test("the step fails if the server never takes it", async () => {
+    expect((await push({ ipv6Address: ADDRESS })).failure).toMatch(
+      /does not serve 2001:db8::10 after 120s: none of its interfaces has the address\..* -replace=openstack_compute_instance_v2\.lb$/,
+    );
+  });
+});

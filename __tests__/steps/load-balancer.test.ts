@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:net";
 import tls from "node:tls";
-import { awaitLoadBalancer, type LoadBalancerInput } from "../../steps/load-balancer";
+import { awaitLoadBalancer, type LoadBalancerInput, routes } from "../../steps/load-balancer";
 import { PKI } from "../support/logins/cloud";
 import { Operator } from "../support/operator";
 
@@ -80,4 +80,25 @@ test.each([
   expect((await run()).failure).toBe(
     "the load balancer 192.0.2.20 does not forward port 50000 after 4s: no TLS on 192.0.2.20:50000. Check its backends, then apply again; timeouts.loadBalancer is the bound",
   );
+});
+
+describe("an IPv6 address", () => {
+  const addresses = ["192.0.2.20", "2001:db8::20"];
+  beforeEach(async () => {
+    servers["2001:db8::20"] = await listening(createServer((socket) => socket.destroy()));
+  });
+
+  test("must answer too", async () => {
+    jest.spyOn(routes, "lack").mockResolvedValue(false);
+    expect((await run({ addresses })).failure).toContain("no TLS on [2001:db8::20]:50000");
+  });
+
+  test("causes a warning on a machine without IPv6, unless there is no other address", async () => {
+    jest.spyOn(routes, "lack").mockResolvedValue(true);
+    expect(await run({ addresses })).toEqual({
+      failure: undefined,
+      said: expect.stringContaining("warning: this machine has no route to 2001:db8::20") as string,
+    });
+    expect((await run({ addresses: ["2001:db8::20"] })).failure).toContain("does not forward");
+  });
 });

@@ -70,6 +70,11 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
   },
   "load balancers that share an address": { loadBalancer: loadBalancer({ count: 3, floatingIpPool: "public" }) },
   "load balancers with an address each": { loadBalancer: loadBalancer({ count: 2, virtualAddress: false }) },
+  "load balancers with IPv6": {
+    loadBalancer: loadBalancer({ count: 2, virtualAddress: false, ipv6: true, ingress: { pool: "general" } }),
+    access: { kubernetesApi: ["2001:db8:1::/48"], talosApi: ["198.51.100.0/24", "2001:db8:1::/48"], ingress: ["::/0"] },
+    dns: { kind: "designate", wildcard: "apps" },
+  },
   "a load balancer of an image by id": {
     loadBalancer: loadBalancer({ image: "5f1c2d3e-0000-4000-8000-0123456789ab" }),
   },

@@ -670,6 +670,12 @@ export type LoadBalancerSection = {
    */
   readonly network?: string;
   /**
+   * Serve the IPv6 networks of access too, with AAAA records. Its network must have both families; nodes keep to IPv4.
+   *
+   * @default - false
+   */
+  readonly ipv6?: boolean;
+  /**
    * External network for its floating IP, by name or ID.
    *
    * @default - that of network.create; otherwise no floating IP
@@ -799,12 +805,12 @@ export type LoadBalancerSection = {
 } | {
   /** Your own load balancer, which forwards the ports by TCP. The apply prints the backends and waits for it. */
   readonly kind: "external";
-  /** Addresses for clients. */
+  /** Addresses for clients, at least one of IPv4. */
   readonly addresses: readonly string[];
   /**
    * Address for the nodes.
    *
-   * @default - the first of addresses
+   * @default - the first IPv4 one of addresses
    */
   readonly nodeAddress?: string;
   /** Networks from which the load balancer connects to the nodes. */
@@ -1040,7 +1046,7 @@ export interface AccessSection {
    */
   readonly monitoring?: boolean;
   /**
-   * Accept 0.0.0.0/0 for the APIs, SSH, node ports and rules.
+   * Accept 0.0.0.0/0 and ::/0 for the APIs, SSH, node ports and rules.
    *
    * @default false
    */

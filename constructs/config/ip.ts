@@ -10,6 +10,20 @@ export const familyOf = (address: string): Family => (address.includes(":") ? 6 
 /** True for a single IPv4 address without a prefix. */
 export const isAddress4 = (text: string): boolean => !text.includes("/") && Address4.isValid(text);
 
+/** True for an IPv6 address or network; false for other text, such as a token. */
+export const isIpv6 = (text: string): boolean => familyOf(text) === 6 && Address6.isValid(text);
+
+/** True for an IPv4 address or network, and for a token in its place. */
+export const isIpv4 = (text: string): boolean => !isIpv6(text);
+
+/** An address or network as Neutron and resolvers write it (RFC 5952), with its host bits. */
+export const canonical = (text: string): string =>
+  isIpv6(text) ? text.replace(/^[^/]+/, new Address6(text).correctForm()) : text;
+
+/** Network of a single address: `/32` or `/128`; undefined for other text. */
+export const hostNetwork = (text: string): string | undefined =>
+  isAddress4(text) ? `${text}/32` : isIpv6(text) && !text.includes("/") ? `${text}/128` : undefined;
+
 /** Prefix length of a network. */
 export const prefixOf = (cidr: string): number => parse(cidr).subnetMask;
 
@@ -24,6 +38,19 @@ export const isWithin = (cidr: string, outer: string): boolean => parse(cidr).is
 
 /** True if two networks share an address; one of them then contains the other. */
 export const overlap = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b, a);
+
+/** Networks behind NAT: RFC 1918, RFC 6598. */
+const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"];
+
+/** Addresses of these networks as a regular expression, for those that only OpenTofu knows. */
+export const PRIVATE_ADDRESS =
+  "^(10|172[.](1[6-9]|2[0-9]|3[01])|192[.]168|100[.](6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7]))[.]";
+
+/** True for a private IPv4 address or network. */
+export const isPrivate = (cidr: string): boolean => PRIVATE.some((network) => isWithin(cidr, network));
+
+/** True for a network with some private IPv4 addresses. */
+export const overlapsPrivate = (cidr: string): boolean => PRIVATE.some((network) => overlap(cidr, network));
 
 /** Networks reserved for documentation, as in the cluster file of a fresh clone: RFC 5737, RFC 3849. */
 const DOCUMENTATION = ["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "2001:db8::/32"];

@@ -27,11 +27,30 @@ export const domainName = z
   )
   .max(253, "must be at most 253 characters");
 
+const NETWORK_4 = "must be an IPv4 network in CIDR notation, for example 192.0.2.0/24";
+const NETWORK_6 = "must be an IPv6 network in CIDR notation, for example 2001:db8:1::/48";
+const ADDRESS_4 = "must be an IPv4 address, for example 192.0.2.10";
+const ADDRESS_6 = "must be an IPv6 address, for example 2001:db8::10";
+
 /** An IPv4 network in CIDR notation; its host bits are checked by a rule. */
-export const cidr = z.cidrv4("must be an IPv4 network in CIDR notation, for example 192.0.2.0/24");
+export const cidr = z.cidrv4(NETWORK_4);
 
 /** An IPv4 address. */
-export const ipv4 = z.ipv4("must be an IPv4 address, for example 192.0.2.10");
+export const ipv4 = z.ipv4(ADDRESS_4);
+
+/** Text of either family; the error is about the family that it looks like. */
+function eitherFamily(title: string, patterns: readonly RegExp[], ofIpv4: string, ofIpv6: string) {
+  const error = ({ input }: { readonly input?: unknown }) =>
+    typeof input === "string" && input.includes(":") ? ofIpv6 : ofIpv4;
+  const pattern = new RegExp(patterns.map(({ source }) => source).join("|"));
+  return z.string({ error }).regex(pattern, { error }).meta({ title });
+}
+
+/** An IPv4 or IPv6 network in CIDR notation; its host bits are checked by a rule. */
+export const ipNetwork = eitherFamily("IP network", [z.regexes.cidrv4, z.regexes.cidrv6], NETWORK_4, NETWORK_6);
+
+/** An IPv4 or IPv6 address. */
+export const ipAddress = eitherFamily("IP address", [z.regexes.ipv4, z.regexes.ipv6], ADDRESS_4, ADDRESS_6);
 
 /** Timeout in seconds. */
 export const seconds = z

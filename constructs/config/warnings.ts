@@ -2,6 +2,7 @@ import { below } from "./check";
 import { ALL_SECTIONS, type ResolvedClusterConfig, type StackSettings } from "./cluster";
 import { isWithin } from "./ip";
 import { formatPath } from "./reader/key-path";
+import { ipv6Warnings } from "./rules/ipv6";
 import { etcdCaWarnings } from "./rules/machine-config";
 import { gateWarnings, imageWarnings, initializationWarnings, rangeWarnings } from "./rules/patch-kubernetes";
 import { secretWarnings } from "./rules/patch-secrets";
@@ -26,6 +27,7 @@ export const configWarnings = (config: ResolvedClusterConfig): string[] => [
   ...nowhereToRun(config),
   ...namesBeforeCluster(config),
   ...unusedDomain(config),
+  ...ipv6Warnings(config),
   ...withoutBackends(config),
   ...announcedByOthers(config),
   ...readableConfigs(config),

@@ -1,12 +1,14 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
+import type { Families, NameFamilies } from "../config/families";
+import { canonical, isIpv4, isIpv6 } from "../config/ip";
 import type { ResolvedDns } from "../config/sections/dns";
 import type { IApiEndpoint, KnownResources } from "../contracts";
 import { command } from "./command";
 import { designate } from "./designate";
 import { external } from "./external";
 import { dnsGate } from "./gate";
-import { type DnsKind, recordsOf } from "./kind";
+import { type DnsKind, type NameAddresses, recordsOf } from "./kind";
 import { none } from "./none";
 import { rfc2136 } from "./rfc2136";
 
@@ -22,6 +24,12 @@ export interface ClusterDnsProps {
   readonly name: string;
   /** Addresses of the API. */
   readonly endpoint: IApiEndpoint;
+  /**
+   * Families of the addresses that the names get.
+   *
+   * @default - all that the endpoint has
+   */
+  readonly families?: NameFamilies;
   /** How long to wait for the names to resolve, in seconds. */
   readonly timeoutSeconds: number;
 }
@@ -44,12 +52,13 @@ export class ClusterDns extends Construct {
 
   public constructor(scope: Construct, id: string, props: ClusterDnsProps) {
     super(scope, id);
-    const { dns, name, endpoint, timeoutSeconds } = props;
+    const { dns, name, endpoint, families, timeoutSeconds } = props;
     const { addresses } = endpoint;
+    const named = { api: addressesOf(endpoint, families?.api), wildcard: addressesOf(endpoint, families?.wildcard) };
     // The table has the settings type of each kind, but TypeScript loses it in a look-up.
     const make = KINDS[dns.kind] as DnsKind<ResolvedDns>;
-    const made = make(this, dns, recordsOf(dns, addresses));
-    const waits = dns.hasName ? dnsGate(this, { ...made, dns, name, addresses, timeoutSeconds }) : undefined;
+    const made = make(this, dns, recordsOf(dns, named));
+    const waits = dns.hasName ? dnsGate(this, { ...made, dns, name, ...named, timeoutSeconds }) : undefined;
     this.host = dns.hasName ? name : (addresses[0] ?? "");
     const { nodeAddress, otherNodeAddresses = [] } = endpoint;
     this.nodeHost = dns.hasName ? name : nodeAddress;
@@ -60,3 +69,12 @@ export class ClusterDns extends Construct {
     this.known = waits === undefined ? {} : { a_records: waits };
   }
 }
+
+/** Addresses of an endpoint in these families. `DnsName` has always taken literal IPv6 addresses among the others. */
+const addressesOf = (
+  { addresses, ipv6Addresses = [] }: IApiEndpoint,
+  { ipv4, ipv6 }: Families = { ipv4: true, ipv6: true },
+): NameAddresses => ({
+  ipv4: ipv4 ? addresses.filter(isIpv4) : [],
+  ipv6: ipv6 ? [...addresses.filter(isIpv6), ...ipv6Addresses.map(canonical)] : [],
+});

@@ -1,4 +1,3 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import type { ResolvedDns } from "../config/sections/dns";
 import type { IDnsRecords } from "../contracts";
@@ -22,16 +21,21 @@ export interface DnsRecord {
  */
 export type DnsKind<Settings> = (scope: Construct, settings: Settings, records: readonly DnsRecord[]) => IDnsRecords;
 
-/** Tokens are IPv4 addresses, since no resource here has others. */
-const isIpv6 = (address: string): boolean => !Token.isUnresolved(address) && address.includes(":");
+/** Addresses of a name by family; may be tokens. */
+export interface NameAddresses {
+  readonly ipv4: readonly string[];
+  readonly ipv6: readonly string[];
+}
+
+/** Addresses of the names of the APIs, and of the wildcard. */
+export type ClusterAddresses = Readonly<Record<"api" | "wildcard", NameAddresses>>;
 
 /** Records that this program creates for a cluster with these addresses. */
-export function recordsOf({ made }: Pick<ResolvedDns, "made">, addresses: readonly string[]): DnsRecord[] {
-  const ipv4 = addresses.filter((address) => !isIpv6(address));
-  const ipv6 = addresses.filter(isIpv6);
+export function recordsOf({ made }: Pick<ResolvedDns, "made">, { api, wildcard }: ClusterAddresses): DnsRecord[] {
   return made
     .flatMap((name, index): DnsRecord[] => {
       const id = index === 0 ? "record" : name.startsWith("*.") ? "wildcard" : `name-${name}`;
+      const { ipv4, ipv6 } = id === "wildcard" ? wildcard : api;
       return [
         { id, name, type: "A", addresses: ipv4 },
         { id: `ipv6-${id}`, name, type: "AAAA", addresses: ipv6 },

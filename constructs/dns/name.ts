@@ -10,6 +10,12 @@ export interface DnsNameProps {
   readonly name: string;
   /** IPv4 addresses of the name; may be tokens. */
   readonly addresses: readonly string[];
+  /**
+   * IPv6 addresses of the name; may be tokens.
+   *
+   * @default - none
+   */
+  readonly ipv6Addresses?: readonly string[] | undefined;
   /** Kind that creates the record: the keys of `dns` in a cluster file. */
   readonly dns: ClusterFile["dns"];
   /**
@@ -28,11 +34,11 @@ export class DnsName extends Construct {
   /** @throws ConfigError with every problem of `dns`. */
   public constructor(scope: Construct, id: string, props: DnsNameProps) {
     super(scope, id);
-    const { name, addresses, timeoutSeconds = 600 } = props;
+    const { name, addresses, ipv6Addresses = [], timeoutSeconds = 600 } = props;
     const made = new ClusterDns(this, "dns", {
       dns: parseAlone("dns", dns, props.dns, contextAlone(name)),
       name,
-      endpoint: { addresses, nodeAddress: addresses[0] ?? "" },
+      endpoint: { addresses, ipv6Addresses, nodeAddress: addresses[0] ?? "" },
       timeoutSeconds,
     });
     this.done = made.done;

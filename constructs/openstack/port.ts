@@ -32,3 +32,23 @@ export const ipv4Of = (port: NetworkingPortV2): string =>
  * For commands that read a synthesized stack and need the address before OpenTofu knows it.
  */
 export const IPV4_OF = /\$\{\[for ip in ([\w-]+\.[\w-]+)\.(\w+) : ip if length\(regexall\(":", ip\)\) == 0\]\[0\]\}/g;
+
+const ipv6In = (port: string): string => `[for ip in ${port}.all_fixed_ips : ip if length(regexall(":", ip)) > 0]`;
+
+/**
+ * The IPv6 address of a port, as an expression. Of several it is the first in sorted order, where global ones precede local ones.
+ *
+ * It is empty if there is none: `HAS_IPV6` refuses that, except in a destroy, which must go on.
+ */
+export const ipv6Of = (port: NetworkingPortV2): string => `\${concat(sort(${ipv6In(port.fqn)}), [""])[0]}`;
+
+/** Matches expressions of `ipv6Of`, like `IPV4_OF`. */
+export const IPV6_OF =
+  /\$\{concat\(sort\(\[for ip in ([\w-]+\.[\w-]+)\.(\w+) : ip if length\(regexall\(":", ip\)\) > 0\]\), \[""\]\)\[0\]\}/g;
+
+/** Postcondition of a port that needs an IPv6 address. */
+export const HAS_IPV6 = {
+  condition: `\${length(${ipv6In("self")}) > 0}`,
+  errorMessage:
+    'port ${self.name} has no IPv6 address, which loadBalancer.ipv6 needs. If network ${self.network_id} has no IPv6 subnet, add one or remove the key. A subnet without SLAAC gives no address to an older port, or to one of network.subnet: run "openstack port set --fixed-ip subnet=IPV6_SUBNET ${self.id}", then apply again',
+};

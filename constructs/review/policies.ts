@@ -83,24 +83,29 @@ function includes(port: string, api: number): boolean {
   return first === undefined || (api >= Number(first) && api <= Number(last));
 }
 
+const GONE: readonly string[] = ["destroy", "replace"];
+
 /** A DNS record is removed. */
 const records: Policy = {
   id: "records",
-  remedy: "set dns back",
+  remedy: "set dns back, or the networks of access that the record is for",
   *check({ changes }) {
     for (const change of changes) {
-      const name = recordOf(change);
-      if (name === "" || (change.action !== "destroy" && change.action !== "replace")) continue;
-      yield { about: name, text: change.action === "destroy" ? "removed" : "removed, and created again" };
+      const [name, type] = recordOf(change);
+      if (name === "" || !GONE.includes(change.action)) continue;
+      const what = change.action === "destroy" ? "removed" : "removed, and created again";
+      // A name may lose one family, and keep the other.
+      const stays = changes.some((other) => recordOf(other)[0] === name && !GONE.includes(other.action));
+      yield { about: name, text: stays ? `its ${type} record is ${what}` : what };
     }
   },
 };
 
-/** Name of a DNS record, in Designate or created by a step; empty for other resources. */
-function recordOf({ type, before }: PlannedChange): string {
-  if (type === "openstack_dns_recordset_v2") return textOf(before["name"]).replace(/\.$/, "");
+/** Name and type of a DNS record, in Designate or created by a step; empty for other resources. */
+function recordOf({ type, before }: PlannedChange): readonly [name: string, type: string] {
+  if (type === "openstack_dns_recordset_v2") return [textOf(before["name"]).replace(/\.$/, ""), textOf(before["type"])];
   const input = mappingOf(before["input"]);
-  return type === "terraform_data" && "ZONE" in input ? textOf(input["NAME"]) : "";
+  return type === "terraform_data" && "ZONE" in input ? [textOf(input["NAME"]), textOf(input["TYPE"])] : ["", ""];
 }
 
 /** A secret is in the plan, or in the JSON of its stack. */

@@ -1,13 +1,13 @@
 import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import { KnownAttributes } from "../../../bin/lib/adopt/known-attributes";
-import { ipv4Of } from "../../../constructs/openstack/port";
+import { ipv4Of, ipv6Of } from "../../../constructs/openstack/port";
 import { nameOf, resolve, synth } from "../../support/synth";
 
 /** The address of a port as the constructs write it, and the port's own address in the stack. */
-function portAddress(): { expression: string; address: string } {
+function portAddress(of = ipv4Of): { expression: string; address: string } {
   let expression = "";
   const json = synth((stack) => {
-    expression = String(resolve(stack, ipv4Of(new NetworkingPortV2(stack, "port", { networkId: "net" }))));
+    expression = String(resolve(stack, of(new NetworkingPortV2(stack, "port", { networkId: "net" }))));
   });
   return { expression, address: `openstack_networking_port_v2.${nameOf(json, "openstack_networking_port_v2")}` };
 }
@@ -18,4 +18,16 @@ test("knows the address that the constructs take of a port, the IPv4 one whereve
   expect(known.resolve(expression)).toBeUndefined();
   known.add(address, "openstack_networking_port_v2", { id: "port", all_fixed_ips: ["2001:db8::9", "10.0.0.9"] });
   expect(known.resolve(`${expression}/32`)).toBe("10.0.0.9/32");
+});
+
+test("knows the IPv6 address of a port, the global one of several", () => {
+  const { expression, address } = portAddress(ipv6Of);
+  const known = new KnownAttributes(undefined);
+  known.add(address, "openstack_networking_port_v2", { id: "port", all_fixed_ips: ["10.0.0.9"] });
+  expect(known.resolve(expression)).toBeUndefined();
+  known.add(address, "openstack_networking_port_v2", {
+    id: "port",
+    all_fixed_ips: ["fd00::9", "10.0.0.9", "2001:db8::9"],
+  });
+  expect(known.resolve(expression)).toBe("2001:db8::9");
 });

@@ -80,3 +80,12 @@ describe.each(DIAGRAMS)("%s", (_, diagram) => {
     expect(texts.filter((text) => strokesOf(drawing).some((stroke) => !isApart(text, stroke)))).toEqual([]);
   });
 });
+
+test("an IPv6 network is shown whole", () => {
+  const network = "2001:db8:1234:5678:9abc:def0:1234:5678/128";
+  const access = { kubernetesApi: [network], talosApi: [network] };
+  const drawing = drawingOf(diagramOf(fileWith({ loadBalancer: loadBalancer({ ipv6: true }), access })));
+  expect(drawing.lines.flatMap(({ spans }) => spans.map(({ text }) => text))).toEqual(
+    expect.arrayContaining([network, "6443 kubernetes-api"].map((text) => expect.stringContaining(text) as string)),
+  );
+});

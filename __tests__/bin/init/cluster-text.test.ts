@@ -109,3 +109,10 @@ test("no name of a cloud becomes anything but a text", () => {
   const keyPairs = [name];
   expect(fileOf({}, { ...cloud, keyPairs }).loadBalancer).toMatchObject({ keyPair: name });
 });
+
+test("IPv6 among the networks of access turns it on at HAProxy", () => {
+  const { access, loadBalancer } = fileOf({ network: "shared", access: "198.18.0.7, 2001:db8::7, 2001:db8:1::/48" });
+  expect(access.talosApi).toEqual(["198.18.0.7/32", "2001:db8::7/128", "2001:db8:1::/48"]);
+  expect(loadBalancer).toMatchObject({ ipv6: true });
+  expect(() => loadText(textOf({ network: "shared", access: "2001:db8::7" }), "cluster.yaml")).not.toThrow();
+});

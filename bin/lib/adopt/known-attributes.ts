@@ -1,4 +1,5 @@
-import { IPV4_OF } from "../../../constructs/openstack/port";
+import { isIpv4, isIpv6 } from "../../../constructs/config/ip";
+import { IPV4_OF, IPV6_OF } from "../../../constructs/openstack/port";
 import { addressOf, type Json, type JsonObject, type State } from "../tofu/stack";
 
 const REFERENCE = /\$\{((?:data\.)?[\w-]+\.[\w-]+)((?:\.[\w-]+|\[\d+\])+)\}/g;
@@ -63,11 +64,17 @@ export class KnownAttributes {
   }
 
   private resolveText(text: string): string | undefined {
-    const addressed = text.replaceAll(IPV4_OF, (expression, address: string, attribute: string) => {
-      const list = this.attributes.get(address)?.[attribute] ?? [];
-      const found = (list as readonly Json[]).find((ip) => typeof ip === "string" && !ip.includes(":"));
-      return typeof found === "string" ? found : expression;
-    });
+    const ofPort = (pick: (ips: string[]) => string | undefined) => (expression: string, port: string, list: string) =>
+      pick(texts(this.attributes.get(port)?.[list] ?? [])) ?? expression;
+    const addressed = text
+      .replaceAll(
+        IPV4_OF,
+        ofPort((ips) => ips.find(isIpv4)),
+      )
+      .replaceAll(
+        IPV6_OF,
+        ofPort((ips) => ips.sort().find(isIpv6)),
+      );
     const resolved = addressed.replaceAll(REFERENCE, (expression, address: string, path: string) => {
       const found = at(this.attributes.get(address), path.match(/[\w-]+/g) ?? []);
       return typeof found === "string" ? found : expression;

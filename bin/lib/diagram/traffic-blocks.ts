@@ -1,8 +1,10 @@
 /** Tables of the allowed traffic. */
+import { isIpv6 } from "../../../constructs/config/ip";
 import type { GroupName } from "../../../constructs/openstack/firewall/rules";
 import { beside, type Block, boxed, column, paragraph } from "./block";
 import type { Diagram } from "./diagram";
 import { factSpans, signed } from "./spans";
+import { textWidth } from "./text";
 import { GROUP_WORDS, type Traffic } from "./traffic";
 
 /** Names of the boxes with outside networks; pools cannot have these names. */
@@ -31,6 +33,13 @@ const TITLES: Readonly<Record<GroupName, string>> = {
   workers: "Workers let in",
 };
 
+/** IPv6 networks are long, and often differ at their ends only. */
+const senderWidth = (traffic: readonly Traffic[]): number =>
+  Math.max(
+    150,
+    ...traffic.map(({ who, change }) => (isIpv6(who) ? textWidth(signed(who, "plain", change), 13) + 10 : 0)),
+  );
+
 const letIn = (name: string, traffic: readonly Traffic[]): Block =>
   boxed(
     { look: "outside", name },
@@ -40,7 +49,7 @@ const letIn = (name: string, traffic: readonly Traffic[]): Block =>
       ...[...new Set(traffic.map(({ to }) => to))].map((group) =>
         table(
           TITLES[group],
-          150,
+          senderWidth(traffic),
           traffic.filter(({ to }) => to === group).map((one) => [one.who, one]),
         ),
       ),

@@ -1,4 +1,4 @@
-import { isIPv4 } from "node:net";
+import { hostNetwork, isIpv6 } from "../../../constructs/config/ip";
 import { NEW_CLUSTERS } from "../../../constructs/config/releases";
 import { isUuid } from "../../../constructs/config/texts";
 import { inline } from "../cluster/edited-text";
@@ -98,6 +98,7 @@ function balancerLines(answers: Answers, offer: Offer): readonly string[] {
     `  image: ${inline(image)}`,
     ...(systemOf(image) === "ubuntu" ? ["  sshUser: ubuntu"] : []),
     `  keyPair: ${inline(keyPair)} # put its private key into the SSH agent, or add sshPrivateKeyFile`,
+    ...(networksIn(answers.access).some(isIpv6) ? ["  ipv6: true # for the IPv6 networks of access"] : []),
     ...address,
   ];
 }
@@ -138,10 +139,12 @@ function poolLines(answers: Answers, offer: Offer): readonly (readonly string[])
 /** Converts a numeric text to a number; the schema refuses anything else. */
 const number = (text: string): string => inline(/^\d+$/.test(text) ? Number(text) : text);
 
+/** Networks of an answer. A single address is accepted too, as services such as ifconfig.me return it. */
+const networksIn = (access: string): readonly string[] =>
+  access.split(/[\s,]+/).flatMap((text) => (text === "" ? [] : (hostNetwork(text) ?? text)));
+
 function accessLines({ access }: Answers): readonly string[] {
-  const networks = access.split(/[\s,]+/).filter((text) => text !== "");
-  // A single address is accepted too, as services such as ifconfig.me return it.
-  const list = listOf(networks.map((text) => (isIPv4(text) ? `${text}/32` : text)).join());
+  const list = listOf(networksIn(access).join());
   return [
     `access: # who may use the APIs${access === NOBODY ? "; replace this documentation network with yours" : ""}`,
     `  kubernetesApi: ${list}`,

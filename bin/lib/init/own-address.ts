@@ -1,11 +1,6 @@
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
-import { isWithin, reservedIn } from "../../../constructs/config/ip";
-
-/** Networks behind NAT: RFC 1918, RFC 6598. */
-const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"];
-
-const isPrivate = (address: string): boolean => PRIVATE.some((network) => isWithin(`${address}/32`, network));
+import { isPrivate, reservedIn } from "../../../constructs/config/ip";
 
 /**
  * Address of this machine from the cloud's point of view, in CIDR notation; undefined behind NAT, where only an outside server could

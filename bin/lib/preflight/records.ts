@@ -1,13 +1,14 @@
 import { lookup, Resolver } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
+import { familiesOf } from "../../../constructs/config/families";
 import { some } from "../cli/format";
 import type { Change } from "../cluster/change";
 import { type Trouble, verdict } from "../cluster/trouble";
 import type { OpenStack } from "../../../steps/openstack/client";
 import type { JsonObject } from "../tofu/stack";
 import type { CheckContext, Check, CloudCheck } from "./check";
-import { literal, ofType } from "./wanted";
+import { distinct, literal, ofType } from "./wanted";
 
 interface Zone {
   readonly id: string;
@@ -15,6 +16,7 @@ interface Zone {
   readonly status: string;
 }
 interface Recordset {
+  readonly id: string;
   readonly name: string;
   readonly type: string;
   readonly records: readonly string[];
@@ -30,9 +32,6 @@ interface Limits {
 }
 
 const allowed = (limit = -1): number => (limit < 0 ? Infinity : limit);
-
-/** Types of records that exclude an A record of the same name. */
-const IN_THE_WAY = ["A", "CNAME"];
 
 const taken = (name: string, what: string, removal: string): Trouble => ({
   text: `${name} is taken: ${what}, which the state of this cluster does not have`,
@@ -54,9 +53,10 @@ export const designateCheck: CloudCheck = {
       return [{ text: `the project has no zone ${withoutDot(wanted)}`, remedy, changes: zoneOf(`${fqdn}.`, zones) }];
     }
     const records = ofType(missing, "openstack_dns_recordset_v2");
-    const names = records.flatMap(({ name }) => literal(name) ?? []);
+    const names = distinct(records.flatMap(({ name }) => literal(name) ?? []));
+    const typesOf = (name: string) => records.filter((one) => one["name"] === name).map(({ type }) => literal(type));
     const troubles = await Promise.all([
-      ...names.map((name) => nameTrouble(name, zone, zones, cloud)),
+      ...names.map((name) => nameTrouble(name, typesOf(name), zone, zones, cloud)),
       ...(records.length > 0 ? [limitTroubles(records, cloud)] : []),
     ]);
     if (zone.status === "ERROR") {
@@ -109,8 +109,10 @@ async function limitTroubles(records: readonly JsonObject[], cloud: OpenStack): 
   ];
 }
 
+/** Problems of a name that gets new records of these types; one of another type may be the cluster's own. */
 async function nameTrouble(
   name: string,
+  types: readonly (string | undefined)[],
   zone: Zone,
   zones: readonly Zone[],
   cloud: OpenStack,
@@ -123,10 +125,16 @@ async function nameTrouble(
   const path = `/v2/zones/${zone.id}/recordsets?name=${encodeURIComponent(name)}`;
   const found = await cloud.list<Recordset>("dns", path, "recordsets");
   return found
-    .filter((record) => record.name === name && IN_THE_WAY.includes(record.type))
-    .map(({ type, records }) =>
-      taken(withoutDot(name), `${type} ${records.join(" ")}`, `openstack recordset delete ${zone.name} ${name}`),
-    );
+    .filter((record) => record.name === name && [...types, "CNAME"].includes(record.type))
+    .map(({ id, type, records }) => {
+      // The client refuses a name that several record sets have.
+      const which = found.length > 1 ? id : name;
+      return taken(
+        withoutDot(name),
+        `${type} ${records.join(" ")}`,
+        `openstack recordset delete ${zone.name} ${which}`,
+      );
+    });
 }
 
 /** Changes that set the zone of a name to its closest parent zone; none if there is no such zone. */
@@ -145,7 +153,8 @@ const SECONDS = 5;
 export const nameServerCheck: Check = {
   name: "DNS",
   needed: ({ config }) => config.dns.kind === "rfc2136",
-  ask: async ({ config: { dns, fqdn }, servers, missing }: CheckContext) => {
+  ask: async ({ config, servers, missing }: CheckContext) => {
+    const { dns, fqdn } = config;
     if (dns.kind !== "rfc2136") return "";
     const troubles: Trouble[] = [];
     if (dns.keyFile !== undefined && !existsSync(dns.keyFile)) {
@@ -160,8 +169,14 @@ export const nameServerCheck: Check = {
       return [...troubles, { text, remedy: "correct dns.server or dns.zone, or open port 53 there for this machine" }];
     }
     const isNew = serversAreNew(servers.length, missing);
-    const addresses = isNew ? await resolver.resolve4(fqdn).catch(() => []) : [];
-    if (addresses.length > 0) troubles.push(taken(fqdn, `A ${addresses.join(" ")}`, "remove the record with nsupdate"));
+    const { ipv4, ipv6 } = familiesOf(config).api;
+    const found = {
+      A: isNew && ipv4 ? await resolver.resolve4(fqdn).catch(() => []) : [],
+      AAAA: isNew && ipv6 ? await resolver.resolve6(fqdn).catch(() => []) : [],
+    };
+    for (const [type, addresses] of Object.entries(found).filter(([, { length }]) => length > 0)) {
+      troubles.push(taken(fqdn, `${type} ${addresses.join(" ")}`, "remove the record with nsupdate"));
+    }
     return verdict(troubles, `zone ${dns.zone} at ${dns.server}`);
   },
 };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isAddress4 } from "../ip";
+import { familyOf, hostNetwork } from "../ip";
 import type { Finding } from "./errors";
 import { isMapping, type KeyPath, valueAt } from "./key-path";
 import { didYouMean, nearest } from "./nearest";
@@ -94,8 +94,10 @@ const allowedBy = (schema: unknown): readonly string[] =>
 
 function advice(issue: z.core.$ZodIssue, value: unknown): string {
   if (value === null) return "; give it a value or remove the key";
-  if (issue.code === "invalid_format" && issue.path[0] === "access" && typeof value === "string" && isAddress4(value)) {
-    return `; for one address ${value}/32`;
+  if (issue.code === "invalid_format" && issue.path[0] === "access" && typeof value === "string") {
+    const network = hostNetwork(value);
+    // The lists of the nodes take IPv4 only.
+    if (network !== undefined && issue.message.includes(`IPv${familyOf(value)}`)) return `; for one address ${network}`;
   }
   if (issue.code === "invalid_type" && issue.expected === "record" && Array.isArray(value)) return asMapping(value);
   const scalar = typeof value === "number" || typeof value === "boolean";

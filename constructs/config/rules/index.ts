@@ -1,3 +1,4 @@
+import { IPV6_RULES } from "./ipv6";
 import { LOAD_BALANCER_RULES } from "./load-balancer";
 import { OWNED_RULES } from "./machine-config";
 import { NAME_RULES } from "./names";
@@ -20,6 +21,7 @@ export const RULES: readonly Rule[] = [
   ...VERSION_RULES,
   ...NETWORK_RULES,
   ...LOAD_BALANCER_RULES,
+  ...IPV6_RULES,
   ...SERVICE_ADDRESS_RULES,
   ...PATCH_RULES,
   patchValue,

@@ -1,6 +1,6 @@
 /** Rules about address ranges: valid, separate, and large enough. */
 import type { ResolvedClusterConfig } from "../cluster";
-import { networkOf, overlap, prefixOf, reservedIn, sizeOf } from "../ip";
+import { familyOf, networkOf, overlap, prefixOf, reservedIn, sizeOf } from "../ip";
 import { nodeCount } from "../nodes";
 import { formatPath, type KeyPath } from "../reader/key-path";
 import { accessLists } from "../sections/access";
@@ -36,9 +36,10 @@ const cidrHostBits = rule({
     const written = accessRanges(config).filter(({ path }) => path[1] !== "ssh" || file.access.ssh !== undefined);
     for (const { path, cidr } of [...clusterRanges(config), ...written]) {
       if (networkOf(cidr) !== cidr) {
+        const single = path[0] === "access" ? `, or /${familyOf(cidr) === 4 ? 32 : 128} for one address` : "";
         yield {
           path,
-          message: `must not have host bits set; got ${cidr}; use ${networkOf(cidr)}${path[0] === "access" ? ", or /32 for one address" : ""}`,
+          message: `must not have host bits set; got ${cidr}; use ${networkOf(cidr)}${single}`,
         };
       }
     }

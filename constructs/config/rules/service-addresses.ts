@@ -1,4 +1,5 @@
 /** Rules about addresses that Cilium gives to Services. */
+import { isIpv4 } from "../ip";
 import { valueAt } from "../reader/key-path";
 import { isUuid } from "../texts";
 import { type Rule, rule } from "./rule";
@@ -44,7 +45,7 @@ const clients = rule({
   id: "service-addresses-clients",
   needs: ["cloudProvider", "access"],
   *check({ cloudProvider: { serviceAddresses }, access: { ingress, rules } }) {
-    if ((serviceAddresses?.names ?? []).length === 0 || ingress.length + rules.length > 0) return;
+    if ((serviceAddresses?.names ?? []).length === 0 || ingress.filter(isIpv4).length + rules.length > 0) return;
     yield {
       path: PATH,
       message:

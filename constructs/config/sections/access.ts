@@ -1,8 +1,8 @@
 /** Networks with access to the APIs; access for the world must be confirmed by a second key. */
 import { z } from "zod";
-import { isDocumentation, prefixOf } from "../ip";
+import { canonical, familyOf, isDocumentation, isWithin, prefixOf } from "../ip";
 import type { Immutable } from "../json";
-import { cidr } from "../primitives";
+import { cidr, ipNetwork } from "../primitives";
 import type { KeyPath } from "../reader/key-path";
 import { section, type SectionRule } from "../section";
 
@@ -30,12 +30,12 @@ const ownRule = z
 
 const schema = z
   .strictObject({
-    kubernetesApi: z.array(cidr).meta({ description: "Networks that may use the Kubernetes API (6443)." }),
-    talosApi: z.array(cidr).meta({ description: "Networks that may use the Talos API (50000)." }),
-    ssh: z.array(cidr).optional().meta({
+    kubernetesApi: z.array(ipNetwork).meta({ description: "Networks that may use the Kubernetes API (6443)." }),
+    talosApi: z.array(ipNetwork).meta({ description: "Networks that may use the Talos API (50000)." }),
+    ssh: z.array(ipNetwork).optional().meta({
       description: "Networks that may connect to the load balancer by SSH. Default: those of talosApi.",
     }),
-    ingress: z.array(cidr).optional().meta({
+    ingress: z.array(ipNetwork).optional().meta({
       description:
         "Networks that may use ports 80 and 443 of loadBalancer.ingress, and of the addresses that Cilium gives to Services; 0.0.0.0/0 for all.",
     }),
@@ -64,16 +64,21 @@ const schema = z
         "Let every node and pod read the metrics of etcd, kube-controller-manager, kube-scheduler, kube-proxy and node-exporter: see docs/monitoring.md. Those of etcd and node-exporter need no login.",
     }),
     allowWorld: z.boolean().default(false).meta({
-      description: "Accept 0.0.0.0/0 for the APIs, SSH, node ports and rules.",
+      description: "Accept 0.0.0.0/0 and ::/0 for the APIs, SSH, node ports and rules.",
     }),
   })
   .meta({ id: "Access", description: "Networks that may use the APIs and the nodes." });
 type Written = z.output<typeof schema>;
 
+/** The section as written, with its literal defaults. */
+export type WrittenAccess = Immutable<Written>;
+
 const resolve = (written: Written) => ({
   ...written,
-  ssh: written.ssh ?? written.talosApi,
-  ingress: written.ingress ?? [],
+  kubernetesApi: written.kubernetesApi.map(canonical),
+  talosApi: written.talosApi.map(canonical),
+  ssh: (written.ssh ?? written.talosApi).map(canonical),
+  ingress: (written.ingress ?? []).map(canonical),
 });
 
 /** Networks with access to the APIs, with every default applied. */
@@ -83,7 +88,7 @@ const LISTS = ["kubernetesApi", "talosApi", "ssh"] as const;
 
 /** Allowed networks, with their places in the file. */
 export const accessLists = (
-  access: Immutable<Written>,
+  access: WrittenAccess,
 ): readonly { readonly path: KeyPath; readonly cidrs: readonly string[] }[] => [
   ...([...LISTS, "nodePorts", "ingress"] as const).map((list) => ({ path: [list], cidrs: access[list] ?? [] })),
   ...access.rules.map(({ from = [] }, i) => ({ path: ["rules", i, "from"], cidrs: from })),
@@ -103,8 +108,8 @@ const accessEmpty: SectionRule<unknown, ResolvedAccess> = {
   },
 };
 
-/** Shorter prefixes count as the world. */
-const WORLD_PREFIX = 8;
+/** Shorter prefixes count as the world, by family. */
+const WORLD_PREFIX = { 4: 8, 6: 32 };
 
 const accessWorld: SectionRule<Written, unknown> = {
   id: "access-world",
@@ -115,7 +120,7 @@ const accessWorld: SectionRule<Written, unknown> = {
       if (path[0] === "ingress") continue;
       const what = path[0] === "rules" || path[0] === "nodePorts" ? "nodes" : "API";
       for (const [i, network] of cidrs.entries()) {
-        if (prefixOf(network) < WORLD_PREFIX) {
+        if (prefixOf(network) < WORLD_PREFIX[familyOf(network)]) {
           yield {
             path: [...path, i],
             message: `opens the ${what} to the world; got ${network}; list your networks, or confirm with access.allowWorld: true`,
@@ -179,10 +184,29 @@ const accessDuplicate: SectionRule<Written, unknown> = {
   id: "access-duplicate",
   *check(_, written) {
     for (const { path, cidrs } of accessLists(written)) {
-      for (const [i, network] of cidrs.entries()) {
-        if (cidrs.indexOf(network) < i) {
+      const networks = cidrs.map(canonical);
+      for (const [i, network] of networks.entries()) {
+        if (networks.indexOf(network) < i) {
           yield { path: [...path, i], message: `${network} is given twice; Neutron refuses equal rules; remove one` };
         }
+      }
+    }
+  },
+};
+
+/** Addresses that stand for IPv4 ones within a machine. No packet has them, and Neutron writes them in another form. */
+const EMBEDDED = "::/80";
+
+const accessEmbedded: SectionRule<Written, unknown> = {
+  id: "access-embedded",
+  *check(_, written) {
+    for (const { path, cidrs } of accessLists(written)) {
+      for (const [i, network] of cidrs.entries()) {
+        if (!isWithin(network, EMBEDDED)) continue;
+        yield {
+          path: [...path, i],
+          message: `no client has an address of ${network}; write an IPv4 network as such, for example 192.0.2.0/24`,
+        };
       }
     }
   },
@@ -192,7 +216,7 @@ const accessDuplicate: SectionRule<Written, unknown> = {
 export const access = section({
   schema,
   resolve,
-  rules: [accessEmpty, accessWorld, accessNodes, accessRules, accessDuplicate],
+  rules: [accessEmpty, accessWorld, accessNodes, accessRules, accessDuplicate, accessEmbedded],
   *warnings({ kubernetesApi, talosApi }) {
     if ([...kubernetesApi, ...talosApi].every(isDocumentation)) {
       yield {

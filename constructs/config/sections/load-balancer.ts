@@ -1,10 +1,10 @@
 /** Load balancer of the Kubernetes API and the Talos API, by its kind. */
 import { z } from "zod";
-import { networkOf, prefixOf } from "../ip";
+import { canonical, isIpv4, networkOf, prefixOf } from "../ip";
 import type { Immutable } from "../json";
 import { defaultKind, kind, kindsOf } from "../kinds";
 import { loadBalancerName } from "../names";
-import { cidr, dnsLabel, ipv4 } from "../primitives";
+import { cidr, dnsLabel, ipAddress, ipv4 } from "../primitives";
 import { type Context, section, type SectionRule } from "../section";
 import { host, openStackName, path as pathText, user, UUID } from "../texts";
 import type { ResolvedNetwork } from "./network";
@@ -110,6 +110,10 @@ const haproxy = kind(
     network: openStackName
       .optional()
       .meta({ description: "Network of the load balancer, by name or ID. Default: the nodes'." }),
+    ipv6: z.boolean().optional().meta({
+      description:
+        "Serve the IPv6 networks of access too, with AAAA records. Its network must have both families; nodes keep to IPv4. Default: false.",
+    }),
     ...floatingIpKeys,
     ingress: haproxyIngress.optional().meta({ id: "HaproxyIngress", description: PASS_ON }),
     securityUpdates: z.boolean().default(true).meta({
@@ -148,6 +152,7 @@ const haproxy = kind(
         `${count === 1 ? "" : `${count} × `}HAProxy on ${rest.flavor}`,
         ...(virtualAddress ? ["behind a virtual address"] : count === 1 ? [] : ["an address each"]),
         ...(rest.network === undefined ? [] : [`in network ${rest.network}`]),
+        ...(rest.ipv6 === true ? ["with IPv6"] : []),
         addressWords(address),
       ].join(", "),
     };
@@ -215,9 +220,9 @@ const external = kind(
       description:
         "Your own load balancer, which forwards the ports by TCP. The apply prints the backends and waits for it.",
     }),
-    addresses: z.array(ipv4).min(1).meta({ description: "Addresses for clients." }),
+    addresses: z.array(ipAddress).min(1).meta({ description: "Addresses for clients, at least one of IPv4." }),
     nodeAddress: ipv4.optional().meta({
-      description: "Address for the nodes. Default: the first of addresses.",
+      description: "Address for the nodes. Default: the first IPv4 one of addresses.",
     }),
     sources: z.array(cidr).min(1).meta({
       description: "Networks from which the load balancer connects to the nodes.",
@@ -226,7 +231,8 @@ const external = kind(
   }),
   ({ nodeAddress, ...rest }) => ({
     ...rest,
-    nodeAddress: nodeAddress ?? rest.addresses[0] ?? "",
+    addresses: rest.addresses.map(canonical),
+    nodeAddress: nodeAddress ?? rest.addresses.find(isIpv4) ?? "",
     machines: 0,
     summary: `external at ${rest.addresses.join(" and ")}`,
   }),

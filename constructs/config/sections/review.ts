@@ -1,7 +1,8 @@
 /** `review`: exceptions for the review of a plan. */
 import { z } from "zod";
+import { canonical } from "../ip";
 import type { Immutable } from "../json";
-import { cidr } from "../primitives";
+import { ipNetwork } from "../primitives";
 import { section } from "../section";
 import { openStackName } from "../texts";
 
@@ -12,7 +13,7 @@ const allow = z
     servers: named("Servers that may be replaced, rebuilt, resized or destroyed; for nodes, prefer replace."),
     controlPlanes: named("Control planes that one apply may remove together with others."),
     volumes: named("Data volumes that may be destroyed or replaced by empty ones, by name in Cinder."),
-    apis: z.array(cidr).default([]).meta({
+    apis: z.array(ipNetwork).default([]).meta({
       description: "Networks that may get access to the Kubernetes API or the Talos API.",
     }),
     records: named("DNS records that may be removed, by name."),
@@ -33,4 +34,7 @@ const schema = z
 export type ResolvedReview = Immutable<z.output<typeof schema>>;
 
 /** Exceptions for the review of a plan. */
-export const review = section({ schema, resolve: (written) => written });
+export const review = section({
+  schema,
+  resolve: ({ allow: written }) => ({ allow: { ...written, apis: written.apis.map(canonical) } }),
+});

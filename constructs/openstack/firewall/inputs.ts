@@ -1,4 +1,5 @@
 import type { ResolvedClusterConfig } from "../../config/cluster";
+import { isIpv6 } from "../../config/ip";
 import { allPools } from "../../config/nodes";
 import { nodeServices, type Protocol } from "../../machine/node-services";
 import { loadBalancerSource } from "../load-balancer";
@@ -43,7 +44,7 @@ const protocolOf = (protocol: "tcp" | "udp" | "icmp" | number): Protocol =>
 export const serviceRules = ({
   ingress: from,
 }: Pick<ResolvedClusterConfig["access"], "ingress">): readonly OwnRule[] =>
-  from.length === 0
+  from.every(isIpv6)
     ? []
     : [
         { group: "workers", name: "http", protocol: "tcp", ports: [80, 80], from },

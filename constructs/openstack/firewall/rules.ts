@@ -1,3 +1,4 @@
+import { canonical, isIpv4, isIpv6 } from "../../config/ip";
 import type { IngressPorts, LoadBalancerSource } from "../../contracts";
 import { ETCD_METRICS_PORT, KUBE_PROXY_METRICS_PORT } from "../../machine/metrics";
 import type { NodeService, Protocol } from "../../machine/node-services";
@@ -61,7 +62,7 @@ export interface OwnRule extends NodeService {
 
 /** Settings that determine the rules. */
 export interface FirewallInputs {
-  /** IPv4 networks with access to the APIs, to the load balancer by SSH, and to ports 80 and 443. */
+  /** Networks with access to the APIs, to the load balancer by SSH, and to ports 80 and 443. Only its own group admits IPv6 ones. */
   readonly access: {
     readonly kubernetesApi: readonly string[];
     readonly talosApi: readonly string[];
@@ -233,13 +234,20 @@ const nodePorts = (ports: Pick<IngressPorts, "httpNodePort" | "httpsNodePort">):
   ["ingress-https", "tcp", ports.httpsNodePort],
 ];
 
+/** IPv6 ends at the load balancer: nodes may have public IPv6 addresses, which stay closed. */
 const fromNetworks = (group: GroupName, cidrs: readonly string[], service: Service): FirewallRule[] =>
-  cidrs.map((cidr) => ingress(group, { cidr, key: cidr.replace(/\D/g, "-") }, service));
+  cidrs
+    .filter((cidr) => group === "load-balancer" || isIpv4(cidr))
+    .map(canonical)
+    .map((cidr) => ingress(group, { cidr, key: keyOf(cidr) }, service));
+
+/** Part of a rule's address in the state. */
+const keyOf = (cidr: string): string => (isIpv6(cidr) ? `ipv6-${cidr.replace(/\W/g, "-")}` : cidr.replace(/\D/g, "-"));
 
 const ingress = (group: GroupName, remote: Remote, [name, protocol, from, to = from]: Service): FirewallRule => ({
   group,
   direction: "ingress",
-  ethertype: "IPv4",
+  ethertype: "cidr" in remote && isIpv6(remote.cidr) ? "IPv6" : "IPv4",
   name,
   description: name,
   protocol,

@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import type { IApiEndpoint, INodeNetwork } from "../../contracts";
 import { TerraformData } from "../../core/terraform-data";
-import { ADDRESS_OF_PORT, ipv4Of, portIn } from "../port";
+import { ADDRESS_OF_PORT, HAS_IPV6, ipv4Of, ipv6Of, portIn } from "../port";
 import { floatingIpOf } from "./floating-ip";
 
 /** Endpoint with the address of a port, which a server can use. */
@@ -43,11 +43,18 @@ export interface PortEndpointProps {
    * @default - none
    */
   readonly mayUse?: string | undefined;
+  /**
+   * True if clients use the port's IPv6 address too; the port itself stays as it is.
+   *
+   * @default false
+   */
+  readonly ipv6?: boolean | undefined;
 }
 
 /** Port with an optional floating IP: the address for certificates, DNS and clients, which does not change. */
 export class PortEndpoint extends Construct implements IPortEndpoint {
   public readonly addresses: readonly string[];
+  public readonly ipv6Addresses?: readonly string[];
   public readonly nodeAddress: string;
   public readonly portId: string;
   public readonly ready: readonly ITerraformDependable[];
@@ -60,13 +67,14 @@ export class PortEndpoint extends Construct implements IPortEndpoint {
       securityGroupIds: [...props.securityGroupIds],
       ...(props.mayUse === undefined ? {} : { allowedAddressPairs: [{ ipAddress: props.mayUse }] }),
       // Clients, DNS and certificates have this address.
-      lifecycle: { ignoreChanges: ADDRESS_OF_PORT },
+      lifecycle: { ignoreChanges: ADDRESS_OF_PORT, ...(props.ipv6 ? { postcondition: [HAS_IPV6] } : {}) },
     });
     this.portId = port.id;
     this.ready = [...props.network.ready, this.addHandover(props.servedBy)];
     this.nodeAddress = ipv4Of(port);
     const outside = floatingIpOf(this, { ...props, portId: port.id, ready: props.network.ready });
     this.addresses = [outside ?? this.nodeAddress];
+    if (props.ipv6) this.ipv6Addresses = [ipv6Of(port)];
   }
 
   /**

@@ -1,5 +1,7 @@
 import type { Construct } from "constructs";
 import type { Resource } from "@cdktf/provider-null/lib/resource";
+import { familiesOf } from "../../config/families";
+import { isIpv4, isIpv6 } from "../../config/ip";
 import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
 import type { Backend, Backends } from "../../contracts";
 import { awaitLoadBalancer } from "./await-load-balancer";
@@ -10,13 +12,23 @@ type Settings = Extract<ResolvedLoadBalancer, { kind: "external" }>;
 /** Load balancer outside this program: the apply prints the ports that it must forward, and waits until it does. */
 export const external: LoadBalancerKind<Settings> = {
   source: ({ sources }) => ({ cidrs: sources }),
-  create: (scope, { addresses, nodeAddress }, { timeoutSeconds }) => ({
-    endpoint: { addresses, nodeAddress },
-    serve(backends) {
-      const done = wait(scope, addresses, backends, timeoutSeconds);
-      return { resources: [], done, known: { load_balancer: done } };
-    },
-  }),
+  create(scope, settings, { access, timeoutSeconds }) {
+    const { addresses, nodeAddress } = settings;
+    const ipv6Addresses = addresses.filter(isIpv6);
+    const { api } = familiesOf({ loadBalancer: settings, access });
+    const ofApi = addresses.filter((address) => (isIpv6(address) ? api.ipv6 : api.ipv4));
+    return {
+      endpoint: {
+        addresses: addresses.filter(isIpv4),
+        ...(ipv6Addresses.length > 0 ? { ipv6Addresses } : {}),
+        nodeAddress,
+      },
+      serve(backends) {
+        const done = wait(scope, ofApi, backends, timeoutSeconds);
+        return { resources: [], done, known: { load_balancer: done } };
+      },
+    };
+  },
 };
 
 /** The triggers contain the ports that users must forward, so that a plan shows changes. */

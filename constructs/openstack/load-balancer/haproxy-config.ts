@@ -43,23 +43,24 @@ interface Route {
  * address of each client.
  * https://docs.haproxy.org/2.6/configuration.html
  */
-export const haproxyConfig = (backends: Backends<Backend>, limits: IngressLimits = DEFAULT_LIMITS): string =>
-  configuration(backends, limits, "all");
+export const haproxyConfig = (backends: Backends<Backend>, limits = DEFAULT_LIMITS, ipv6 = false): string =>
+  configuration(backends, limits, ipv6, "all");
 
 /**
  * Configuration without this program's default limits: a plan shows it, and a change of it is pushed.
  *
  * So a new default limit in a release does not change running load balancers by itself, but with their next change.
  */
-export const haproxyRoutes = (backends: Backends<Backend>, limits: IngressLimits = DEFAULT_LIMITS): string =>
-  configuration(backends, limits, "asked for");
+export const haproxyRoutes = (backends: Backends<Backend>, limits = DEFAULT_LIMITS, ipv6 = false): string =>
+  configuration(backends, limits, ipv6, "asked for");
 
 function configuration(
   { controlPlanes, ingress }: Backends<Backend>,
   limits: IngressLimits,
+  ipv6: boolean,
   which: "all" | "asked for",
 ): string {
-  const section = (route: Route) => sections(route, limitLines(route.name, limits, which));
+  const section = (route: Route) => sections(route, limitLines(route.name, limits, which), ipv6);
   const { sendProxy } = limits;
   return [
     GLOBAL,
@@ -83,10 +84,12 @@ const API_CHECKS = [
 ];
 const TCP_CHECKS = ["  balance roundrobin", "  option tcp-check", "  default-server inter 5s fall 3 rise 2 check"];
 
-function sections({ name, port, checks, servers, to, sendProxy = false }: Route, limits: Lines): string {
+function sections({ name, port, checks, servers, to, sendProxy = false }: Route, limits: Lines, ipv6: boolean): string {
   return [
     `frontend ${name}`,
     `  bind :${port}`,
+    // A socket for both families would put mapped IPv4 addresses into the log and the PROXY protocol.
+    ...(ipv6 ? [`  bind :::${port} v6only`] : []),
     ...limits.frontend,
     `  default_backend ${name}`,
     "",

@@ -37,6 +37,12 @@ export interface HaproxyServerProps extends Deletion {
   /** SSH user, with sudo without a password. */
   readonly sshUser: string;
   /**
+   * Address of the server for SSH; may be a token.
+   *
+   * @default - the first IPv4 address of `endpoint`
+   */
+  readonly sshHost?: string;
+  /**
    * Private key, relative to the stack or absolute.
    *
    * @default - the SSH agent and its keys
@@ -78,7 +84,7 @@ export interface HaproxyServerProps extends Deletion {
    * @default - none
    */
   readonly serverGroupId?: string | undefined;
-  /** Port of the server. */
+  /** Port of the server. HAProxy listens on IPv6 too if it has `ipv6Addresses`. */
   readonly endpoint: IPortEndpoint;
   /**
    * Address that the server shares with others. It must be an allowed address pair of the server's port.
@@ -123,7 +129,8 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
     super(scope, id);
     const { backends, ingressLimits, virtualAddress } = props;
     const alive = virtualAddress === undefined ? "" : ALIVE;
-    const config = new TerraformLocal(this, "haproxy-cfg", haproxyConfig(backends, ingressLimits) + alive).asString;
+    const text = haproxyConfig(backends, ingressLimits, ipv6AddressOf(props) !== undefined) + alive;
+    const config = new TerraformLocal(this, "haproxy-cfg", text).asString;
     const keepalived = virtualAddress && {
       address: new TerraformLocal(this, "virtual-address", virtualAddress.address).asString,
       config: new TerraformLocal(this, "keepalived-conf", keepalivedConfig(virtualAddress)).asString,
@@ -179,6 +186,8 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
     return rootDisk(found.id, rootVolume);
   }
 }
+
+const ipv6AddressOf = ({ endpoint }: HaproxyServerProps): string | undefined => endpoint.ipv6Addresses?.[0];
 
 /** Virtual address of a server, and the configuration of its keepalived. Tokens. */
 interface Keepalived {
@@ -267,17 +276,21 @@ function push(
   keepalived: Keepalived | undefined,
 ): Resource {
   const { bastion, after = [] } = props;
-  const routes = new TerraformLocal(scope, "haproxy-routes", haproxyRoutes(props.backends, props.ingressLimits));
+  const ipv6Address = ipv6AddressOf(props);
+  const text = haproxyRoutes(props.backends, props.ingressLimits, ipv6Address !== undefined);
+  const routes = new TerraformLocal(scope, "haproxy-routes", text);
   return new Resource(scope, "configuration", {
     // The text itself, so that a plan shows what changes in it.
     triggers: {
       configuration: routes.asString,
       server: server.id,
       ...(keepalived === undefined ? {} : { keepalived: keepalived.config }),
+      ...(ipv6Address === undefined ? {} : { ipv6: ipv6Address }),
     },
     provisioners: [
       step(scope, "configure-load-balancer", {
-        host: props.endpoint.addresses[0] ?? "",
+        host: props.sshHost ?? props.endpoint.addresses[0] ?? "",
+        ...(ipv6Address === undefined ? {} : { ipv6Address }),
         server: server.id,
         resource: addressOf("openstack_compute_instance_v2", server),
         user: props.sshUser,

@@ -5,6 +5,7 @@ import type { Backends, IApiEndpoint, INodeNetwork, ServedEndpoint } from "../..
 import { fromStack } from "../../core/paths";
 import { byNameOrId } from "../by-name-or-id";
 import { ExistingNetwork } from "../network/existing";
+import { addressFor } from "./address";
 import { PortEndpoint, type PortEndpointProps } from "./endpoint";
 import { HaproxyServer, type HaproxyServerProps } from "./haproxy-server";
 import { ingressLimits } from "./ingress";
@@ -46,15 +47,16 @@ type PortSettings = Pick<PortEndpointProps, "network" | "securityGroupIds">;
 
 /** Each server has its own address, and the cluster's name resolves to all of them. */
 function ownAddresses(scope: Construct, settings: Settings, port: PortSettings): Instances {
-  const { floatingIpPool, floatingIp } = settings;
+  const { floatingIpPool, floatingIp, ipv6 } = settings;
   const instances = settings.servers.map(({ suffix, zone }) => {
     const name = settings.name + suffix;
-    const props = { ...port, name, floatingIpPool, floatingIp, servedBy: "haproxy" };
+    const props = { ...port, name, floatingIpPool, floatingIp, ipv6, servedBy: "haproxy" };
     return { suffix, zone, name, endpoint: new PortEndpoint(scope, `api${suffix}`, props) };
   });
   const [nodeAddress = "", ...otherNodeAddresses] = instances.map(({ endpoint }) => endpoint.nodeAddress);
   const addresses = instances.flatMap(({ endpoint }) => endpoint.addresses);
-  return { endpoint: { addresses, nodeAddress, otherNodeAddresses }, scope, instances };
+  const ofIpv6 = ipv6 ? { ipv6Addresses: instances.flatMap(({ endpoint }) => endpoint.ipv6Addresses ?? []) } : {};
+  return { endpoint: { addresses, ...ofIpv6, nodeAddress, otherNodeAddresses }, scope, instances };
 }
 
 /**
@@ -96,6 +98,7 @@ function serve(
       ...instance,
       ...inputs.deletion,
       virtualAddress: instance.virtualAddress,
+      sshHost: addressFor(instance.endpoint, inputs.access, "ssh"),
       sshPrivateKeyFile: key === undefined ? undefined : fromStack(scope, key),
       serverGroupId,
       backends,

@@ -1,7 +1,8 @@
 import { Construct } from "constructs";
 import { contextAlone, parseAlone } from "../../config/alone";
 import type { ClusterFile } from "../../config/cluster-file";
-import { access } from "../../config/sections/access";
+import { conflictingKeys, unservedNetworks } from "../../config/rules/ipv6";
+import { access, type WrittenAccess } from "../../config/sections/access";
 import { loadBalancer as section } from "../../config/sections/load-balancer";
 import type { Backends, IApiEndpoint, ILoadBalancer, INodeNetwork, ServedEndpoint } from "../../contracts";
 import { loadBalancer } from "./index";
@@ -50,14 +51,20 @@ export class LoadBalancer extends Construct implements ILoadBalancer {
     super(scope, id);
     const { network, securityGroupIds, knownHostsDir = "ssh", timeoutSeconds = 600 } = props;
     const context = contextAlone(props.name);
-    const settings = parseAlone("loadBalancer", section, props.loadBalancer, {
+    const keys = { ...section, rules: [...(section.rules ?? []), { id: "ipv6-keys", check: conflictingKeys }] };
+    const settings = parseAlone("loadBalancer", keys, props.loadBalancer, {
       ...context,
       network: { kind: "given", cidr: network.cidr },
     });
+    const served = {
+      id: "ipv6-clients",
+      check: (_: unknown, written: WrittenAccess) => unservedNetworks(settings, written),
+    };
+    const clients = { ...access, rules: [...(access.rules ?? []), served] };
     this.balancer = loadBalancer(this, settings, {
       network,
       securityGroupIds,
-      access: parseAlone("access", access, props.access, context),
+      access: parseAlone("access", clients, props.access, context),
       knownHostsDir,
       timeoutSeconds,
     });

@@ -1,0 +1,69 @@
+import { Resolver } from "node:dns/promises";
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { loadBalancer } from "../../support/clusters";
+import { attention, useGround, well } from "./support";
+
+const ground = useGround();
+
+const BOTH = ["198.51.100.0/24", "2001:db8:1::/48"];
+const IPV6: Partial<ClusterFile> = {
+  network: { name: "nodes" },
+  loadBalancer: loadBalancer({ ipv6: true }),
+  access: { kubernetesApi: BOTH, talosApi: BOTH },
+};
+const check = (name: string, changes: Partial<ClusterFile> = {}) => ground.check(name, { ...IPV6, ...changes });
+
+/** Gives the network an IPv4 subnet, and IPv6 ones of these modes. */
+function have(...modes: readonly string[]): void {
+  const subnets = [
+    { id: "s4", name: "lan", network_id: "n2", ip_version: 4 },
+    ...modes.map((mode) => ({ id: mode, network_id: "n2", ip_version: 6, ipv6_address_mode: mode })),
+  ];
+  ground.cloud.answers.set("/network/v2.0/subnets", { subnets });
+}
+
+test("the network of a load balancer with IPv6 needs such a subnet", async () => {
+  have();
+  expect(await check("networks")).toEqual(attention("network nodes has no IPv6 subnet", "remove loadBalancer.ipv6"));
+  have("dhcpv6-stateful");
+  expect(await check("networks")).toEqual(well("nodes"));
+});
+
+test("a port that names its subnet needs SLAAC, or a network of the load balancer's own", async () => {
+  const network = { name: "nodes", subnet: "lan" };
+  have("dhcpv6-stateful");
+  expect(await check("networks", { network })).toEqual(
+    attention("no subnet with SLAAC", "set loadBalancer.network to nodes"),
+  );
+  const advised = loadBalancer({ ipv6: true, network: "nodes" });
+  expect(await check("networks", { network, loadBalancer: advised })).toEqual(well("nodes"));
+  have("slaac");
+  expect(await check("networks", { network })).toEqual(well("nodes"));
+});
+
+test("a record in Designate is in the way of a new one of its own type only", async () => {
+  const record = (type: string, address: string) => ({
+    id: `id-${type}`,
+    name: "demo.k8s.example.org.",
+    type,
+    records: [address],
+  });
+  const access = { kubernetesApi: ["2001:db8:1::/48"], talosApi: ["2001:db8:1::/48"] };
+  const path = "/dns/v2/zones/z1/recordsets";
+  ground.cloud.answers.set(path, { recordsets: [record("A", "192.0.2.9")] });
+  expect(await check("DNS", { access })).toEqual(well("zone k8s.example.org"));
+  ground.cloud.answers.set(path, { recordsets: [record("A", "192.0.2.9"), record("AAAA", "2001:db8::9")] });
+  expect(await check("DNS", { access })).toEqual(
+    attention("is taken: AAAA 2001:db8::9", "delete k8s.example.org. id-AAAA"),
+  );
+});
+
+test("an AAAA record at the name server is in the way of a new cluster with IPv6", async () => {
+  const soa = { nsname: "ns", hostmaster: "ops", serial: 1, refresh: 1, retry: 1, expire: 1, minttl: 1 };
+  jest.spyOn(Resolver.prototype, "resolveSoa").mockResolvedValue(soa);
+  jest.spyOn(Resolver.prototype, "resolve4").mockResolvedValue([]);
+  jest.spyOn(Resolver.prototype, "resolve6").mockResolvedValue(["2001:db8::9"]);
+  expect(await check("DNS", { dns: { kind: "rfc2136", server: "127.0.0.1" } })).toEqual(
+    attention("is taken: AAAA 2001:db8::9"),
+  );
+});

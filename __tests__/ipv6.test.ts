@@ -1,0 +1,280 @@
+import { isDeepStrictEqual } from "node:util";
+import { LoadBalancer } from "../constructs";
+import type { ClusterFile } from "../constructs/config/cluster";
+import { familiesOf } from "../constructs/config/families";
+import { isPrivate, PRIVATE_ADDRESS } from "../constructs/config/ip";
+import { configWarnings } from "../constructs/config/warnings";
+import { reviewPlan } from "../constructs/review/review";
+import { loadBalancer, pool } from "./support/clusters";
+import { planOf } from "./support/plan";
+import { all, config, fileWith, inputOf, only, type StackJson, synth, synthCluster, toldBy } from "./support/synth";
+
+type File = Partial<ClusterFile>;
+
+const [FOUR, SIX, INSIDE] = ["198.51.100.0/24", "2001:db8:1::/48", "10.9.0.0/24"];
+const NAME = "demo.k8s.example.org";
+const RULE = "openstack_networking_secgroup_rule_v2";
+const HAPROXY = loadBalancer({ network: "default", ingress: { pool: "general" } });
+
+const apis = (...networks: string[]) => ({ kubernetesApi: networks, talosApi: networks, ingress: ["0.0.0.0/0"] });
+const WITHOUT = {
+  network: { name: "default" },
+  loadBalancer: HAPROXY,
+  access: apis(FOUR),
+  dns: { kind: "designate", wildcard: "apps" },
+  workers: { general: pool({ count: 1 }) },
+} satisfies File;
+const WITH = {
+  ...WITHOUT,
+  loadBalancer: { ...HAPROXY, ipv6: true },
+  access: { ...apis(FOUR, SIX), ingress: ["0.0.0.0/0", "::/0"] },
+} satisfies File;
+
+const stackOf = (changes: File = {}) => synthCluster(fileWith({ ...WITH, ...changes }));
+const [before, after] = [stackOf(WITHOUT), stackOf()];
+
+const ipv6Rules = (json: StackJson) =>
+  Object.values(all(json, RULE))
+    .filter((rule) => rule["ethertype"] === "IPv6" && rule["direction"] === "ingress")
+    .map((rule) => {
+      const group = /groups_([a-z-]+)_/.exec(String(rule["security_group_id"]))?.[1];
+      return [group, rule["port_range_min"], rule["remote_ip_prefix"]].join(" ");
+    })
+    .sort();
+
+const records = (json: StackJson) =>
+  Object.values(all(json, "openstack_dns_recordset_v2"))
+    .map(({ name, type }) => [type, name].join(" "))
+    .sort();
+
+/** Resources of a stack that the second one lacks or changes, except for their order.  */
+const changedIn = (a: StackJson, b: StackJson) =>
+  Object.entries(a.resource ?? {}).flatMap(([type, bodies]) =>
+    Object.entries(bodies).flatMap(([name, body]) =>
+      isDeepStrictEqual({ ...body, depends_on: [] }, { ...all(b, type)[name], depends_on: [] })
+        ? []
+        : [type === "null_resource" ? name : type],
+    ),
+  );
+
+describe("a cluster without the key", () => {
+  test("has no word of it in its resolved config, whose hash is in the JSON", () => {
+    expect(JSON.stringify([config(WITHOUT).loadBalancer, config(WITHOUT).access])).not.toMatch(/ipv6/i);
+  });
+
+  test("has the resources of one with ipv6: false, and nothing of IPv6 in them", () => {
+    const off = stackOf({ ...WITHOUT, loadBalancer: { ...HAPROXY, ipv6: false } });
+    expect({ ...off, variable: {} }).toEqual({ ...before, variable: {} });
+    expect(ipv6Rules(before)).toEqual([]);
+    expect(JSON.stringify(before)).not.toMatch(/v6only|AAAA |"AAAA"|ipv6Address|ipv6_addresses|has no IPv6/);
+  });
+});
+
+describe("a running cluster that gets the key", () => {
+  const review = (from: File, to: File) => reviewPlan(planOf(fileWith(from), fileWith(to)), fileWith(to));
+  const planned = (from: File, to: File) =>
+    (planOf(fileWith(from), fileWith(to)).resource_changes ?? [])
+      .filter(({ change }) => change.actions.join() !== "no-op")
+      .map(({ type, address }) => (type === "null_resource" ? address : type));
+
+  test.each([
+    ["gets it", WITHOUT, WITH],
+    ["loses it again", WITH, WITHOUT],
+  ])("changes rules, records and HAProxy's configuration only, when it %s", (_, from, to) => {
+    expect([...new Set(planned(from, to))].sort()).toEqual([
+      "null_resource.a_records",
+      "null_resource.apply_haproxy_config",
+      "openstack_dns_recordset_v2",
+      RULE,
+    ]);
+  });
+
+  test("keeps the text of everything else, but for a condition of the port and the address that the bootstrap asks", () => {
+    expect(changedIn(before, after).sort()).toEqual([
+      "a_records",
+      "apply_haproxy_config",
+      "openstack_networking_port_v2",
+      "talos_bootstrap",
+    ]);
+    const port = (json: StackJson) => only(json, "openstack_networking_port_v2", "api_port");
+    expect({ ...port(after), lifecycle: {} }).toEqual({ ...port(before), lifecycle: {} });
+    expect(JSON.stringify(port(after)["lifecycle"])).toContain("has no IPv6 address");
+    const locals = Object.keys(after.locals ?? {}).filter(
+      (name) => !isDeepStrictEqual(after.locals?.[name], before.locals?.[name]),
+    );
+    expect(locals.map((name) => /haproxy-[a-z]+/.exec(name)?.[0])).toEqual(["haproxy-cfg", "haproxy-routes"]);
+  });
+
+  test("has a review that tells of each port, and asks to allow the network for the APIs", () => {
+    const { access, refused } = review(WITHOUT, WITH);
+    const opened = access.map(({ port, before, after }) => [port, ...after.filter((one) => !before.includes(one))]);
+    expect(opened.map((row) => row.join(" ")).sort()).toEqual([
+      `tcp 22 ${SIX}`,
+      "tcp 443 ::/0",
+      `tcp 50000 ${SIX}`,
+      `tcp 6443 ${SIX}`,
+      "tcp 80 ::/0",
+    ]);
+    expect(refused.map(({ word }) => word)).toEqual([`review.allow.apis: ["${SIX}"]`]);
+    expect(review(WITHOUT, { ...WITH, review: { allow: { apis: ["2001:DB8:1:0::/48"] } } }).refused).toEqual([]);
+  });
+
+  test("has that review even if all of IPv4 had access before", () => {
+    const open = (file: typeof WITHOUT, ...more: string[]) => ({
+      ...file,
+      access: { ...apis("0.0.0.0/0", ...more), allowWorld: true },
+    });
+    expect(review(open(WITHOUT), open(WITH, SIX)).refused.map(({ about }) => about)).toEqual([SIX]);
+  });
+
+  test("has a review that says which records go with the key", () => {
+    expect(review(WITH, WITHOUT).refused.map(({ about, text }) => `${about}: ${text}`)).toEqual([
+      `${NAME}: its AAAA record is removed`,
+      `*.apps.${NAME}: its AAAA record is removed`,
+    ]);
+  });
+});
+
+describe("the firewall", () => {
+  test("opens the ports of the load balancer, and none of a node", () => {
+    expect(ipv6Rules(after)).toEqual([
+      `load-balancer 22 ${SIX}`,
+      "load-balancer 443 ::/0",
+      `load-balancer 50000 ${SIX}`,
+      `load-balancer 6443 ${SIX}`,
+      "load-balancer 80 ::/0",
+    ]);
+  });
+
+  test("opens no worker for the addresses of Services", () => {
+    const json = stackOf({ cloudProvider: { loadBalancers: { kind: "cilium", addresses: 1 } } });
+    expect(ipv6Rules(json)).toEqual(ipv6Rules(after));
+  });
+
+  test("has a rule for each network, even if their digits are the same, as Neutron writes it", () => {
+    const json = stackOf({ access: { ...apis(FOUR), ssh: ["2001:DB8:000A:0::/48", "2001:db8:b::/48"] } });
+    expect(ipv6Rules(json)).toEqual(["load-balancer 22 2001:db8:a::/48", "load-balancer 22 2001:db8:b::/48"]);
+  });
+});
+
+test("HAProxy has a socket of its own for IPv6 on each port", () => {
+  const [, text = ""] = Object.entries(after.locals ?? {}).find(([name]) => name.includes("haproxy-cfg")) ?? [];
+  expect(text.match(/bind .*/g)).toEqual(
+    [6443, 50000, 80, 443].flatMap((port) => [`bind :${port}`, `bind :::${port} v6only`]),
+  );
+});
+
+describe("the families of the names", () => {
+  const PRIVATE = { network: { name: "default", cidr: "10.68.0.0/22" } };
+  const elsewhere = (keys: object) => ({ ...PRIVATE, loadBalancer: { ...WITH.loadBalancer, ...keys } });
+
+  test.each<readonly [string, File, string, string]>([
+    ["clients of both", {}, "A AAAA", "A AAAA"],
+    ["an ingress of IPv4", { access: apis(FOUR, SIX) }, "A AAAA", "A"],
+    ["APIs of IPv4", { access: { ...apis(FOUR), ingress: ["::/0"] } }, "A", "AAAA"],
+    ["APIs of IPv6", { access: apis(SIX) }, "AAAA", "A"],
+    ["an API that drops IPv6", { access: { ...apis(FOUR, SIX), talosApi: [FOUR] } }, "A", "A"],
+    ["an API for each family", { access: { ...apis(SIX), talosApi: [FOUR] } }, "A AAAA", "A"],
+    ["a private address and public clients", PRIVATE, "AAAA", "AAAA"],
+    ["a private address and private clients", { ...PRIVATE, access: apis(INSIDE, SIX) }, "A AAAA", "A"],
+    ["a floating IP before a private address", elsewhere({ floatingIpPool: "public" }), "A AAAA", "A AAAA"],
+    ["a load balancer outside the private network", elsewhere({ network: "public" }), "A AAAA", "A AAAA"],
+  ])("with %s", (_, changes, ...expected) => {
+    const { api, wildcard } = familiesOf(config({ ...WITH, ...changes }));
+    const types = [api, wildcard].map(({ ipv4, ipv6 }) => [ipv4 && "A", ipv6 && "AAAA"].filter(Boolean).join(" "));
+    expect(types).toEqual(expected);
+  });
+
+  test("are those of the records in Designate, and the apply waits for each name's own", () => {
+    const json = stackOf({ access: apis(SIX) });
+    expect(records(json)).toEqual([`A *.apps.${NAME}.`, `AAAA ${NAME}.`]);
+    const steps = only(json, "null_resource", "a_records")["provisioner"] as readonly {
+      readonly "local-exec": { readonly environment: { readonly STEP_INPUT: string } };
+    }[];
+    expect(steps.map((step) => toldBy(step["local-exec"].environment.STEP_INPUT))).toMatchObject([
+      { names: [NAME], addresses: [expect.stringContaining("> 0")] },
+      { names: [`any.apps.${NAME}`], addresses: [expect.stringContaining("== 0")] },
+    ]);
+  });
+
+  test.each<ClusterFile["dns"]>([
+    { kind: "rfc2136", server: "192.0.2.53" },
+    { kind: "command", script: "examples/dns/powerdns.sh" },
+  ])("are those of the records of kind $kind, each an instance that removes it again", (dns) => {
+    const each = only(stackOf({ dns }), "terraform_data", "dns_records")["for_each"] as object;
+    expect(Object.keys(each)).toEqual([`${NAME} A in k8s.example.org`, `${NAME} AAAA in k8s.example.org`]);
+  });
+
+  test("are those that the apply asks for with external records, with the addresses of all servers", () => {
+    const json = stackOf({
+      dns: { kind: "external" },
+      loadBalancer: { ...WITH.loadBalancer, count: 2, virtualAddress: false },
+    });
+    const { addresses, hint } = inputOf(only(json, "null_resource", "a_records"), "await-names");
+    expect(addresses.map((address) => (address.includes("> 0") ? 6 : 4))).toEqual([4, 4, 6, 6]);
+    expect(hint).toContain(NAME);
+  });
+
+  test("cause a warning if the APIs get no AAAA record, unless IPv6 is for the ingress", () => {
+    const warnings = (access: ClusterFile["access"]) =>
+      configWarnings(config({ ...WITH, access })).filter((text) => text.includes("AAAA"));
+    expect(warnings({ ...WITH.access, talosApi: [FOUR] })).toEqual([
+      expect.stringMatching(/^loadBalancer\.ipv6: .* add an IPv6 network to access\.talosApi$/),
+    ]);
+    expect([...warnings(WITH.access), ...warnings({ ...apis(FOUR), ingress: ["::/0"] })]).toEqual([]);
+  });
+});
+
+describe("SSH and the bootstrap", () => {
+  const [IPV4, IPV6] = [/^\$\{\[for .* == 0\]\[0\]\}$/, /^\$\{concat\(sort/];
+
+  test.each([
+    ["IPv4 if the ports admit nothing else", apis(FOUR), IPV4],
+    ["IPv6 if the ports admit nothing else", apis(SIX), IPV6],
+    ["IPv4 if clients are in a private network", apis(INSIDE, SIX), IPV4],
+    ["IPv6 in place of a private address otherwise", apis(FOUR, SIX), /^\$\{length\(regexall.* \? concat\(sort/],
+  ])("use %s", (_, access, expected) => {
+    const json = stackOf({ access });
+    const { host, ipv6Address } = inputOf(only(json, "null_resource", "apply_haproxy"), "configure-load-balancer");
+    expect(host).toMatch(expected);
+    expect(ipv6Address).toMatch(IPV6);
+    expect(inputOf(only(json, "null_resource", "talos_bootstrap"), "bootstrap").loadBalancer).toBe(host);
+  });
+
+  test("take the same addresses for private as the synth does", () => {
+    const addresses = [9, 10, 100, 101, 172, 192].flatMap((a) =>
+      Array.from({ length: 256 }, (_, b) => `${a}.${b}.0.1`),
+    );
+    expect(addresses.filter((address) => new RegExp(PRIVATE_ADDRESS).test(address))).toEqual(
+      addresses.filter(isPrivate),
+    );
+  });
+});
+
+describe("an external load balancer", () => {
+  const external = (...addresses: string[]): File => ({
+    loadBalancer: { kind: "external", addresses, sources: [INSIDE], ingress: { pool: "general" } },
+  });
+
+  test("gets AAAA records and is asked there, and neither rules nor certificates change", () => {
+    const [was, json] = [
+      stackOf({ ...WITHOUT, ...external("192.0.2.20") }),
+      stackOf(external("2001:DB8::20", "192.0.2.20")),
+    ];
+    expect(records(json)).toEqual([`A *.apps.${NAME}.`, `A ${NAME}.`, `AAAA *.apps.${NAME}.`, `AAAA ${NAME}.`]);
+    expect(inputOf(only(json, "null_resource", "load_balancer"), "await-load-balancer").addresses).toEqual([
+      "2001:db8::20",
+      "192.0.2.20",
+    ]);
+    expect(ipv6Rules(json)).toEqual([]);
+    expect(json.locals).toEqual(was.locals);
+    expect(changedIn(was, json).sort()).toEqual(["a_records", "load_balancer", "talos_bootstrap"]);
+  });
+});
+
+test("the construct LoadBalancer refuses IPv6 networks that it would not serve", () => {
+  const props = { name: "demo", network: { networkId: "net", subnets: [], ready: [] }, securityGroupIds: [] };
+  expect(() =>
+    synth((stack) => new LoadBalancer(stack, "lb", { ...props, loadBalancer: { kind: "octavia" }, access: apis(SIX) })),
+  ).toThrow(`access.kubernetesApi[0]: ${SIX} is an IPv6 network, but the load balancer has no IPv6 address`);
+});

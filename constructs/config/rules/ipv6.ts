@@ -1,0 +1,105 @@
+/** Rules about IPv6, which ends at the load balancer. */
+import { below } from "../check";
+import type { ResolvedClusterConfig } from "../cluster";
+import { familiesOf, servesIpv6 } from "../families";
+import { isIpv6 } from "../ip";
+import type { Finding } from "../reader/errors";
+import { accessLists, type WrittenAccess } from "../sections/access";
+import type { ResolvedLoadBalancer } from "../sections/load-balancer";
+import { type Rule, rule } from "./rule";
+
+/** Keys of a load balancer that do not go with IPv6, with paths below `loadBalancer`. */
+export function* conflictingKeys(settings: ResolvedLoadBalancer): Iterable<Finding> {
+  if (settings.kind === "external" && settings.addresses.every(isIpv6)) {
+    yield {
+      path: ["addresses"],
+      message: `must have an IPv4 address too, since nodes use IPv4; got ${settings.addresses.join(", ")}; add the one at which they reach it`,
+    };
+  } else if (settings.kind === "haproxy" && settings.ipv6 === true && settings.virtualAddress) {
+    yield {
+      path: ["ipv6"],
+      message:
+        "needs an address for each server, but they share one, which is IPv4 only; remove it, or set virtualAddress: false",
+    };
+  }
+}
+
+const keys = rule({
+  id: "ipv6-keys",
+  needs: ["loadBalancer"],
+  check: ({ loadBalancer }) => Array.from(conflictingKeys(loadBalancer), below("loadBalancer")),
+});
+
+const WAY_IN = {
+  haproxy: "set loadBalancer.ipv6: true, or remove it",
+  external: "add one to loadBalancer.addresses, or remove it",
+  octavia: "remove it, or use loadBalancer.kind: haproxy",
+  none: "remove it",
+};
+
+/** IPv6 networks that would have no effect, with paths below `access`. */
+export function* unservedNetworks(loadBalancer: ResolvedLoadBalancer, written: WrittenAccess): Iterable<Finding> {
+  for (const { path, cidrs } of accessLists(written)) {
+    for (const [i, network] of cidrs.entries()) {
+      if (!isIpv6(network)) continue;
+      if (!servesIpv6(loadBalancer)) {
+        const message = `${network} is an IPv6 network, but the load balancer has no IPv6 address`;
+        yield { path: [...path, i], message: `${message}; ${WAY_IN[loadBalancer.kind]}` };
+      } else if (path[0] === "ingress" && loadBalancer.ingress === undefined) {
+        const message = `${network} is an IPv6 network, but Services have IPv4 addresses only`;
+        yield { path: [...path, i], message: `${message}; add loadBalancer.ingress, or remove it` };
+      }
+    }
+  }
+}
+
+const clients = rule({
+  id: "ipv6-clients",
+  needs: ["loadBalancer", "access"],
+  check: ({ loadBalancer }, { access }) => Array.from(unservedNetworks(loadBalancer, access), below("access")),
+});
+
+const keyOf = ({ kind }: ResolvedLoadBalancer): string => (kind === "external" ? "addresses" : "ipv6");
+
+/** Certificates have no IPv6 address, so that IPv6 comes and goes without a change of the nodes. */
+const name = rule({
+  id: "ipv6-name",
+  needs: ["loadBalancer", "dns"],
+  *check({ loadBalancer, dns }) {
+    if (!servesIpv6(loadBalancer) || dns.hasName) return;
+    yield {
+      path: ["loadBalancer", keyOf(loadBalancer)],
+      message:
+        "clients reach IPv6 by the cluster's name only; got dns.kind: none; do without IPv6, or give a new cluster a name",
+    };
+  },
+});
+
+const network = rule({
+  id: "ipv6-network",
+  needs: ["loadBalancer", "network"],
+  *check({ loadBalancer, network: { kind } }) {
+    if (loadBalancer.kind !== "haproxy" || !servesIpv6(loadBalancer)) return;
+    if (kind !== "create" || loadBalancer.network !== undefined) return;
+    yield {
+      path: ["loadBalancer", "ipv6"],
+      message:
+        "needs an existing network with both families, but that of network.create has IPv4 only; remove it, or use such a network in a new cluster",
+    };
+  },
+});
+
+/** Rules about IPv6. */
+export const IPV6_RULES: readonly Rule[] = [keys, clients, name, network];
+
+const APIS = ["kubernetesApi", "talosApi"] as const;
+
+/** Warning if the name of the APIs gets no AAAA record, unless IPv6 is for the ingress alone. */
+export function ipv6Warnings(config: ResolvedClusterConfig): readonly string[] {
+  const { api, wildcard } = familiesOf(config);
+  const without = APIS.filter((list) => !config.access[list].some(isIpv6)).map((list) => `access.${list}`);
+  if (!servesIpv6(config.loadBalancer) || api.ipv6 || (wildcard.ipv6 && without.length === APIS.length)) return [];
+  return [
+    `loadBalancer.${keyOf(config.loadBalancer)}: ${config.fqdn} gets no AAAA record, since clients would prefer an address that drops their packets; add an IPv6 network to ${without.join(" and ")}`,
+  ];
+}
