@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type IncomingHttpHeaders, request as plain } from "node:http";
-import { request as secure, type RequestOptions } from "node:https";
-import { type ConnectionOptions, createSecureContext, type SecureContext } from "node:tls";
+import { Agent, request as secure, type RequestOptions } from "node:https";
+import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { HttpProxyAgent } from "http-proxy-agent";
 import { HttpsProxyAgent } from "https-proxy-agent";
 import { getProxyForUrl } from "proxy-from-env";
@@ -53,7 +53,7 @@ export async function send(
   seconds = SECONDS,
 ): Promise<Answer> {
   const signal = AbortSignal.timeout(seconds * 1000);
-  const ask = (by: Trust) => exchange(url, { method, headers, signal, ...proxyOf(url), ...secrecyOf(url, by) }, body);
+  const ask = (by: Trust) => exchange(url, { method, headers, signal, ...secrecyOf(url, by), ...proxyOf(url) }, body);
   try {
     return await ask(trust).catch((error: unknown) => {
       // Company CAs are often installed in the system's store, which Node does not read.
@@ -79,8 +79,11 @@ function proxyOf(url: string): Pick<RequestOptions, "agent"> {
 
 const BY_MACHINE: Trust = { authorities: () => machineAuthorities(process.env) };
 
-/** Cached TLS contexts: parsing a hundred certificates takes a tenth of a second. */
-const contexts = new WeakMap<Trust, SecureContext>();
+/**
+ * Cached TLS contexts: parsing a hundred certificates takes a tenth of a second. Each has its own agent, since Node's would reuse a
+ * connection that other certificates have opened.
+ */
+const contexts = new WeakMap<Trust, Options>();
 
 type Options = RequestOptions & Pick<ConnectionOptions, "secureContext">;
 
@@ -88,14 +91,15 @@ function secrecyOf(url: string, trust: Trust): Options {
   if (!url.startsWith("https:")) return {};
   const { cacert, authorities, verify = true, cert, key } = trust;
   const ca = cacert === undefined ? authorities?.() : existsSync(cacert) ? readFileSync(cacert, "utf8") : cacert;
-  const secureContext =
-    contexts.get(trust) ??
-    createSecureContext({
+  const context = contexts.get(trust) ?? {
+    agent: new Agent({ keepAlive: true, timeout: 5000 }),
+    secureContext: createSecureContext({
       ...(ca === undefined ? {} : { ca: typeof ca === "string" ? ca : [...ca] }),
       ...(cert === undefined || key === undefined ? {} : { cert, key }),
-    });
-  contexts.set(trust, secureContext);
-  return { rejectUnauthorized: verify, secureContext };
+    }),
+  };
+  contexts.set(trust, context);
+  return { rejectUnauthorized: verify, ...context };
 }
 
 function exchange(url: string, options: Options, body: string | undefined): Promise<Answer> {
