@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import type { Json } from "../constructs/config/json";
-import { VOLUME_ZONE } from "../constructs/machine/volume-zone";
 import { orFail } from "./answer";
 import { applyObjects } from "./cluster/apply";
 import { Cluster, type ClusterInput } from "./cluster/cluster";
@@ -21,24 +20,28 @@ import {
   type Consumer,
   deleteApplicationCredential,
 } from "./openstack/application-credentials";
-import { type BalancerInput, balancerSettings } from "./openstack/balancer-settings";
+import { type BalancerInput, balancerSettings, refuseMissingOffers } from "./openstack/balancer-settings";
 import type { OpenStack } from "./openstack/client";
 import { cloudConf, keyIn, type Settings } from "./openstack/cloud-conf";
 import {
   adminRoleOf,
   type CredentialKey,
+  denialOf,
+  hasRole,
   leastCredential,
   loginWith,
   stillWorks,
+  type Witness,
   withoutRules,
 } from "./openstack/consumers";
 import { tryCredentialsFile } from "./openstack/credentials-file";
+import type { Port } from "./openstack/made-by-kubernetes";
 import { clusterWith, takenBalancers } from "./openstack/ownership";
 import { loginTo, type ProjectInput } from "./openstack/project";
 import { isDenied, Refusal } from "./openstack/refusal";
-import { zonesWithoutCinder } from "./openstack/zones";
+import { volumeTopology } from "./openstack/zones";
 import { Failure, messageOf, say } from "./operator";
-import { listed, waitFor } from "./wait";
+import { waitFor } from "./wait";
 
 /** A program of the cluster that uses the cloud. */
 interface Program {
@@ -81,7 +84,9 @@ export async function cloudProvider(input: CloudProviderInput): Promise<void> {
   const { loadBalancers, volumes } = input;
   const cluster = await Cluster.open(input);
   await cluster.needKubeconfig(120);
-  const place = { input, cluster, cloud: await loginTo(input) };
+  const cloud = await loginTo(input);
+  const found = await cloud.find<{ readonly port: Port }>("network", `/v2.0/ports/${input.port}`);
+  const place = { input, cluster, cloud, port: { ...found?.port, id: input.port } };
   const installations = [
     loadBalancers && (await prepareLoadBalancers(place, loadBalancers)),
     volumes && (await prepareVolumes(place, volumes)),
@@ -97,6 +102,7 @@ async function prepareLoadBalancers(place: Place, program: NonNullable<CloudProv
     await refuseAddressPools(cluster);
     await refuseNamesake(place, given?.login ?? cloud);
   }
+  await refuseMissingOffers(given?.login ?? cloud, program);
   const conf = ["LoadBalancer", await balancerSettings(cloud, input.port, program)] as const;
   return () => install(place, "cloud-controller", program, given?.key, conf, {});
 }
@@ -108,9 +114,8 @@ async function prepareVolumes(place: Place, program: NonNullable<CloudProviderIn
   const classes = JSON.parse(program.classes) as readonly StorageClass[];
   await refuseForeignClasses(cluster, classes);
   await refuseSecondDefault(cluster, classes);
-  const { isPaired } = program;
-  const conf = ["BlockStorage", isPaired ? { "ignore-volume-az": true } : {}] as const;
-  const topology = isPaired || (await followsZones(cluster, await zonesWithoutCinder(cloud, cluster.nodes)));
+  const { topology, ignoresVolumeZone } = await volumeTopology(cloud, cluster, classes, program.isPaired);
+  const conf = ["BlockStorage", ignoresVolumeZone ? { "ignore-volume-az": true } : {}] as const;
   return async () => {
     await install(place, "cinder-csi", program, given?.key, conf, { TOPOLOGY: String(topology) });
     await applyClasses(cluster, classes);
@@ -118,7 +123,8 @@ async function prepareVolumes(place: Place, program: NonNullable<CloudProviderIn
 }
 
 /** Refuses a program that would fight with or overwrite what others have installed, or whose `credentialsFile` is of no use. */
-async function inspect({ cluster, cloud }: Place, consumer: Consumer, program: Program) {
+async function inspect(place: Place, consumer: Consumer, program: Program) {
+  const { cluster } = place;
   const isInstalled = await refuseSecond(cluster, consumer, objectsOf(program));
   const secret = isInstalled ? undefined : await findSecret(cluster, consumer);
   if (secret !== undefined && secret.metadata.annotations?.[MADE_FOR] === undefined) {
@@ -128,7 +134,7 @@ async function inspect({ cluster, cloud }: Place, consumer: Consumer, program: P
   }
   if (!isInstalled && secret === undefined) await refuseOverwriting(cluster, objectsOf(program));
   const { credentialsFile: file } = program;
-  return { isInstalled, given: file === "" ? undefined : await tryCredentialsFile(cloud, consumer, file) };
+  return { isInstalled, given: file === "" ? undefined : await tryCredentialsFile(place, consumer, file) };
 }
 
 /** The cloud controller finds the load balancer of a Service by its name, in the whole project. */
@@ -149,31 +155,11 @@ interface WithData extends KubernetesObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-interface PersistentVolume extends KubernetesObject {
-  readonly spec: { readonly nodeAffinity?: unknown };
-}
-
 const objectsOf = ({ objects }: Program) => JSON.parse(objects) as readonly TypedObject[];
 
-/**
- * True if volumes are created in the zone of their node, which needs Cinder to have the zones of all nodes.
- *
- * It stays so while volumes ask for nodes with the driver's label of their zone.
- */
-async function followsZones({ kubernetes }: Cluster, missing: readonly string[]): Promise<boolean> {
-  if (missing.length === 0) return true;
-  const volumes = () => kubernetes.list<PersistentVolume>(["persistentvolumes"]);
-  const all = await listed("the volumes of the cluster", volumes);
-  if (!all.some(({ spec }) => JSON.stringify(spec.nodeAffinity ?? {}).includes(VOLUME_ZONE))) return false;
-  throw new Failure(
-    `Cinder lacks ${missing.length === 1 ? "a zone" : "zones"} of the nodes, ${missing.join(", ")}, and existing volumes belong to zones: give each class of cloudProvider.volumes its zone and nodeZones, then apply again`,
-  );
-}
-
-interface Place {
+interface Place extends Witness {
   readonly input: CloudProviderInput;
   readonly cluster: Cluster;
-  readonly cloud: OpenStack;
 }
 
 /**
@@ -181,19 +167,20 @@ interface Place {
  * killed leaves at most a credential too many, which the next one deletes.
  */
 async function install(
-  { input, cluster, cloud }: Place,
+  place: Place,
   consumer: Consumer,
   { objects }: Program,
   given: CredentialKey | undefined,
   conf: readonly [section: string, settings: Settings],
   settings: Readonly<Record<string, string>>,
 ): Promise<void> {
+  const { input, cluster, cloud } = place;
   const documents = JSON.parse(objects) as readonly Json[];
   const metadata = { name: "cloud", namespace: consumer };
   await applyObjects(cluster, `the namespace ${consumer}`, documents.slice(0, 1));
   const wanted = given === undefined ? `${input.rights}.${input.renewal}` : "file";
   const secret = await findSecret(cluster, consumer);
-  const used = given ?? (await credentialFor({ input, cluster, cloud }, consumer, secret, wanted));
+  const used = given ?? (await credentialFor(place, consumer, secret, wanted));
   const data = {
     "cloud.conf": cloudConf(cloud, used, ...conf),
     "ca.pem": [input.trustedCAs, cloud.credentials.cacert ?? ""].filter((text) => text !== "").join("\n"),
@@ -219,7 +206,7 @@ async function install(
     (reason) =>
       `${consumer} does not run after ${input.seconds}s: ${reason}. See 'kubectl -n ${consumer} get pods' and their logs, then apply again; timeouts.nodesReady is the bound`,
   );
-  await deleteOthers({ input, cluster, cloud }, consumer, used, storedIn(secret));
+  await deleteOthers(place, consumer, used, storedIn(secret));
 }
 
 const findSecret = async ({ kubernetes }: Cluster, consumer: Consumer): Promise<WithData | undefined> =>
@@ -233,18 +220,25 @@ const findSecret = async ({ kubernetes }: Cluster, consumer: Consumer): Promise<
 const storedIn = (secret: WithData | undefined): CredentialKey | undefined =>
   keyIn(Buffer.from(secret?.data?.["cloud.conf"] ?? "", "base64").toString());
 
-/** The credential in the Secret if it is the wanted one, still works and is not an administrator's, otherwise a new one. */
+/** The credential in the Secret if it is the wanted one, passes the tests and is not an administrator's, otherwise a new one. */
 async function credentialFor(
-  { input, cloud }: Place,
+  place: Place,
   consumer: Consumer,
   secret: WithData | undefined,
   wanted: string,
 ): Promise<CredentialKey> {
+  const { input, cloud, port } = place;
   const stored = storedIn(secret);
-  const isWanted = secret?.metadata.annotations?.[MADE_FOR] === wanted;
+  const madeFor = secret?.metadata.annotations?.[MADE_FOR] ?? "";
   if (stored !== undefined && (await stillWorks(cloud, stored))) {
-    const admin = adminRoleOf((await loginWith(cloud.credentials, stored)).roles);
-    if (admin === undefined && isWanted) return stored;
+    const login = await loginWith(cloud.credentials, stored);
+    const admin = adminRoleOf(login.roles);
+    const lacksReader = hasRole(cloud.roles, "reader") && !hasRole(login.roles, "reader");
+    // Newer rights do not stop a login that cannot create a credential, as long as the old one works.
+    const isWanted = cloud.makesCredentials
+      ? madeFor === wanted && !lacksReader
+      : madeFor.endsWith(`.${input.renewal}`);
+    if (admin === undefined && isWanted && (await denialOf(login, consumer, place)) === undefined) return stored;
     if (admin !== undefined) {
       say(
         `warning: the application credential ${stored.id} of ${consumer} has the role ${admin}, and must be replaced`,
@@ -252,7 +246,7 @@ async function credentialFor(
     }
   }
   try {
-    const made = await leastCredential(cloud, input.cluster, consumer);
+    const made = await leastCredential(cloud, input.cluster, consumer, port);
     say(`made the application credential ${made.name}`);
     return made;
   } catch (error) {

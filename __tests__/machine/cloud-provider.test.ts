@@ -19,9 +19,11 @@ test("the snapshot controller is left out where another driver brings it", () =>
   expect(names(cinderCsi(config({ snapshotController: false })))).not.toContain(controller);
 });
 
-test("nodes know how many volumes they can attach", () => {
+test("nodes know how many volumes they can attach, and compare sizes before they grow a file system", () => {
   expect(cinderCsi(config({ maxPerNode: 7 }))).toContainEqual(
-    expect.objectContaining({ data: { "node.conf": "[BlockStorage]\nnode-volume-attach-limit = 7\n" } }),
+    expect.objectContaining({
+      data: { "node.conf": "[BlockStorage]\nnode-volume-attach-limit = 7\nrescan-on-resize = true\n" },
+    }),
   );
 });
 

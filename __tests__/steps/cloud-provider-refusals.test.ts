@@ -110,6 +110,15 @@ describe("a credentialsFile", () => {
   });
 });
 
+test.each([
+  [{ provider: "ovn" as const }, "no provider ovn: set cloudProvider.loadBalancers.provider to amphora"],
+  [{ zone: "west" }, "no load balancer zone west: remove cloudProvider.loadBalancers.zone, or set it to one of east"],
+])("no controller is installed with %j, which Octavia does not offer", async (wanted, text) => {
+  stub.answers.set("/lb/v2.0/lbaas/availabilityzones", { availability_zones: [{ name: "east" }] });
+  expect((await apply({ loadBalancers: { ...loadBalancers, ...wanted } })).failure).toContain(text);
+  expect([cluster.objects, inKeystone()]).toEqual([[], []]);
+});
+
 describe("the credential of an earlier apply", () => {
   beforeEach(() => apply({ volumes }));
 
@@ -121,6 +130,25 @@ describe("the credential of an earlier apply", () => {
     stub.grants.set("c1", { roles: [ADMIN, MEMBER] });
     expect((await apply({ volumes })).said).toContain("c1 of cinder-csi has the role admin, and must be replaced");
     expect([inSecret(), inKeystone()]).toEqual(["c2", ["c2"]]);
+  });
+
+  test("is replaced and deleted if it lacks reader", async () => {
+    stub.roles = [MEMBER, { id: "r2", name: "reader" }];
+    await apply({ volumes });
+    expect([inSecret(), inKeystone()]).toEqual(["c2", ["c2"]]);
+    expect([await apply({ volumes }), inSecret()]).toEqual([{ said: "", failure: undefined }, "c2"]);
+  });
+
+  test("fails the apply and stays if Nova shows a node's server to no credential", async () => {
+    stub.answers.set("/network/v2.0/ports/node-port", { port: { id: "node-port", device_id: "node" } });
+    stub.answers.set("/compute/servers/node", 403);
+    expect((await apply({ volumes })).failure).toContain("ask the cloud's operator for the role reader");
+    expect([inSecret(), inKeystone()]).toEqual(["c1", ["c1"]]);
+  });
+
+  test("is kept despite newer rights if it works, and the login cannot create another one", async () => {
+    stub.isRestricted = true;
+    expect([(await apply({ volumes, rights: 2 })).failure, inSecret()]).toEqual([undefined, "c1"]);
   });
 
   test("fails the apply if it has the role admin and no other role works", async () => {

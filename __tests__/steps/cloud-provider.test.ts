@@ -285,6 +285,40 @@ describe("zones", () => {
     expect(topology()).toBe("true");
   });
 
+  describe("of a class", () => {
+    const archive = volumes(storageClass("cinder"), storageClass("cold", { availability: "archive" }));
+    const nodesIn = (...zones: readonly string[]) => {
+      const availabilityZoneInfo = ["az1", "az2", "archive"].map((zoneName) => ({ zoneName }));
+      cloud.answers.set("/volume/os-availability-zone", { availabilityZoneInfo });
+      cloud.answers.set("/compute/servers/detail", { servers: zones.flatMap((zone) => servers(zone).servers) });
+    };
+
+    test.each([
+      [["az1"], "true", true],
+      [["az1", "archive"], "true", false],
+      [["az1", "gpu"], "false", false],
+    ])("with nodes in %j: the topology is %s, and the zone of a volume is ignored: %s", async (zones, on, ignored) => {
+      nodesIn(...zones);
+      expect((await run({ volumes: archive })).failure).toBeUndefined();
+      expect([topology(), conf().includes("ignore-volume-az")]).toEqual([on, ignored]);
+    });
+
+    test("need pairs if volumes follow several zones, and no node is in it", async () => {
+      nodesIn("az1", "az2");
+      expect((await run({ volumes: archive })).failure).toMatch(
+        /^no pod could use .* cold, .*nodeZones, such as \[az1, az2\]/,
+      );
+      expect(cluster.object("namespace", "cinder-csi")).toBeUndefined();
+      expect((await run({ volumes: { ...archive, isPaired: true } })).failure).toBeUndefined();
+    });
+
+    test("are refused if Cinder lacks them", async () => {
+      expect((await run({ volumes: archive })).failure).toBe(
+        "Cinder has no zone archive: set cloudProvider.volumes.classes.cold.zone to one of nova, then apply again",
+      );
+    });
+  });
+
   test("that the cluster file pairs are used, whatever they are called", async () => {
     cloud.answers.set("/compute/servers/detail", servers("az1"));
     await run({ volumes: { ...volumes(), isPaired: true } });

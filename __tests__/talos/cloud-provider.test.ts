@@ -5,13 +5,14 @@ import { clusterApi, node } from "../support/api";
 import { addresses, fileWith, inputOf, only, synth, synthCluster } from "../support/synth";
 
 const CLIENTS = { access: { kubernetesApi: ["10.0.0.0/8"], talosApi: ["10.0.0.0/8"], nodePorts: ["10.0.0.0/24"] } };
-const fileOf = (cloudProvider: ClusterFile["cloudProvider"]) => fileWith({ ...CLIENTS, cloudProvider });
-const programs = (cloudProvider: ClusterFile["cloudProvider"]) =>
+const fileOf = (cloudProvider: ClusterFile["cloudProvider"], changes: Partial<ClusterFile> = {}) =>
+  fileWith({ ...CLIENTS, cloudProvider, ...changes });
+const programs = (cloudProvider: ClusterFile["cloudProvider"], changes?: Partial<ClusterFile>) =>
   only(
     synth((stack) => {
       const nodes = [node("control-plane")];
       new CloudProvider(stack, "provider", {
-        ...{ api: clusterApi(stack, nodes), config: fileOf(cloudProvider).config, node: { portId: "port" } },
+        ...{ api: clusterApi(stack, nodes), config: fileOf(cloudProvider, changes).config, node: { portId: "port" } },
         cloud: { projectId: "p1", region: "north" },
         provider: () => ({ cloud: "prod", endpoints: {} }),
         bootstrap: new Resource(stack, "bootstrap"),
@@ -46,6 +47,13 @@ test("runs again when anything in the section changes, and knows only the names 
   expect(inputOf(programs(all[3]), "cloud-provider")).toMatchObject({
     volumes: { credentialsFile: "../../../keys/cinder.yaml" },
   });
+});
+
+test("runs again when nodes get another zone, and not when a zone gets more nodes", () => {
+  const wanted = (count: number, zone: string) =>
+    programs({ volumes: {} }, { workers: { general: { count, flavor: "m1.large", zones: [zone] } } })["triggers"];
+  expect(wanted(1, "az1")).toEqual(wanted(2, "az1"));
+  expect(wanted(1, "az1")).not.toEqual(wanted(1, "az2"));
 });
 
 test("a restore, which brings back old credentials or none, installs the programs again", () => {

@@ -16,12 +16,15 @@ export const cinderCsi = ({ cloudProvider: { volumes } }: CloudProviderSections)
   ...(volumes?.snapshotController === true ? shippedDocuments("manifests/snapshot-controller.yaml") : []),
 ];
 
-/** Settings of the driver on nodes, which needs no credential there. */
+/**
+ * Settings of the driver on nodes, which needs no credential there. Without `rescan-on-resize`, it calls a file system grown before the
+ * node sees the larger disk.
+ */
 const nodeSettings = ({ maxPerNode }: NonNullable<CloudProviderSections["cloudProvider"]["volumes"]>): Json => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: "node", namespace: "cinder-csi" },
-  data: { "node.conf": `[BlockStorage]\nnode-volume-attach-limit = ${maxPerNode}\n` },
+  data: { "node.conf": `[BlockStorage]\nnode-volume-attach-limit = ${maxPerNode}\nrescan-on-resize = true\n` },
 });
 
 /** StorageClasses, and a class for snapshots, which also works for volumes in use. */

@@ -4,6 +4,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { StepInput } from "../../steps";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import type { Json } from "../config/json";
+import { allNodes } from "../config/nodes";
 import type { ICloud, INode, ProviderSettings } from "../contracts";
 import { escapeTemplate, renderJson } from "../core/escape";
 import { addressOf } from "../core/expression";
@@ -16,11 +17,11 @@ import type { IClusterApi } from "./cluster-api";
 import { clusterInput } from "./step-inputs";
 
 /** Version of the rights in `steps/openstack/consumers.ts`: with a higher one, every cluster gets new credentials. */
-const RIGHTS = 1;
+const RIGHTS = 2;
 
 export interface CloudProviderProps {
   readonly api: IClusterApi;
-  readonly config: Pick<ResolvedClusterConfig, "cloudProvider" | "talos" | "timeouts">;
+  readonly config: Pick<ResolvedClusterConfig, "cloudProvider" | "talos" | "timeouts" | "controlPlane" | "workers">;
   readonly cloud: Pick<ICloud, "projectId" | "region">;
   /** Settings of the stack's provider, which may be created after the cluster. */
   readonly provider: () => ProviderSettings;
@@ -70,8 +71,10 @@ export class CloudProvider extends Construct {
         },
       }),
     };
+    // The step compares them with the zones of Cinder.
+    const zones = volumes && [...new Set(allNodes(config).flatMap(({ zone }) => zone ?? []))].sort();
     this.done = new Resource(this, "Resource", {
-      triggers: { wanted: fingerprint(JSON.stringify(wanted)) },
+      triggers: { wanted: fingerprint(JSON.stringify({ ...wanted, zones })) },
       lifecycle: { replaceTriggeredBy: [addressOf("null_resource", props.bootstrap)] },
       provisioners: [
         step(this, "cloud-provider", {

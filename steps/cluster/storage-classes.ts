@@ -12,7 +12,7 @@ import type { KubernetesObject } from "./kubernetes";
 /** Fields of a StorageClass that an apply reads. */
 export interface StorageClass extends KubernetesObject {
   readonly kind: string;
-  readonly parameters?: unknown;
+  readonly parameters?: { readonly availability?: string };
   readonly reclaimPolicy?: string;
   readonly allowedTopologies?: unknown;
   /** Only of a VolumeSnapshotClass. */

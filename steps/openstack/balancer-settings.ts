@@ -1,6 +1,8 @@
 import { Failure } from "../operator";
 import type { OpenStack } from "./client";
 import type { Settings } from "./cloud-conf";
+import { missingOffers } from "./octavia";
+import { unlessDenied } from "./refusal";
 
 /** Load balancers that Kubernetes creates; an empty text leaves the choice to the cloud. */
 export interface BalancerInput {
@@ -15,6 +17,13 @@ export interface BalancerInput {
 
 interface Port {
   readonly fixed_ips: readonly { readonly subnet_id: string; readonly ip_address: string }[];
+}
+
+/** Refuses names with which the controller would start, and every Service stay pending. */
+export async function refuseMissingOffers(cloud: OpenStack, wanted: BalancerInput): Promise<void> {
+  // The test of the credential tells more about a login that Octavia refuses.
+  const [first] = await unlessDenied(missingOffers(cloud, ["cloudProvider", "loadBalancers"], wanted));
+  if (first !== undefined) throw new Failure(`${first.text}: ${first.remedy}; then apply again`);
 }
 
 /** Settings of load balancers; they and the nodes are in the same subnet, since nodes have no provider ID to find it by. */

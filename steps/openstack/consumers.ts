@@ -9,6 +9,7 @@ import {
 import { OpenStack } from "./client";
 import type { Credentials } from "./clouds";
 import { LoginError } from "./login";
+import type { Port } from "./made-by-kubernetes";
 import { isDenied } from "./refusal";
 
 /** ID and secret of an application credential. */
@@ -21,8 +22,19 @@ interface Needs {
   readonly required: readonly string[];
   /** Requests by service: methods and path, as patterns of Keystone. */
   readonly requests: Readonly<Record<string, readonly (readonly [methods: string, path: string])[]>>;
-  /** A request to each service that must be there, which tests a new credential. What it asks for need not exist. */
+  /** Lists that test a credential, one of each service that must be there. */
   readonly tests: readonly (readonly [service: string, path: string])[];
+  /** Object of a node that it reads. Only one that exists tests a policy: Nova looks it up first, and Neutron filters lists. */
+  readonly ofNode: (port: NodePort) => readonly [service: string, kind: string, id: string | undefined];
+}
+
+/** Port of a node. */
+type NodePort = Partial<Pick<Port, "id" | "device_id">>;
+
+/** The credential that is tested has to see what the operator's login sees of this node. */
+export interface Witness {
+  readonly cloud: OpenStack;
+  readonly port: NodePort;
 }
 
 const EVERYTHING = [["GET POST PUT DELETE", "/**"]] as const;
@@ -31,11 +43,13 @@ const EVERYTHING = [["GET POST PUT DELETE", "/**"]] as const;
  * What the programs ask of the cloud, in their source:
  * https://github.com/kubernetes/cloud-provider-openstack/tree/v1.36.0/pkg/openstack (loadbalancer.go, loadbalancer_sg.go)
  * https://github.com/kubernetes/cloud-provider-openstack/tree/v1.36.0/pkg/csi/cinder/openstack
+ *
+ * Before 2024.2, Keystone gives a credential no implied roles, so `member` comes without `reader`: https://launchpad.net/bugs/2030061
  */
 const NEEDS: Readonly<Record<Consumer, Needs>> = {
   "cloud-controller": {
-    roles: ["member", "_member_", "load-balancer_member"],
-    required: ["member", "load-balancer_member"],
+    roles: ["member", "_member_", "reader", "load-balancer_member"],
+    required: ["member", "reader", "load-balancer_member"],
     requests: {
       "load-balancer": EVERYTHING,
       network: [
@@ -48,11 +62,12 @@ const NEEDS: Readonly<Record<Consumer, Needs>> = {
       ["load-balancer", "/v2.0/lbaas/loadbalancers?limit=1"],
       ["network", "/v2.0/floatingips?limit=1"],
     ],
+    ofNode: ({ id }) => ["network", "/v2.0/ports", id],
   },
   "cinder-csi": {
     // Cinder and Nova ask Barbican for the keys of encrypted volumes, with the rights of the caller.
-    roles: ["member", "_member_", "creator"],
-    required: ["member"],
+    roles: ["member", "_member_", "reader", "creator"],
+    required: ["member", "reader"],
     requests: {
       volumev3: EVERYTHING,
       compute: [
@@ -60,12 +75,18 @@ const NEEDS: Readonly<Record<Consumer, Needs>> = {
         ["GET POST", "/**/servers/*/os-volume_attachments"],
         ["GET DELETE", "/**/servers/*/os-volume_attachments/*"],
       ],
+      // To show a server, Nova asks Neutron for its security groups, with the token of the caller.
+      network: [
+        ["GET", "/**/ports"],
+        ["GET", "/**/security-groups"],
+      ],
       "key-manager": EVERYTHING,
     },
     tests: [
       ["volumev3", "/volumes?limit=1"],
-      ["compute", "/servers/00000000-0000-4000-8000-000000000000"],
+      ["compute", "/servers/detail?limit=1"],
     ],
+    ofNode: ({ device_id: server }) => ["compute", "/servers", server],
   },
 };
 
@@ -98,10 +119,16 @@ export const usualRoles = (consumer: Consumer): readonly string[] => NEEDS[consu
 
 const namesOf = (roles: Roles): string => roles.map(({ name }) => name).join(", ");
 
-function askForRoles(cloud: OpenStack, consumer: Consumer): string {
-  const missing = usualRoles(consumer).filter((role) => !cloud.roles.some(({ name }) => name.toLowerCase() === role));
+/** True if one of the roles has this name. */
+export const hasRole = (roles: Roles, role: string): boolean => roles.some(({ name }) => name.toLowerCase() === role);
+
+/** Remedy for a login whose roles are not enough for a program. */
+export function askForRoles({ roles, project }: OpenStack, consumer: Consumer): string {
+  // A user who gets member gets reader with it.
+  const isImplied = (role: string) => role === "reader" && !hasRole(roles, "member");
+  const missing = usualRoles(consumer).filter((role) => !hasRole(roles, role) && !isImplied(role));
   const wanted = missing.length === 0 ? "a role that may do this" : `the role ${missing.join(" and the role ")}`;
-  return `ask the cloud's operator for ${wanted} in project ${cloud.project.name}`;
+  return `ask the cloud's operator for ${wanted} in project ${project.name}`;
 }
 
 /**
@@ -119,10 +146,15 @@ export function grantableRoles(cloud: OpenStack, consumer: Consumer): OpenStack[
 }
 
 /** The first test request of a program that the cloud denies to a login; undefined if it denies none. */
-export async function denialOf(login: OpenStack, consumer: Consumer): Promise<string | undefined> {
+export async function denialOf(login: OpenStack, consumer: Consumer, witness?: Witness): Promise<string | undefined> {
+  const { tests, ofNode } = NEEDS[consumer];
   try {
-    for (const [service, path] of NEEDS[consumer].tests) await login.find(service, path);
-    return undefined;
+    for (const [service, path] of tests) await login.find(service, path);
+    const [service, kind, id = ""] = ofNode(witness?.port ?? {});
+    const path = `${kind}/${id}`;
+    if (id === "" || (await login.find(service, path)) !== undefined) return undefined;
+    const exists = (await witness?.cloud.find(service, path)) !== undefined;
+    return exists ? `GET ${service}${path}: 404, although it exists` : undefined;
   } catch (error) {
     if (isDenied(error)) return error.message;
     throw error;
@@ -135,22 +167,26 @@ export async function denialOf(login: OpenStack, consumer: Consumer): Promise<st
  * A cloud may lack the usual roles, and its services may refuse every credential with access rules: they have to know their own
  * type in the catalogue. https://docs.openstack.org/keystone/latest/user/application_credentials.html#access-rules
  *
+ * @param port - port of a node, with which the credential is tested
  * @throws {UnfitCredential} if only an administrator could use the services
  */
 export async function leastCredential(
   cloud: OpenStack,
   cluster: string,
   consumer: Consumer,
+  port: NodePort = {},
 ): Promise<NewApplicationCredential> {
   const all = grantableRoles(cloud, consumer);
   const usual = all.filter(({ name }) => NEEDS[consumer].roles.includes(name.toLowerCase()));
-  let denial = "the login has none of the usual ones";
-  for (const roles of usual.length === 0 || usual.length === all.length ? [all] : [usual, all]) {
+  let denial = usual.length === 0 ? "the login has none of the usual ones" : "the login lacks the role member";
+  // The tests only read, so they would pass with reader alone.
+  const isMember = hasRole(usual, "member") || hasRole(usual, "_member_");
+  for (const roles of isMember && usual.length < all.length ? [usual, all] : [all]) {
     const forRoles = denial;
     for (const rules of [{ rules: rulesOf(cloud, consumer) }, {}]) {
       const rights = { roles: roles.map(({ id }) => id), ...rules };
       const made = await createApplicationCredential(cloud, cluster, consumer, rights);
-      const denied = await tryNew(cloud, consumer, made);
+      const denied = await tryNew({ cloud, port }, consumer, made);
       if (denied === undefined) {
         if (roles.length > usual.length) say(`warning: ${made.name} has the roles ${namesOf(roles)}: ${forRoles}`);
         if (!("rules" in rules)) say(`${withoutRules(made.name)}. With them, it was refused: ${denial}`);
@@ -171,12 +207,14 @@ export const withoutRules = (name: string): string =>
   `warning: ${name} has no access rules, so it may do all that its roles allow, such as deleting servers`;
 
 /** Why a new credential cannot be used; undefined if it can. It is deleted unless it can. */
-async function tryNew(cloud: OpenStack, consumer: Consumer, made: CredentialKey): Promise<string | undefined> {
+async function tryNew(witness: Witness, consumer: Consumer, made: CredentialKey): Promise<string | undefined> {
+  const { cloud } = witness;
   let isFit = false;
   try {
     const login = await loginWith(cloud.credentials, made);
     const admin = adminRoleOf(login.roles);
-    const denial = admin === undefined ? await denialOf(login, consumer) : `one of them implies the role ${admin}`;
+    const denial =
+      admin === undefined ? await denialOf(login, consumer, witness) : `one of them implies the role ${admin}`;
     isFit = denial === undefined;
     return denial;
   } finally {

@@ -10,6 +10,7 @@ import {
   mayWrite,
   UnfitCredential,
   usualRoles,
+  type Witness,
 } from "./consumers";
 import { entriesIn } from "./entry";
 
@@ -24,7 +25,8 @@ export interface GivenCredential {
  *
  * @throws {UnfitCredential} if it must not go into the cluster; any other error says nothing about it
  */
-export async function tryCredentialsFile(cloud: OpenStack, consumer: Consumer, file: string): Promise<GivenCredential> {
+export async function tryCredentialsFile(witness: Witness, consumer: Consumer, file: string): Promise<GivenCredential> {
+  const { cloud } = witness;
   const key = keyOf(file);
   const roles = usualRoles(consumer).map((role) => `--role ${role}`);
   const unfit = (text: string) =>
@@ -40,7 +42,7 @@ export async function tryCredentialsFile(cloud: OpenStack, consumer: Consumer, f
   const admin = adminRoleOf(login.roles);
   if (admin !== undefined) throw unfit(`has the role ${admin}, which counts in every project of the cloud`);
   if (!mayWrite(login.roles)) throw unfit("has no role that may create anything");
-  const denial = await denialOf(login, consumer);
+  const denial = await denialOf(login, consumer, witness);
   if (denial !== undefined) throw unfit(`is refused (${denial})`);
   return { key, login };
 }

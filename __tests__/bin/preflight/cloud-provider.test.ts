@@ -1,8 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { good } from "../../config/good";
+import { CloudStub } from "../../support/cloud-stub";
+import { ROOT } from "../../support/root";
 import { attention, useGround, well } from "./support";
 
 const ground = useGround();
@@ -104,4 +106,114 @@ test("load balancers of another cluster need attention if it is called demo, and
   };
   expect(await of("demo2", "demo-2")).toEqual(well("can create load balancers and volumes"));
   expect(await of("demo2", "demo")).toEqual(attention("take them over: kube_service_demo_shop_web", "another name"));
+});
+
+test("a login that Cinder refuses needs attention", async () => {
+  ground.cloud.answers.set("/volume/volumes", 403);
+  expect(await check("Kubernetes", BOTH)).toEqual(attention("GET volumev3/volumes", "ask the cloud's operator"));
+});
+
+test("a credentialsFile that cannot show a server of the project needs attention", async () => {
+  const port = { id: "port", project_id: "p1", device_id: "web", device_owner: "compute:nova" };
+  ground.cloud.answers.set("/network/v2.0/ports", { ports: [port] });
+  ground.cloud.answers.set("/compute/servers/web", 403);
+  const volumes = { credentialsFile: credentialsFile() };
+  expect(await check("Kubernetes", { cloudProvider: { volumes } })).toEqual(
+    attention("web: 403", "--role member --role reader"),
+  );
+});
+
+describe("names in the section", () => {
+  const FLAVOR = "3d6a0000-0000-4000-8000-000000000000";
+  beforeEach(() => {
+    const { answers } = ground.cloud;
+    const external = (name: string) => ({ id: name, name, "router:external": true });
+    const nodes = { id: "n2", name: "nodes", project_id: "p1" };
+    answers.set("/network/v2.0/networks", { networks: [external("public"), external("campus"), nodes] });
+    answers.set("/network/v2.0/subnets", { subnets: [{ id: "s1", name: "wide", network_id: "public" }] });
+    answers.set("/lb/v2.0/lbaas/flavors", { flavors: [] });
+    answers.set("/lb/v2.0/lbaas/availabilityzones", { availability_zones: [{ name: "east" }] });
+    const availabilityZoneInfo = ["az1", "az2", "archive"].map((zoneName) => ({
+      zoneName,
+      zoneState: { available: true },
+    }));
+    answers.set("/volume/os-availability-zone", { availabilityZoneInfo });
+  });
+
+  test("that the cloud has are well", async () => {
+    const cloudProvider = {
+      loadBalancers: { zone: "east", floatingSubnet: "wide" },
+      volumes: { classes: { a: { type: "fast", zone: "archive", nodeZones: ["az1"] } } },
+    };
+    expect(await check("Kubernetes", { cloudProvider })).toEqual(well("can create load balancers and volumes"));
+  });
+
+  test("include the default provider", async () => {
+    ground.cloud.answers.set("/lb/v2.0/lbaas/providers", { providers: [{ name: "ovn" }] });
+    expect(await check("Kubernetes", BOTH)).toEqual(
+      attention("no provider amphora", "cloudProvider.loadBalancers.provider to ovn"),
+    );
+  });
+
+  test.each([
+    [{ zone: "west" }, "no load balancer zone west", "one of east"],
+    [{ flavor: FLAVOR }, "no load balancer flavor", "remove cloudProvider.loadBalancers.flavor"],
+    [{ floatingIpPool: "nodes" }, "no external network nodes", "floatingIpPool to one of public"],
+    [{ floatingIpPool: "campus" }, "no router leads", "floatingIpPool to public"],
+    [{ floatingSubnet: "narrow" }, "subnet narrow in public", "one of wide"],
+  ])("need attention for load balancers with %j", async (loadBalancers, text, remedy) => {
+    expect(await check("Kubernetes", { cloudProvider: { loadBalancers } })).toEqual(attention(text, remedy));
+  });
+
+  test("need attention for a pool that the router of an existing network does not lead to", async () => {
+    const cloudProvider = { loadBalancers: { floatingIpPool: "campus" } };
+    const network = { name: "nodes", cidr: "10.0.7.0/24" };
+    expect(await check("Kubernetes", { network, cloudProvider })).toEqual(attention("no router leads"));
+  });
+
+  test.each([
+    [{ type: "slow" }, "no volume type slow", "classes.a.type to one of fast"],
+    [{ zone: "tape" }, "no available volume zone tape", "classes.a.zone"],
+    [{ zone: "archive", nodeZones: ["az9"] }, "no available compute zone az9", "classes.a.nodeZones"],
+    [{ zone: "archive" }, "no node is in archive", "nodeZones, such as [az1, az2]"],
+  ])("need attention for a StorageClass with %j", async (a, text, remedy) => {
+    const controlPlane = { ...good.controlPlane, count: 3, zones: ["az1", "az2"] };
+    const cloudProvider = { volumes: { classes: { a } } };
+    expect(await check("Kubernetes", { controlPlane, cloudProvider })).toEqual(attention(text, remedy));
+  });
+});
+
+describe("a cloud with its own CA", () => {
+  const fixture = (name: string) => join(ROOT, "__tests__", "fixtures", "cloud", `${name}.pem`);
+  const pem = (name: string) => readFileSync(fixture(name), "utf8");
+  const serve = async (options: object = {}) => {
+    ground.cloud.close();
+    Object.assign(ground, {
+      cloud: await new CloudStub({ cert: pem("certificate"), key: pem("key"), ...options }).start(),
+    });
+    Object.assign(process.env, ground.cloud.environment);
+  };
+
+  test("needs attention if only this machine trusts it, until cacert or the cluster file has it", async () => {
+    await serve();
+    process.env["SSL_CERT_FILE"] = fixture("authority");
+    expect(await check("Kubernetes", BOTH)).toEqual(attention("pods do not have the CAs of this machine", "OS_CACERT"));
+    const talos = { ...good.talos, trustedCAs: [fixture("authority")] };
+    expect(await check("Kubernetes", { ...BOTH, talos })).toMatchObject({ status: "well" });
+    process.env["OS_CACERT"] = fixture("authority");
+    expect(await check("Kubernetes", BOTH)).toMatchObject({ status: "well" });
+  });
+
+  test.each([
+    ["attention", true],
+    ["well", false],
+  ])("has the status %s with a client certificate, if the cloud demands it: %s", async (status, requestCert) => {
+    await serve({ requestCert, ca: pem("authority") });
+    Object.assign(process.env, {
+      OS_CACERT: fixture("authority"),
+      OS_CERT: fixture("certificate"),
+      OS_KEY: fixture("key"),
+    });
+    expect(await check("Kubernetes", BOTH)).toMatchObject({ status });
+  });
 });

@@ -115,3 +115,45 @@ test("a credential that Keystone refuses no longer works; without an answer, tha
   stub.answers.set("/identity/v3/auth/tokens", 500);
   await expect(stillWorks(cloud, { id: "a", secret: "s" })).rejects.toThrow(/: 500 /);
 });
+
+test.each(["cinder-csi", "cloud-controller"] as const)(
+  "%s gets reader, which Keystone may not add to member",
+  async (consumer) => {
+    stub.roles = rolesCalled("member", "reader", "other");
+    expect((await make(consumer)).said).toBe("");
+    expect(asked().map(({ roles }) => roles)).toEqual([["member", "reader"]]);
+  },
+);
+
+test("reader is not tried alone, although it would pass every test", async () => {
+  stub.roles = rolesCalled("reader", "tenant");
+  expect((await make()).said).toBe("warning: n has the roles reader, tenant: the login lacks the role member\n");
+});
+
+test("Nova may ask Neutron for the security groups of a server with the credential of Cinder CSI", async () => {
+  await make();
+  expect(asked()[0]?.rules).toContainEqual({ service: "network", method: "GET", path: "/**/security-groups" });
+});
+
+describe("a credential is tested with a node", () => {
+  const isCredential = () => JSON.stringify(stub.logins.at(-1)).includes("application_credential");
+  const withNode = (consumer: "cinder-csi" | "cloud-controller") =>
+    operator.run(async () => {
+      await leastCredential(await login(), "demo", consumer, { id: "port", device_id: "node" });
+    });
+
+  test("whose server Nova refuses to show without reader", async () => {
+    stub.answers.set("/compute/servers/node", () => (isCredential() ? 403 : {}));
+    expect((await withNode("cinder-csi")).failure).toMatch(/GET compute\/servers\/node: 403 .* for the role reader in/);
+  });
+
+  test("whose port Neutron hides from it, and shows to the operator", async () => {
+    let asks = 0;
+    stub.answers.set("/network/v2.0/ports/port", () => (++asks % 2 === 1 ? 404 : {}));
+    expect((await withNode("cloud-controller")).failure).toContain("ports/port: 404, although it exists");
+  });
+
+  test("unless its server is gone", async () => {
+    expect(await withNode("cinder-csi")).toEqual({ said: "", failure: undefined });
+  });
+});

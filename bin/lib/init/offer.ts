@@ -1,6 +1,7 @@
 import { messageOf } from "../../../steps/operator";
 import type { OpenStack } from "../../../steps/openstack/client";
-import { type Flavor, flavorsOf, type Network, networksOf, offersOf, zonesOf } from "../openstack/lists";
+import { offersOf } from "../../../steps/openstack/octavia";
+import { type Flavor, flavorsOf, type Network, networksOf, zonesOf } from "../openstack/lists";
 
 /** Names and sizes that a cloud offers for a cluster file; undefined for failed queries. */
 export interface Offer {

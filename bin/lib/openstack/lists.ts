@@ -43,16 +43,3 @@ export async function zonesOf(cloud: OpenStack, service: string): Promise<readon
   );
   return zones.filter(({ zoneState }) => zoneState.available).map(({ zoneName }) => zoneName);
 }
-
-/** A provider, flavor or availability zone of Octavia; disabled ones cannot be used. */
-interface Offer {
-  readonly id?: string;
-  readonly name: string;
-  readonly enabled?: boolean;
-}
-
-/** Enabled entries of a list of Octavia; undefined if its release lacks the list. */
-export async function offersOf(cloud: OpenStack, list: string, key: string): Promise<readonly Offer[] | undefined> {
-  const answer = await cloud.find<Readonly<Record<string, readonly Offer[]>>>("load-balancer", `/v2.0/lbaas/${list}`);
-  return answer?.[key]?.filter(({ enabled = true }) => enabled);
-}

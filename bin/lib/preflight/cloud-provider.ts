@@ -1,12 +1,23 @@
+import { rootCertificates } from "node:tls";
+import { bundleOf } from "../../../constructs/machine/system-patches";
 import { applicationCredentials, type Consumer } from "../../../steps/openstack/application-credentials";
-import type { OpenStack } from "../../../steps/openstack/client";
-import { adminRoleOf, grantableRoles, UnfitCredential } from "../../../steps/openstack/consumers";
+import { OpenStack } from "../../../steps/openstack/client";
+import {
+  adminRoleOf,
+  askForRoles,
+  denialOf,
+  grantableRoles,
+  UnfitCredential,
+} from "../../../steps/openstack/consumers";
 import { tryCredentialsFile } from "../../../steps/openstack/credentials-file";
+import { LoginError } from "../../../steps/openstack/login";
+import { ports } from "../../../steps/openstack/made-by-kubernetes";
 import { livingClusters, NOWHERE, takenBalancers } from "../../../steps/openstack/ownership";
-import { isDenied, unlessDenied } from "../../../steps/openstack/refusal";
+import { unlessDenied } from "../../../steps/openstack/refusal";
 import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
 import type { CheckContext, CloudCheck } from "./check";
+import { balancerNames, classNames } from "./cloud-provider-names";
 
 const PARTS = [
   {
@@ -26,7 +37,8 @@ export const cloudProviderCheck: CloudCheck = {
   ask: async (context, cloud) => {
     const parts = PARTS.filter(({ key }) => context.config.cloudProvider[key] !== undefined);
     const troubles = await Promise.all(parts.map((part) => troublesOf(part, context, cloud).catch(asTrouble)));
-    return verdict(troubles.flat(), `can create ${parts.map(({ what }) => what).join(" and ")}`);
+    const ofTls = await withoutTrust(context, cloud);
+    return verdict([...troubles.flat(), ...ofTls], `can create ${parts.map(({ what }) => what).join(" and ")}`);
   },
 };
 
@@ -52,11 +64,48 @@ async function troublesOf(
     return [{ text: "this login is an application credential, which must not create others", remedy }];
   }
   if (file === undefined) grantableRoles(cloud, consumer);
-  const login = file === undefined ? cloud : (await tryCredentialsFile(cloud, consumer, file)).login;
+  const login = file === undefined ? cloud : (await tryCredentialsFile(await witnessIn(cloud), consumer, file)).login;
+  const denial = file === undefined ? await denialOf(cloud, consumer) : undefined;
+  if (denial !== undefined) return [{ text: denial, remedy: askForRoles(cloud, consumer) }];
   return [
     ...(await administrators(cloud, context.config.name, consumer)),
-    ...(key === "loadBalancers" ? await namesakes(login, context) : []),
+    ...(key === "loadBalancers"
+      ? [...(await namesakes(login, context)), ...(await balancerNames(login, context.config))]
+      : await classNames(cloud, context.config)),
   ];
+}
+
+/** Any server of the project shows what a credential will see of the nodes, which may not exist yet. */
+async function witnessIn(cloud: OpenStack) {
+  const port = (await ports(cloud)).find(({ device_owner: owner = "" }) => owner.startsWith("compute:"));
+  return { cloud, port: port ?? {} };
+}
+
+/** Logs in as the pods would: without the CAs of this machine, and without its client certificate. */
+async function withoutTrust({ config }: CheckContext, { credentials }: OpenStack): Promise<readonly Trouble[]> {
+  if (!credentials.url.startsWith("https:")) return [];
+  const cacert = credentials.cacert ?? [...rootCertificates, bundleOf(config.talos.trustedCAs)].join("\n");
+  const tries = [
+    {
+      changes: { cacert },
+      text: "pods do not have the CAs of this machine",
+      remedy: "set cacert in clouds.yaml or OS_CACERT to the file with the certificate of the cloud's CA",
+    },
+    {
+      changes: { cacert, cert: undefined, key: undefined },
+      text: "pods do not get the client certificate of this login",
+      remedy: "ask the cloud's operator for endpoints that need none, or remove cloudProvider",
+    },
+  ].slice(0, credentials.cert === undefined ? 1 : 2);
+  for (const { changes, text, remedy } of tries) {
+    try {
+      await OpenStack.login({ ...credentials, ...changes });
+    } catch (error) {
+      if (!(error instanceof LoginError) || (error.status ?? 0) >= 500) throw error;
+      return [{ text: `${text}, and cannot log in: ${error.text}`, remedy }];
+    }
+  }
+  return [];
 }
 
 /** Earlier releases could give a program all roles of the login, and an apply looks at them only when `cloudProvider` changes. */
@@ -71,17 +120,12 @@ async function administrators(cloud: OpenStack, cluster: string, consumer: Consu
 
 async function namesakes(cloud: OpenStack, { config: { name }, state }: CheckContext): Promise<readonly Trouble[]> {
   const [footprint = NOWHERE] = state === undefined ? [] : await livingClusters(cloud, name);
-  try {
-    const taken = await takenBalancers(cloud, name, footprint);
-    if (taken.length === 0) return [];
-    return [
-      {
-        text: `load balancers of another cluster have the name ${name}, and the cloud controller would take them over: ${some(taken)}`,
-        remedy: "give a new cluster another name, or delete them if their cluster is gone",
-      },
-    ];
-  } catch (error) {
-    if (!isDenied(error)) throw error;
-    return [{ text: error.message, remedy: "ask the cloud's operator for the role load-balancer_member" }];
-  }
+  const taken = await takenBalancers(cloud, name, footprint);
+  if (taken.length === 0) return [];
+  return [
+    {
+      text: `load balancers of another cluster have the name ${name}, and the cloud controller would take them over: ${some(taken)}`,
+      remedy: "give a new cluster another name, or delete them if their cluster is gone",
+    },
+  ];
 }

@@ -96,7 +96,8 @@ async function wayVerdict(
   return [{ text: `no router leads from network ${network.name} to ${external.name}`, remedy }];
 }
 
-async function hasWay(cloud: OpenStack, network: Network, external: Network): Promise<boolean> {
+/** True if a router of the project connects a network to an external one. */
+export async function hasWay(cloud: OpenStack, network: Network, external: Network): Promise<boolean> {
   const [ports, routers] = await Promise.all([
     cloud.list<{ device_id: string }>("network", `/v2.0/ports?network_id=${network.id}`, "ports"),
     cloud.list<Router>("network", "/v2.0/routers", "routers"),

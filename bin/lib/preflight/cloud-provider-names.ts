@@ -1,0 +1,102 @@
+/** Names in `cloudProvider` that the cloud has to have. */
+import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import { allNodes } from "../../../constructs/config/nodes";
+import type { OpenStack } from "../../../steps/openstack/client";
+import { missingOffers } from "../../../steps/openstack/octavia";
+import { strandedClasses } from "../../../steps/openstack/zones";
+import { some } from "../cli/format";
+import type { Trouble } from "../cluster/trouble";
+import { networksOf, zonesOf } from "../openstack/lists";
+import { hasWay } from "./floating-ip";
+import { byNameOrId, meantBy } from "./named-networks";
+import { distinct } from "./wanted";
+
+interface Named {
+  readonly id: string;
+  readonly name: string;
+}
+
+const isAmong = (wanted: string, all: readonly Named[]) => all.some(({ id, name }) => [id, name].includes(wanted));
+const namesOf = (all: readonly Named[]) => all.map(({ id, name }) => name || id);
+
+const lacking = (what: string, name: string, key: string, there: readonly string[]): Trouble => ({
+  text: `the cloud has no ${what} ${name}`,
+  remedy: there.length === 0 ? `remove cloudProvider.${key}` : `set cloudProvider.${key} to one of ${some(there)}`,
+});
+
+/** Checks the provider, flavor and zone of load balancers, and where their floating IPs come from. */
+export async function balancerNames(cloud: OpenStack, config: ResolvedClusterConfig): Promise<readonly Trouble[]> {
+  const { loadBalancers } = config.cloudProvider;
+  if (loadBalancers === undefined) return [];
+  const { floatingIpPool: pool, floatingSubnet: subnet } = loadBalancers;
+  return [
+    ...(await missingOffers(cloud, ["cloudProvider", "loadBalancers"], loadBalancers)),
+    ...(pool === undefined ? [] : await floatingIps(cloud, config, pool, subnet)),
+  ];
+}
+
+async function floatingIps(
+  cloud: OpenStack,
+  { network }: ResolvedClusterConfig,
+  pool: string,
+  subnet: string | undefined,
+): Promise<readonly Trouble[]> {
+  const key = "loadBalancers.floatingIpPool";
+  const networks = await networksOf(cloud);
+  const externalOf = (name: string) => meantBy({ ...byNameOrId(name), external: true }, networks);
+  const [external, second] = externalOf(pool);
+  if (external === undefined) {
+    return [lacking("external network", pool, key, namesOf(networks.filter((one) => one["router:external"] === true)))];
+  }
+  if (second !== undefined) {
+    return [
+      { text: `several external networks are called ${pool}`, remedy: `set cloudProvider.${key} to the ID of one` },
+    ];
+  }
+  const noWay = (remedy: string) => [{ text: `no router leads from the nodes' network to ${pool}`, remedy }];
+  if (network.kind === "create") {
+    const gateway = network.externalNetwork;
+    if (externalOf(gateway)[0]?.id !== external.id) return noWay(`set cloudProvider.${key} to ${gateway}`);
+  } else {
+    const named = network.kind === "id" ? { id: network.id } : { name: network.name };
+    const [own] = meantBy({ ...named, external: false }, networks);
+    // The routers of another project are not visible.
+    if (own?.project_id === cloud.project.id && !(await hasWay(cloud, own, external))) {
+      return noWay(`set cloudProvider.${key} to the gateway of its router`);
+    }
+  }
+  if (subnet === undefined) return [];
+  const path = `/v2.0/subnets?network_id=${external.id}`;
+  const all = await cloud.list<Named & { readonly network_id: string }>("network", path, "subnets");
+  const subnets = all.filter((one) => one.network_id === external.id);
+  return isAmong(subnet, subnets)
+    ? []
+    : [lacking("visible subnet", `${subnet} in ${pool}`, "loadBalancers.floatingSubnet", namesOf(subnets))];
+}
+
+/** Checks the types and zones of StorageClasses. */
+export async function classNames(cloud: OpenStack, config: ResolvedClusterConfig): Promise<readonly Trouble[]> {
+  const classes = config.cloudProvider.volumes?.classes ?? [];
+  const uses = (key: "type" | "zone" | "nodeZones") => classes.some((one) => one[key] !== undefined);
+  const types = uses("type") ? await cloud.list<Named>("volumev3", "/types", "volume_types") : [];
+  const ofCinder = uses("zone") ? await zonesOf(cloud, "volumev3") : [];
+  const ofNova = uses("nodeZones") ? await zonesOf(cloud, "compute") : [];
+  const troubles = classes.flatMap(({ name, type, zone, nodeZones = [] }) => {
+    const key = `volumes.classes.${name}`;
+    return [
+      ...(type === undefined || isAmong(type, types)
+        ? []
+        : [lacking("volume type", type, `${key}.type`, namesOf(types))]),
+      ...(zone === undefined || ofCinder.includes(zone)
+        ? []
+        : [lacking("available volume zone", zone, `${key}.zone`, ofCinder)]),
+      ...nodeZones
+        .filter((one) => !ofNova.includes(one))
+        .map((one) => lacking("available compute zone", one, `${key}.nodeZones`, ofNova)),
+    ];
+  });
+  if (troubles.length > 0 || uses("nodeZones")) return troubles;
+  // A node whose zone Nova chooses has none here, which leaves the judgement to the apply.
+  const ofNodes = allNodes(config).map(({ zone = "" }) => zone.replace(/:.*/, ""));
+  return strandedClasses(classes, distinct(ofNodes), ofCinder);
+}
