@@ -60,6 +60,48 @@ test("a floating IP of an amphora has to answer, since the nodes admit it withou
   expect(await said(OCTAVIA)).toMatch(/^attention +load balancers +192.0.2.20 does not answer/m);
 });
 
+describe("a Service that does not answer this machine", () => {
+  const rule = (port: number, protocol: "tcp" | "udp" = "tcp") => ({
+    access: { ...good.access, rules: [{ to: "nodes" as const, protocol, port, from: ["198.51.100.0/24"] }] },
+  });
+  const OVN = { network, cloudProvider: { loadBalancers: { floatingIpPool: "public", provider: "ovn" as const } } };
+  const INTERNAL = { network, cloudProvider: { loadBalancers: {} } };
+  const has = (ingress: object, annotations = {}) => {
+    const [metadata, spec] = [{ name: "public", annotations }, { ports: [{ nodePort: 31000 }] }];
+    const status = { loadBalancer: { ingress: [ingress] } };
+    cluster.answers.push(["get service public", JSON.stringify({ metadata, spec, status })]);
+  };
+  beforeEach(() => {
+    jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
+  });
+
+  test("is not blamed on the firewall if that admits the amphorae", async () => {
+    expect(await said(OCTAVIA)).toMatch(/-> the firewall admits 10.0.0.0\/24; .*loadbalancer status show/);
+  });
+
+  test.each([
+    ["attention", "its node port", { ...OVN, ...rule(31000) }],
+    ["note", "another port", { ...OVN, ...rule(9000) }],
+    ["note", "its node port by UDP", { ...OVN, ...rule(31000, "udp") }],
+    ["attention", "port 80, for a controller of the operator", rule(80)],
+    ["note", "another port, for a controller of the operator", rule(9000)],
+  ])("gets the status %s if a rule opens %s", async (status, _, file) => {
+    has({ ip: "192.0.2.20" });
+    expect(await said(file)).toMatch(new RegExp(`^${status} +load balancers`, "m"));
+  });
+
+  test("is called by a pod if it has no floating IP, and hides its address from the nodes", async () => {
+    has({ hostname: "check.invalid" }, { "loadbalancer.openstack.org/load-balancer-address": "10.0.0.77" });
+    expect(await said(INTERNAL)).toMatch(/^well +load balancers +10.0.0.77 answers a pod/m);
+    expect(JSON.stringify(cluster.created)).toContain('"loadbalancer.openstack.org/hostname":"check.invalid"');
+  });
+
+  test("needs attention if it has no floating IP, and answers no pod either", async () => {
+    cluster.answers.push(["exec daemonset/check", ""]);
+    expect(await said(INTERNAL)).toMatch(/^attention +load balancers +192.0.2.20 does not answer a pod: no answer/m);
+  });
+});
+
 test("no address is called while the floating IPs of Services cannot be listed", async () => {
   cluster.answers.push(["get ciliumloadbalancerippools", refusal("connection refused")]);
   expect(await said(CILIUM)).toMatch(/^unknown +load balancers +connection refused/m);
@@ -85,6 +127,14 @@ describe("StorageClasses of the cluster file", () => {
     const file = { cloudProvider: { volumes: { classes: { fast: {}, slow: {} } } } };
     expect(await said(file)).toMatch(/^well +volumes +fast: written/m);
     expect(JSON.stringify(cluster.created)).toContain('"storageClassName":"fast"');
+  });
+
+  test("are all tried, so one whose pods stay pending needs attention", async () => {
+    has("fast", "slow");
+    cluster.answers.push(["get pod write-1", JSON.stringify({ metadata: { name: "write-1" }, spec: {}, status: {} })]);
+    const file = { cloudProvider: { volumes: { classes: { fast: {}, slow: {} } } } };
+    expect(await said(file)).toMatch(/^attention +volumes +slow: no pod can write/m);
+    expect(JSON.stringify(cluster.created)).toContain('"claimName":"check-1"');
   });
 
   test("that give no volume have the log of Cinder CSI as the advice", async () => {

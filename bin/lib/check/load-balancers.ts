@@ -1,11 +1,14 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import { isWithin } from "../../../constructs/config/ip";
 import { allPools } from "../../../constructs/config/nodes";
-import { known, unknown } from "../../../steps/answer";
+import { type Answer, known, unknown } from "../../../steps/answer";
 import { type AddressPool, floatingIpOf, POOLS } from "../../../steps/cluster/address-pools";
 import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
 import { send } from "../../../steps/http";
 import { messageOf } from "../../../steps/operator";
 import { clock } from "../../../steps/wait";
+import { some } from "../cli/format";
+import { admittedTo } from "../cluster/admitted";
 import { attention, type CheckResult, told } from "../cluster/checks";
 import { type TestNamespace, until } from "./namespace";
 import { LABELS, PORT } from "./pods";
@@ -16,15 +19,23 @@ const [BEGIN, ANSWER] = [30, 60];
 /** Reason of Cilium: https://github.com/cilium/cilium/blob/v1.20.5/operator/pkg/lbipam/lbipam.go */
 const ALL_IN_USE = "out_of_ips";
 
+/**
+ * Annotations of the cloud controller. If a Service shows an address, nodes answer their pods for it, without the load balancer. So it
+ * shows a name, and has the address here: https://github.com/kubernetes/cloud-provider-openstack/blob/v1.36.0/pkg/openstack/loadbalancer.go
+ */
+const [HOSTNAME, ADDRESS] = ["loadbalancer.openstack.org/hostname", "loadbalancer.openstack.org/load-balancer-address"];
+const NO_NAME = "check.invalid";
+
 interface Service extends KubernetesObject {
   readonly metadata: KubernetesObject["metadata"] & { readonly finalizers?: readonly string[] };
+  readonly spec?: { readonly ports?: readonly { readonly nodePort?: number }[] };
   readonly status: {
     readonly conditions?: readonly { readonly reason?: string; readonly message?: string }[];
     readonly loadBalancer: { readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[] };
   };
 }
 
-/** Creates a Service of type LoadBalancer, and calls it from this machine. */
+/** Creates a Service of type LoadBalancer, and calls it from this machine; one of Octavia without a floating IP first from a pod. */
 export async function checkLoadBalancers(
   namespace: TestNamespace,
   config: ResolvedClusterConfig,
@@ -33,18 +44,24 @@ export async function checkLoadBalancers(
   const result = (status: "well" | "note" | "unknown", text: string) => told("load balancers", status, text);
   const trouble = (text: string, remedy: string) => attention("load balancers", [{ text, remedy }]);
   const spec = { type: "LoadBalancer", selector: LABELS, ports: [{ port: 80, targetPort: PORT }] };
-  const created = await namespace.add([{ apiVersion: "v1", kind: "Service", metadata: { name: "public" }, spec }]);
+  const { loadBalancers } = config.cloudProvider;
+  const isInternal = loadBalancers !== undefined && loadBalancers.floatingIpPool === undefined;
+  const named = { name: "public", ...(isInternal ? { annotations: { [HOSTNAME]: NO_NAME } } : {}) };
+  const created = await namespace.add([{ apiVersion: "v1", kind: "Service", metadata: named, spec }]);
   if (!created.known) return result("unknown", created.reason);
   const log = controllerLog(config);
   const begin = clock.now() + BEGIN;
+  let nodePort: number | undefined;
   const given = await until(end, async () => {
     const found = await namespace.find<Service>("service", "public");
     if (!found.known || found.value === undefined) return found.known ? unknown("the Service was deleted") : found;
     const { metadata, status } = found.value;
     const [address] = status.loadBalancer.ingress ?? [];
-    if (address !== undefined) return known(address.ip ?? address.hostname);
+    nodePort = found.value.spec?.ports?.[0]?.nodePort;
+    const shown = address?.hostname === NO_NAME ? metadata.annotations?.[ADDRESS] : (address?.ip ?? address?.hostname);
+    if (shown !== undefined) return known(shown);
     const isFull = status.conditions?.some(({ reason }) => reason === ALL_IN_USE) === true;
-    if (isFull && config.cloudProvider.loadBalancers === undefined) return known(ALL_IN_USE);
+    if (isFull && loadBalancers === undefined) return known(ALL_IN_USE);
     const events = await namespace.events("service/public");
     if (!events.known) return events;
     // Each kind of controller leaves at least one of these.
@@ -83,23 +100,60 @@ export async function checkLoadBalancers(
   if (!pools.known) return result("unknown", pools.reason);
   const address = floatingIpOf(pools.value, inside) ?? inside;
   const answer = await until(clock.now() + ANSWER, async () => {
-    try {
-      const { status, text } = await send("GET", `http://${address}/`, {}, undefined, {}, 5);
-      return text.includes(namespace.name) ? known(true) : unknown(`another server answers, with HTTP ${status}`);
-    } catch (error) {
-      return unknown(messageOf(error));
-    }
+    if (!isInternal) return fromHere(namespace, address);
+    const ofPod = await fromPod(namespace, address);
+    const ofMachine = ofPod.known ? ofPod : await fromHere(namespace, address);
+    return ofMachine.known ? ofMachine : ofPod;
   });
-  if (answer.known) return result("well", `${address} answers this machine`);
+  if (answer.known) return result("well", `${address} answers ${answer.value}`);
+  const silent = `${address} does not answer ${isInternal ? "a pod" : "this machine"}`;
   const keys = reservesAddresses(config)
     ? "access.ingress admits callers of ports 80 and 443, access.rules those of others"
     : "access.nodePorts admits load balancers such as Octavia's, access.rules callers of the nodes themselves";
-  return admitsCallers(config)
-    ? trouble(
-        `${address} does not answer this machine: ${answer.reason}`,
-        `see whether the cluster file lets it in: ${keys}`,
-      )
-    : result("note", `${address} does not answer this machine, as the cluster file lets nobody in: ${keys}`);
+  // The nodes see these callers in their own network.
+  const isLocal = loadBalancers?.provider === "amphora" || isInternal;
+  const admitted = callersOf(config, nodePort, isLocal);
+  if (isLocal && admitted.length > 0) {
+    return trouble(
+      `${silent}: ${answer.reason}`,
+      `the firewall admits ${some(admitted)}; if that has the nodes' network, see 'openstack loadbalancer status show' for it, and ${log ?? ""}`,
+    );
+  }
+  // Groups of the operator's own may admit anybody.
+  if (isLocal || admitted.length > 0 || allPools(config).some(({ securityGroups }) => securityGroups.length > 0)) {
+    const whom = admitted.length === 0 ? "nobody" : some(admitted);
+    return trouble(
+      `${silent}: ${answer.reason}`,
+      `see whether the cluster file, which admits ${whom}, lets it in: ${keys}`,
+    );
+  }
+  return result("note", `${silent}, as the cluster file lets nobody in: ${keys}`);
+}
+
+async function fromHere({ name }: TestNamespace, address: string): Promise<Answer<string>> {
+  try {
+    const { status, text } = await send("GET", `http://${address}/`, {}, undefined, {}, 5);
+    return text.includes(name) ? known("this machine") : unknown(`another server answers, with HTTP ${status}`);
+  } catch (error) {
+    return unknown(messageOf(error));
+  }
+}
+
+async function fromPod(namespace: TestNamespace, address: string): Promise<Answer<string>> {
+  const script = 'busybox timeout 5 busybox wget -q -O - "http://$1/" 2>&1 | busybox tail -n 1';
+  const said = await namespace.call(["exec", "daemonset/check", "--", "busybox", "sh", "-c", script, "sh", address]);
+  if (!said.known) return said;
+  return said.value.includes(namespace.name) ? known("a pod") : unknown(said.value.trim() || "no answer in 5 seconds");
+}
+
+/** Networks that the firewall admits where the connections of the Service arrive; that of the nodes counts only if callers are there. */
+function callersOf(config: ResolvedClusterConfig, nodePort: number | undefined, isLocal: boolean): readonly string[] {
+  const { loadBalancers } = config.cloudProvider;
+  // A controller of the operator's own may use either port.
+  const ports = reservesAddresses(config) ? [80] : loadBalancers === undefined ? [nodePort, 80] : [nodePort];
+  const inside = isLocal ? [] : (loadBalancers?.sources ?? []);
+  const admitted = new Set(ports.flatMap((port) => admittedTo(config, port)));
+  return [...admitted].filter((cidr) => !inside.some((own) => isWithin(cidr, own)));
 }
 
 /** True if Services have addresses of the cluster file, which workers answer for. */
@@ -112,15 +166,3 @@ function controllerLog({ cloudProvider }: ResolvedClusterConfig): string | undef
   const hasAddresses = (cloudProvider.serviceAddresses?.names.length ?? 0) > 0;
   return hasAddresses ? "kubectl -n kube-system logs -l io.cilium/app=operator" : undefined;
 }
-
-/** True for amphorae with floating IPs: they take any caller, and the nodes admit them without another key. */
-const isPublic = (balancers: ResolvedClusterConfig["cloudProvider"]["loadBalancers"]): boolean =>
-  balancers?.provider === "amphora" && balancers.floatingIpPool !== undefined && balancers.sources.length > 0;
-
-/** True if others than the nodes may use Services: `loadBalancer.ingress` admits them to two node ports only. */
-const admitsCallers = (config: ResolvedClusterConfig): boolean =>
-  isPublic(config.cloudProvider.loadBalancers) ||
-  (reservesAddresses(config) && config.access.ingress.length > 0) ||
-  config.access.nodePorts.length > 0 ||
-  config.access.rules.some(({ from }) => from !== undefined) ||
-  allPools(config).some(({ securityGroups }) => securityGroups.length > 0);

@@ -17,8 +17,8 @@ const OF_CINDER =
   "read the log of Cinder CSI: kubectl -n cinder-csi logs -l app=controller --all-containers; npm run preflight shows the quota of volumes";
 
 /**
- * Claims a volume, writes to it, and reads that again on another node if one can have the volume. Its StorageClass is one of the cluster
- * file, or else the default one.
+ * Claims a volume, writes to it, and reads that again on another node if one can have the volume. It does so for each StorageClass of the
+ * cluster file, or else for the default one.
  */
 export async function checkVolumes(
   namespace: TestNamespace,
@@ -47,41 +47,54 @@ export async function checkVolumes(
     const text = `no StorageClass is the default one; to choose from ${names}: kubectl annotate storageclass NAME ${DEFAULT}=true`;
     return told("volumes", "note", names === "" ? none : text);
   }
+  const names = [storage, ...promised.map(({ name }) => name).filter((name) => name !== storage)];
+  const tried = await Promise.all(
+    names.map((name, i) => tryClass(namespace, image, name, i === 0 ? "" : `-${i}`, end)),
+  );
+  const remedy = own === undefined ? REMEDY : OF_CINDER;
+  const failed = tried.flatMap((one) => (one.known ? [] : [{ text: one.reason, remedy }]));
+  if (failed.length > 0) return attention("volumes", failed);
+  return told("volumes", "well", tried.flatMap((one) => (one.known ? [one.value] : [])).join("; "));
+}
+
+/** Says where a volume of a class was written and read; `suffix` is that of the names of its claim and its pods. */
+async function tryClass(
+  namespace: TestNamespace,
+  image: string,
+  storage: string,
+  suffix: string,
+  end: number,
+): Promise<Answer<string>> {
+  const claim = `check${suffix}`;
   const spec = {
     storageClassName: storage,
     accessModes: ["ReadWriteOnce"],
     resources: { requests: { storage: "1Gi" } },
   };
   const claimed = await namespace.add([
-    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "check" }, spec },
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: claim }, spec },
   ]);
-  const written = claimed.known ? await nodeOf(namespace, image, "write", 'echo "$ANSWER" >/data/check', end) : claimed;
-  const read = written.known
-    ? await nodeOf(namespace, image, "read", 'busybox grep -x "$ANSWER" /data/check', end, written.value)
-    : written;
-  if (written.known && read.known) {
-    return told("volumes", "well", `${storage}: written on ${written.value}, read on ${read.value}`);
-  }
-  const what = written.known
-    ? `what was written on ${written.value} cannot be read`
-    : "no pod can write to a new volume";
-  const remedy = own === undefined ? REMEDY : OF_CINDER;
-  return attention("volumes", [{ text: `${storage}: ${what}: ${read.known ? "" : read.reason}`, remedy }]);
+  const run = (name: string, script: string, except?: string) =>
+    nodeOf(namespace, { image, claim, name: `${name}${suffix}`, script }, end, except);
+  const written = claimed.known ? await run("write", 'echo "$ANSWER" >/data/check') : claimed;
+  if (!written.known) return unknown(`${storage}: no pod can write to a new volume: ${written.reason}`);
+  const read = await run("read", 'busybox grep -x "$ANSWER" /data/check', written.value);
+  return read.known
+    ? known(`${storage}: written on ${written.value}, read on ${read.value}`)
+    : unknown(`${storage}: what was written on ${written.value} cannot be read: ${read.reason}`);
 }
 
 /** Runs a pod with the volume to its end, if possible not on the node `except`; returns its node. */
 async function nodeOf(
   namespace: TestNamespace,
-  image: string,
-  name: string,
-  script: string,
+  { image, claim, name, script }: Readonly<Record<"image" | "claim" | "name" | "script", string>>,
   end: number,
   except?: string,
 ): Promise<Answer<string>> {
   const preference = { matchFields: [{ key: "metadata.name", operator: "NotIn", values: [except] }] };
   const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] };
   const spec = {
-    ...podSpec(namespace, image, script, { persistentVolumeClaim: { claimName: "check" } }),
+    ...podSpec(namespace, image, script, { persistentVolumeClaim: { claimName: claim } }),
     ...(except === undefined ? {} : { affinity: { nodeAffinity } }),
     restartPolicy: "Never",
   };
@@ -98,6 +111,7 @@ async function nodeOf(
   if (pod === undefined) return unknown(ended.known ? "the pod was deleted" : ended.reason);
   if (pod.status.phase === "Succeeded") return known(pod.spec.nodeName ?? "");
   // What the claim waits for says more than that the pod waits for the claim.
-  const ofClaim = pod.spec.nodeName === undefined ? await namespace.warning("persistentvolumeclaim/check") : undefined;
+  const ofClaim =
+    pod.spec.nodeName === undefined ? await namespace.warning(`persistentvolumeclaim/${claim}`) : undefined;
   return unknown(ofClaim ?? (await podReason(namespace, pod)));
 }

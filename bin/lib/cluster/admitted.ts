@@ -1,0 +1,31 @@
+import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import { familyOf } from "../../../constructs/config/ip";
+import { firewallInputs } from "../../../constructs/openstack/firewall/inputs";
+import { firewallRules } from "../../../constructs/openstack/firewall/rules";
+
+/** Range of node ports: https://kubernetes.io/docs/concepts/services-networking/service/#type-nodeport */
+const NODE_PORTS = [30000, 32767] as const;
+
+/**
+ * IPv4 networks that the firewall admits to a port of the nodes that serve Services: the workers, or control planes where there are none.
+ *
+ * @param port - undefined for all node ports
+ */
+export function admittedTo(
+  config: ResolvedClusterConfig,
+  port: number | undefined,
+  protocol: "tcp" | "udp" = "tcp",
+): readonly string[] {
+  const [first, last] = port === undefined ? NODE_PORTS : [port, port];
+  const groups = [
+    "nodes",
+    "workers",
+    ...(config.workers.some(({ nodes }) => nodes.length > 0) ? [] : ["control-plane"]),
+  ];
+  const names: readonly unknown[] = [protocol, protocol === "tcp" ? "6" : "17"];
+  const networks = firewallRules(firewallInputs(config))
+    .filter((rule) => rule.direction === "ingress" && groups.includes(rule.group) && names.includes(rule.protocol))
+    .filter(({ ports }) => ports === undefined || (ports[0] <= first && last <= ports[1]))
+    .flatMap(({ remote }) => ("cidr" in remote && familyOf(remote.cidr) === 4 ? [remote.cidr] : []));
+  return [...new Set(networks)];
+}
