@@ -4,7 +4,7 @@ import { Cluster, type ClusterInput } from "./cluster/cluster";
 import { etcdAlarm, etcdMembers, memberOn } from "./cluster/etcd";
 import { type Database, databaseOn, quotaIn } from "./cluster/etcd-database";
 import { isHealthy } from "./cluster/health";
-import type { KubernetesNode } from "./cluster/kubernetes";
+import type { KubernetesNode, KubernetesObject } from "./cluster/kubernetes";
 import { type ChangedNode, changedNodes } from "./cluster/lease";
 import { type ClusterNode, isControlPlane } from "./cluster/nodes";
 import { findBackup } from "./cluster/snapshot";
@@ -47,10 +47,14 @@ export interface ClusterAnswers {
   /** Alarm of etcd; empty if it has none. */
   readonly alarm?: string | undefined;
   readonly nodes: ReadonlyMap<string, NodeAnswers>;
+  /** Services of all namespaces, if the input asks for them and the Kubernetes API answers. */
+  readonly services?: Answer<readonly KubernetesObject[]> | undefined;
 }
 
 export interface StatusInput extends ClusterInput {
   readonly wanted: readonly WantedNode[];
+  /** @default false */
+  readonly listsServices?: boolean;
 }
 
 /** Time limit of an answer in seconds, so that a dead node delays the report only briefly. */
@@ -92,6 +96,10 @@ export async function askCluster(input: StatusInput): Promise<ClusterAnswers> {
     changed: changed.known ? changed.value : [],
     backup: backup.known ? backup.value : undefined,
     alarm: alarm.known ? alarm.value : undefined,
+    services:
+      seen.known && input.listsServices === true
+        ? await cluster.kubernetes.list(["services", "--all-namespaces"])
+        : undefined,
     nodes,
   };
 }

@@ -19,6 +19,13 @@ test("an ordinary cluster has no warnings", () => {
   expect(warnings(pools)).toEqual([]);
 });
 
+test("warns that the provider ovn ignores the source ranges of Services", () => {
+  const access = { ...good.access, nodePorts: ["10.9.0.0/16"] };
+  expect(warnings({ ...pools, access, cloudProvider: { loadBalancers: { provider: "ovn" } } })).toContainEqual(
+    expect.stringMatching(/^cloudProvider\.loadBalancers: the provider ovn ignores loadBalancerSourceRanges/),
+  );
+});
+
 test("warns of nodes that wait for a cloud controller, if that of the cluster does not initialize them", () => {
   const patches = { global: [{ cluster: { externalCloudProvider: { enabled: true } } }] };
   const network = { name: "nodes", cidr: "10.0.0.0/24" };

@@ -14,6 +14,7 @@ import { nodeRow } from "../../../constructs/talos/cluster-api";
 import { talosRelease } from "../../../constructs/talos/lifecycle/talos-release";
 import type { WantedNode } from "../../../steps/rollout/wanted";
 import type { StatusInput } from "../../../steps/status";
+import { ignoresSourceRanges } from "./source-ranges";
 import type { StoredCluster } from "./stored-cluster";
 
 /** Input of the queries to Talos and Kubernetes, which need only secrets.yaml. */
@@ -34,6 +35,7 @@ export function statusInput(config: ResolvedClusterConfig, stored: StoredCluster
     nodes: rows.join("\n"),
     podNetwork: config.cni.kind !== "none" && config.cni.waitForReady,
     sharedAddress: isShared(config.loadBalancer),
+    listsServices: ignoresSourceRanges(config),
     wanted: nodes.map(({ pool, node, address }) => wantedNode(config, stored, pool, node, address)),
   };
 }

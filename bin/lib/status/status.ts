@@ -18,6 +18,7 @@ import { nextApply } from "./next-apply";
 import { type NodeStatus, nodeStatus } from "./node";
 import { nodeFindings } from "./node-findings";
 import { askServers } from "./servers";
+import { sourceRangeFindings } from "./source-ranges";
 import { StoredCluster } from "./stored-cluster";
 
 /** Output of `npm run status -- --json`; unknown values are null. */
@@ -90,6 +91,7 @@ export async function clusterStatus(resolved: ResolvedFile): Promise<ClusterStat
   const findings = [
     ...clusterFindings({ ...about, stateTrouble: pulled.reason, isMade, api, turn, unasked, certificates }),
     ...nodes.flatMap((node) => node.findings),
+    ...sourceRangeFindings(config, answers.services),
   ];
   const apiEnds = api !== undefined && "certificateEnds" in api ? api.certificateEnds.toISOString() : null;
   return {

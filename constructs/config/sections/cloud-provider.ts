@@ -213,4 +213,12 @@ export const cloudProvider = section({
   schema,
   resolve,
   rules: [storageClasses, balancersOfOvn, kindOfBalancers],
+  *warnings({ loadBalancers: balancers }) {
+    if (balancers?.provider !== "ovn") return;
+    yield {
+      path: ["loadBalancers"],
+      message:
+        "the provider ovn ignores loadBalancerSourceRanges, so every Service is open to all networks of access.nodePorts; list only those that may use all Services, or use provider: amphora",
+    };
+  },
 });

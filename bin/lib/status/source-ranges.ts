@@ -1,0 +1,69 @@
+import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import { isWithin } from "../../../constructs/config/ip";
+import type { Answer } from "../../../steps/answer";
+import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
+import { some } from "../cli/format";
+import { admittedTo } from "../cluster/admitted";
+import { type Finding, findingsAbout } from "./finding";
+
+/** Fields of a Service that say who may use it. */
+export interface RangedService extends KubernetesObject {
+  readonly metadata: KubernetesObject["metadata"] & { readonly namespace?: string };
+  readonly spec?: {
+    readonly type?: string;
+    readonly loadBalancerClass?: string;
+    readonly loadBalancerSourceRanges?: readonly string[];
+    readonly ports?: readonly { readonly protocol?: string; readonly nodePort?: number }[];
+  };
+}
+
+/** Older form of the field, which counts if that is empty. */
+const RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
+
+/** True if load balancers ignore `loadBalancerSourceRanges`: for OVN, the controller enforces them only in security groups of its own. */
+export const ignoresSourceRanges = ({ cloudProvider }: ResolvedClusterConfig): boolean =>
+  cloudProvider.loadBalancers?.provider === "ovn";
+
+/**
+ * Services that are open to more networks than they name.
+ *
+ * @param services - undefined if they were not asked for
+ */
+export function sourceRangeFindings(
+  config: ResolvedClusterConfig,
+  services: Answer<readonly RangedService[]> | undefined,
+): readonly Finding[] {
+  const finding = findingsAbout(config.name);
+  if (services === undefined || !ignoresSourceRanges(config)) return [];
+  if (!services.known) {
+    return [
+      finding("unknown", `Services may rely on loadBalancerSourceRanges, and cannot be listed: ${services.reason}`),
+    ];
+  }
+  // The nodes' network reaches node ports with every provider.
+  const inside = config.cloudProvider.loadBalancers?.sources ?? [];
+  return services.value.flatMap(({ metadata: { name, namespace = "", annotations }, spec = {} }) => {
+    const { type, loadBalancerClass, loadBalancerSourceRanges: field = [], ports = [{}] } = spec;
+    const ranges = (field.length > 0 ? field : (annotations?.[RANGES] ?? "").split(","))
+      .map((one) => one.trim())
+      .filter(Boolean);
+    if (type !== "LoadBalancer" || loadBalancerClass !== undefined || ranges.length === 0) return [];
+    const admitted = ports.flatMap(({ protocol, nodePort }) =>
+      admittedTo(config, nodePort, protocol === "UDP" ? "udp" : "tcp"),
+    );
+    const others = [...new Set(admitted)].filter(
+      (cidr) => ![...ranges, ...inside].some((range) => contains(range, cidr)),
+    );
+    const text = `the Service ${namespace}/${name} is open to ${some(others)}, since the provider ovn ignores its loadBalancerSourceRanges: narrow access.nodePorts, or remove the ranges and check the callers in its pods`;
+    return others.length === 0 ? [] : [finding("attention", text)];
+  });
+}
+
+/** Kubernetes accepts ranges that are no networks here, such as those with leading zeros. */
+function contains(range: string, cidr: string): boolean {
+  try {
+    return isWithin(cidr, range);
+  } catch {
+    return false;
+  }
+}
