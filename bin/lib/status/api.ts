@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
 import { connect } from "node:tls";
+import { messageOf } from "../../../steps/operator";
 
 /** Expiry of the API's certificate, or the reason why it does not answer. */
 export type ApiAnswer = { readonly certificateEnds: Date } | { readonly reason: string };
@@ -26,8 +27,8 @@ export function askApi(host: string, ca: string | undefined, port = 6443): Promi
     socket.on("timeout", () => {
       answer({ reason: `no answer in ${SECONDS} seconds` });
     });
-    socket.on("error", ({ message }: Error) => {
-      answer({ reason: message });
+    socket.on("error", (error: Error) => {
+      answer({ reason: messageOf(error) });
     });
   });
 }
