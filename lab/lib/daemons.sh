@@ -44,8 +44,8 @@ start() { # NAME COMMAND...
   shift
   STARTED+=("$name")
   if alive "$name"; then return 0; fi
-  # Descriptors 8 and 9 hold locks, which must not outlive the script.
-  setsid "$@" >>"$LOG/$name.log" 2>&1 </dev/null 8>&- 9>&- &
+  # Descriptors hold locks, also that of a caller's flock, which must not outlive the script.
+  setsid "$@" >>"$LOG/$name.log" 2>&1 </dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
   pid=$!
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     start_time "$pid" >/dev/null && break

@@ -10,6 +10,7 @@ STATE, LOGS = E["MACHINES"], E["MACHINE_LOGS"]
 PREFIX = E["LAB_PREFIX"]
 FABRIC = PREFIX + "-fabric"  # the namespace of all networks
 OPERATOR, FABRIC_ADDRESS = E["OPERATOR_ADDRESS"], E["FABRIC_ADDRESS"]
+UPLINK = PREFIX + "-up"  # this machine's end of the link to the fabric
 METADATA_PORT = 8775
 
 _said = {}
@@ -54,10 +55,9 @@ def nft(namespace, lines):
 
 
 def make_namespace(name, *sysctls):
-    if os.path.exists("/run/netns/" + name):
-        return
-    run("ip", "netns", "add", name)
-    ip(name, "link set lo up")
+    if not os.path.exists("/run/netns/" + name):
+        run("ip", "netns", "add", name)
+        ip(name, "link set lo up")
     if sysctls:
         run("ip", "netns", "exec", name, "sysctl", "-q", *sysctls)
 
@@ -67,9 +67,9 @@ def delete_namespace(name):
 
 
 def addresses_of(links):
-    """{link: its IPv4 addresses with prefix}, of the output of ip -j address show."""
+    """{link: its addresses with prefix, but for link-local ones}, of the output of ip -j address show."""
     return {
-        link["ifname"]: {f"{a['local']}/{a['prefixlen']}" for a in link["addr_info"] if a["family"] == "inet"}
+        link["ifname"]: {f"{a['local']}/{a['prefixlen']}" for a in link["addr_info"] if a["scope"] != "link"}
         for link in links
     }
 

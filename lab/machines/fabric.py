@@ -5,12 +5,13 @@ plugged into. What lies between the routers' gateways and this machine is routed
 import hashlib
 import ipaddress
 
+import ipv6
 from common import (
     FABRIC,
     FABRIC_ADDRESS,
     METADATA_PORT,
     OPERATOR,
-    PREFIX,
+    UPLINK,
     addresses_of,
     ip,
     ip_json,
@@ -22,8 +23,6 @@ from common import (
 )
 from filters import Filters, bridge_of, is_v4, one_set, zone
 
-UPLINK = PREFIX + "-up"  # this machine's end of the link to the fabric
-
 
 def resolver_addresses():
     with open("/etc/resolv.conf") as f:
@@ -34,6 +33,7 @@ def resolver_addresses():
 class Fabric:
     def __init__(self):
         self.subnets, self.bridges, self.external, self.state, self.age = {}, {}, set(), None, 0
+        self.subnets6, self.has_ipv6 = {}, ipv6.is_available()
         self.filters = Filters([], [], set())
 
     def up(self):
@@ -43,7 +43,8 @@ class Fabric:
             "net.ipv4.conf.all.rp_filter=0",
             "net.bridge.bridge-nf-call-iptables=1",
             "net.bridge.bridge-nf-call-ip6tables=1",
-            "net.ipv6.conf.all.disable_ipv6=1",
+            "net.ipv6.conf.default.addr_gen_mode=1",  # no addresses in the networks of projects
+            *ipv6.FORWARDING,
         )
         if not ip_json("link", "show", "dev", UPLINK):
             run("ip", "link", "add", UPLINK, "type", "veth", "peer", "name", "uplink", "netns", FABRIC)
@@ -55,6 +56,8 @@ class Fabric:
             f"address replace {FABRIC_ADDRESS}/30 dev uplink",
             f"route replace default via {OPERATOR}",
         )
+        if self.has_ipv6:
+            ipv6.connect()
 
     # ---- what ought to exist
 
@@ -63,9 +66,7 @@ class Fabric:
         networks = {network["id"]: network for network in world["networks"]}
         ports = world["ports"]
         self.subnets = {s["id"]: s for s in world["subnets"] if s["ip_version"] == 4}
-        for subnet in world["subnets"]:
-            if subnet["ip_version"] != 4:
-                say_once(subnet["id"], f"subnet {subnet['name'] or subnet['id']} {subnet['cidr']}: IPv6 is not carried")
+        self.subnets6 = {s["id"]: s for s in world["subnets"] if s["ip_version"] == 6 and self.has_ipv6}
         used = {
             p["network_id"] for p in ports if p["device_id"] in live or p["device_owner"].startswith("network:router")
         }
@@ -77,6 +78,11 @@ class Fabric:
                 length = subnet["cidr"].split("/")[1]
                 self.bridges[bridge_of(subnet["network_id"])][1].add(f"{subnet['gateway_ip']}/{length}")
                 self.routes.add(subnet["cidr"])
+        self.routes6 = ipv6.behind_routers(ports, self.subnets6)
+        for subnet in self.subnets6.values():
+            if subnet["network_id"] in self.external and subnet["gateway_ip"] and ipv6.is_routed(subnet):
+                self.bridges[bridge_of(subnet["network_id"])][1].add(ipv6.with_prefix(subnet["gateway_ip"], subnet))
+                self.routes6[subnet["cidr"]] = None
         self.filters = Filters(ports, world["groups"], live)
 
     def is_free(self, subnet):
@@ -100,12 +106,7 @@ class Fabric:
             pairs = ", ".join(f'"{b}" : {zones.get(b, 1)}' for b in inner)
             lines.append(f"ct zone set iifname map {{ {pairs} }}")
         # Only routers lead out of a network.
-        lines += [
-            "}",
-            "chain networks {",
-            "type filter hook forward priority -10; policy drop;",
-            "meta nfproto ipv6 drop",
-        ]
+        lines += ["}", "chain networks {", "type filter hook forward priority -10; policy drop;"]
         if inner:
             pairs = ", ".join(f'"{b}" . "{b}"' for b in inner)
             lines.append(f"iifname . oifname {{ {pairs} }} accept")
@@ -122,7 +123,7 @@ class Fabric:
     def apply(self, world, live):
         self.plan(world, live)
         rules = self.ruleset()
-        state = (rules, sorted((b, m, sorted(a)) for b, (m, a) in self.bridges.items()), sorted(self.routes))
+        state = (rules, self.bridges, self.routes, self.routes6)
         self.age += 1
         # Every half a minute all the same, in case somebody else has touched it.
         if state == self.state and self.age % 30:
@@ -130,6 +131,7 @@ class Fabric:
         self.make_bridges()
         nft(FABRIC, rules)
         self.make_routes()
+        ipv6.make_routes(self.routes6)
         self.state = state
 
     def make_bridges(self):
@@ -144,6 +146,7 @@ class Fabric:
             there = have.get(bridge, set())
             lines += [f"address add {a} dev {bridge}" for a in addresses - there]
             lines += [f"address delete {a} dev {bridge}" for a in there - addresses]
+        lines += [f"address replace {ipv6.GATEWAY}/64 dev {bridge_of(network)}" for network in self.external]
         ip(FABRIC, *lines)
 
     def make_routes(self):

@@ -18,12 +18,27 @@ PROTOCOLS = {
     "vrrp": 112,
     "pgm": 113,
     "egp": 8,
+    "icmpv6": 58,
 }
-NUMBERED = {"6": "tcp", "17": "udp", "1": "icmp", "any": None, "0": None}
+NUMBERED = {"6": "tcp", "17": "udp", "1": "icmp", "58": "icmpv6", "ipv6-icmp": "icmpv6", "any": None, "0": None}
+# Neutron's names of the families, with that of nftables and all of their addresses.
+FAMILIES = {"IPv4": ("ip", "0.0.0.0/0"), "IPv6": ("ip6", "::/0")}
+# As in Neutron, it needs no rule.
+DISCOVERY = "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert }"
 
 
 def is_v4(address):
     return ":" not in address
+
+
+def family_of(address):
+    return "ip" if is_v4(address) else "ip6"
+
+
+def link_local(mac):
+    """The IPv6 address that an interface gives itself."""
+    parts = bytes.fromhex(mac.replace(":", ""))
+    return str(ipaddress.ip_address(b"\xfe\x80" + bytes([*[0] * 6, parts[0] ^ 2, *parts[1:3], 255, 254, *parts[3:]])))
 
 
 def bridge_of(network):
@@ -31,16 +46,18 @@ def bridge_of(network):
 
 
 def port_addresses(port):
+    """Those of IPv4."""
     return [f["ip_address"] for f in port["fixed_ips"] if is_v4(f["ip_address"])]
 
 
 def allowed_pairs(port):
-    return [pair for pair in port.get("allowed_address_pairs") or [] if is_v4(pair["ip_address"])]
+    return port.get("allowed_address_pairs") or []
 
 
-def own_addresses(port):
+def own_addresses(port, family):
     """What a port may send from, and is reached at."""
-    return port_addresses(port) + [pair["ip_address"] for pair in allowed_pairs(port)]
+    given = [one["ip_address"] for one in port["fixed_ips"] + allowed_pairs(port)]
+    return [address for address in (*given, link_local(port["mac_address"])) if family_of(address) == family]
 
 
 def one_set(addresses):
@@ -50,20 +67,22 @@ def one_set(addresses):
 
 def rule_match(rule, members):
     """One security group rule as an nftables match; None when it can match nothing (yet)."""
-    if rule["ethertype"] != "IPv4" or rule.get("remote_address_group_id"):
+    if rule.get("remote_address_group_id"):
         return None
     peer = "saddr" if rule["direction"] == "ingress" else "daddr"
-    match = []
-    if rule["remote_ip_prefix"]:
-        match.append(f"ip {peer} {rule['remote_ip_prefix']}")
+    family, everybody = FAMILIES[rule["ethertype"]]
+    remote = rule["remote_ip_prefix"] or everybody
     if rule["remote_group_id"]:
-        if not members.get(rule["remote_group_id"]):
+        if not members.get((rule["remote_group_id"], family)):
             return None
-        match.append(f"ip {peer} {one_set(members[rule['remote_group_id']])}")
+        remote = one_set(members[rule["remote_group_id"], family])
+    match = [f"{family} {peer} {remote}"]
     protocol = NUMBERED.get(rule["protocol"], rule["protocol"])
+    if (family, protocol) == ("ip6", "icmp"):
+        protocol = "icmpv6"
     low, high = rule["port_range_min"], rule["port_range_max"]
-    if protocol == "icmp" and low is not None:
-        match.append(f"icmp type {low}" + (f" icmp code {high}" if high is not None else ""))
+    if protocol in ("icmp", "icmpv6") and low is not None:
+        match.append(f"{protocol} type {low}" + (f" {protocol} code {high}" if high is not None else ""))
     elif protocol in ("tcp", "udp", "sctp", "dccp", "udplite") and low is not None:
         match.append(f"{protocol} dport {low}-{high}")
     elif protocol:
@@ -79,25 +98,28 @@ class Filters:
         self.members = {}
         for port in ports:
             for group in port["security_groups"]:
-                self.members.setdefault(group, set()).update(own_addresses(port))
+                for family in ("ip", "ip6"):
+                    self.members.setdefault((group, family), set()).update(own_addresses(port, family))
 
     def matches(self, group, direction):
         rules = self.groups.get(group, {}).get("security_group_rules", ())
         found = (rule_match(rule, self.members) for rule in rules if rule["direction"] == direction)
         return sorted(match for match in found if match is not None)
 
-    def multicast(self, port):
+    def multicast(self, port, family):
         """What multicast may come in: it goes to many ports at once, so that is decided on the port's own link."""
-        return sorted({match for group in port["security_groups"] for match in self.matches(group, "ingress")})
+        matches = {match for group in port["security_groups"] for match in self.matches(group, "ingress")}
+        return sorted(match for match in matches if match.startswith(family + " "))
 
     def rules(self):
         """Lines inside of the fabric's table."""
         guarded = {}
         for port in self.ports:
             if port["port_security_enabled"]:
-                for address in own_addresses(port):
-                    if "/" not in address or address.endswith("/32"):
-                        key = (port["network_id"], address.split("/")[0])
+                for address in own_addresses(port, "ip") + own_addresses(port, "ip6"):
+                    network = ipaddress.ip_network(address, strict=False)
+                    if network.num_addresses == 1:
+                        key = (port["network_id"], str(network.network_address))
                         guarded.setdefault(key, set()).update(port["security_groups"])
         lines = []
         # An accept ends its own base chain only: egress is asked first, then ingress.
@@ -108,20 +130,20 @@ class Filters:
             for group in sorted({group for groups in guarded.values() for group in groups}):
                 lines += [f"chain {direction}_{group} {{"]
                 lines += [f"{match} accept" for match in self.matches(group, direction)] + ["}"]
-            verdicts = []
+            verdicts = {}
             for (network, address), groups in sorted(guarded.items()):
-                chain = f"{direction}_{network[:8]}_{address}"
+                chain = f"{direction}_{network[:8]}_{address.replace(':', '.')}"
                 lines += [
                     f"chain {chain} {{",
                     *(f"jump {direction}_{group}" for group in sorted(groups)),
                     "counter drop",
                     "}",
                 ]
-                verdicts.append(f'"{bridge_of(network)}" . {address} : jump {chain}')
+                verdict = f'"{bridge_of(network)}" . {address} : jump {chain}'
+                verdicts.setdefault(family_of(address), []).append(verdict)
             lines += [f"chain {direction} {{", f"type filter hook forward priority {priority}; policy accept;"]
-            lines += ["ct state established,related accept"]
-            if verdicts:
-                lines.append(f"{interface} . ip {side} vmap {{ {', '.join(verdicts)} }}")
+            lines += ["ct state established,related accept", f"{DISCOVERY} accept"]
+            lines += [f"{interface} . {family} {side} vmap {{ {', '.join(of)} }}" for family, of in verdicts.items()]
             lines.append("}")
         return lines
 

@@ -18,8 +18,8 @@ import routers
 import vm
 import vm_disks
 import volumes
-from common import FABRIC, OPERATOR, STATE, delete_namespace, ip_json, run, say, say_once, unsay
-from fabric import UPLINK, Fabric
+from common import FABRIC, OPERATOR, STATE, UPLINK, delete_namespace, ip_json, run, say, say_once, unsay
+from fabric import Fabric
 from filters import port_addresses
 from machine import POWERED_OFF, REBOOTED, Machine
 from metadata import Proxies, config_drive
@@ -138,7 +138,7 @@ class Hypervisor:
         machine.save(has_config_drive=bool(server["config_drive"]))
         subnets = [self.fabric.subnets.get(f["subnet_id"]) or {} for port in ports for f in port["fixed_ips"]]
         resolvers = [address for subnet in subnets for address in subnet.get("dns_nameservers", [])] or [OPERATOR]
-        machine.save(release=self.cloud.release(server))
+        machine.save(release=self.cloud.release(server), waiting_service=self.cloud.waiting_service(server))
         machine.start(config_drive(server), lambda ns, ps: plug_all(self.fabric, ns, ps, {}), ports, resolvers[0])
         unsay(server["id"])
         addresses = ", ".join(a for port in ports for a in port_addresses(port)) or "no address"

@@ -2,9 +2,10 @@
 cannot touch it.
 """
 
-from common import FABRIC, ip, nft, run
+import ipv6
+from common import FABRIC, addresses_of, ip, ip_json, nft, run
 from fabric import short_hash
-from filters import allowed_pairs, bridge_of, is_v4, one_set, own_addresses, port_addresses
+from filters import DISCOVERY, allowed_pairs, bridge_of, is_v4, one_set, own_addresses, port_addresses
 
 
 def plug_all(fabric, namespace, ports, links):
@@ -24,6 +25,7 @@ def plug_all(fabric, namespace, ports, links):
             plug(fabric, namespace, name, index, port)
             mine[name] = [namespace, f"eth{index}"]
         elif mine[name][3] != guard_key(fabric, port):
+            give_ipv6(fabric, namespace, mine[name][1], port)
             guard(fabric, namespace, name, mine[name][1], port)
 
 
@@ -50,11 +52,25 @@ def plug(fabric, namespace, name, index, port):
             if is_v4(route["nexthop"]):
                 lines.append(f"route replace {route['destination']} via {route['nexthop']} dev {interface}")
     ip(namespace, *lines)
+    give_ipv6(fabric, namespace, interface, port)
+
+
+def give_ipv6(fabric, namespace, interface, port):
+    """Also to an interface that is in use: a new SLAAC subnet gives every port of its network an address."""
+    subnets = [fabric.subnets6[f["subnet_id"]] for f in port["fixed_ips"] if f["subnet_id"] in fabric.subnets6]
+    links = ip_json("-n", namespace, "address", "show", "dev", interface) if subnets else []
+    if not links or links[0].get("master"):  # a virtual machine has its addresses itself
+        return
+    new = ipv6.addresses(port, fabric.subnets6) - addresses_of(links)[interface]
+    way = f"dev {interface} metric {1024 + int(interface[3:])}"
+    routes = [f"route replace ::/0 via {subnet['gateway_ip']} {way}" for subnet in subnets if subnet["gateway_ip"]]
+    ip(namespace, *(f"address add {address} dev {interface} nodad" for address in new), *routes)
 
 
 def guard_key(fabric, port):
     pairs = sorted(map(str, allowed_pairs(port)))
-    return short_hash(port["port_security_enabled"], pairs, fabric.filters.multicast(port))
+    multicast = [fabric.filters.multicast(port, family) for family in ("ip", "ip6")]
+    return short_hash(port["port_security_enabled"], pairs, multicast, sorted(ipv6.addresses(port, fabric.subnets6)))
 
 
 def guard(fabric, namespace, name, interface, port):
@@ -62,17 +78,22 @@ def guard(fabric, namespace, name, interface, port):
     table = f"table netdev {name.replace('-', '_')}"
     lines = [table, "delete " + table]
     if port["port_security_enabled"]:
-        own = own_addresses(port)
+        own = own_addresses(port, "ip")
         macs = {port["mac_address"]} | {pair["mac_address"] for pair in allowed_pairs(port)}
         lines += [table + " {", "chain in {", f'type filter hook ingress device "{name}" priority 0;']
         lines += [
             f"ether saddr != {{ {', '.join(sorted(macs))} }} counter drop",
             f"ip saddr != {one_set(own)} counter drop",
         ]
-        lines += [f"arp saddr ip != {one_set([*own, '0.0.0.0/32'])} counter drop", "ether type ip6 drop", "}"]
+        lines += [f"arp saddr ip != {one_set([*own, '0.0.0.0/32'])} counter drop"]
+        lines += [f"ip6 saddr != {one_set([*own_addresses(port, 'ip6'), '::'])} counter drop"]
+        lines += ["icmpv6 type nd-router-advert counter drop", "}"]
         lines += ["chain out {", f'type filter hook egress device "{name}" priority 0;']
-        lines += [f"ip daddr 224.0.0.0/4 {match} accept" for match in fabric.filters.multicast(port)]
-        lines += ["ip daddr 224.0.0.0/4 counter drop", "}", "}"]
+        lines += [f"{DISCOVERY} accept"]
+        for family, groups in (("ip", "224.0.0.0/4"), ("ip6", "ff00::/8")):
+            lines += [f"{family} daddr {groups} {match} accept" for match in fabric.filters.multicast(port, family)]
+            lines += [f"{family} daddr {groups} counter drop"]
+        lines += ["}", "}"]
     nft(FABRIC, lines)
     alias = f"{namespace} {interface} {wiring(port)} {guard_key(fabric, port)}"
     run("ip", "-n", FABRIC, "link", "set", name, "alias", alias)

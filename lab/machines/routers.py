@@ -5,6 +5,7 @@ Two routers know nothing of each other's networks, so their addresses may be the
 
 import os
 
+import ipv6
 from common import FABRIC, PREFIX, addresses_of, delete_namespace, ip, ip_json, make_namespace, nft
 from fabric import services, short_hash
 from filters import bridge_of, is_v4, one_set
@@ -19,7 +20,8 @@ def namespace_of(router):
 class Router:
     """What a router ought to be, from the world as Neutron tells it."""
 
-    def __init__(self, router, world, subnets, mtus):
+    def __init__(self, router, world, fabric, mtus):
+        subnets = fabric.subnets
         self.id, self.namespace = router["id"], namespace_of(router["id"])
         gateway = router["external_gateway_info"] or {}
         self.static = [(r["destination"], r["nexthop"]) for r in router["routes"] if is_v4(r["nexthop"])]
@@ -29,6 +31,7 @@ class Router:
                 continue
             fixed = [f for f in port["fixed_ips"] if f["subnet_id"] in subnets]
             addresses = {f"{f['ip_address']}/{subnets[f['subnet_id']]['cidr'].split('/')[1]}" for f in fixed}
+            addresses |= ipv6.addresses(port, fabric.subnets6)
             is_gateway = port["device_owner"] == "network:router_gateway"
             if is_gateway:
                 self.outside = [f["ip_address"] for f in fixed]
@@ -77,12 +80,7 @@ class Router:
         return [*lines, "}", "}"]
 
     def make(self):
-        make_namespace(
-            self.namespace,
-            "net.ipv4.ip_forward=1",
-            "net.ipv4.conf.all.rp_filter=0",
-            "net.ipv6.conf.all.disable_ipv6=1",
-        )
+        make_namespace(self.namespace, "net.ipv4.ip_forward=1", "net.ipv4.conf.all.rp_filter=0", *ipv6.FORWARDING)
         have = addresses_of(ip_json("-n", self.namespace, "address", "show"))
         for name in set(have) - set(self.links) - {"lo"}:
             ip(self.namespace, f"link delete {name}")
@@ -96,6 +94,7 @@ class Router:
         routes = [f"route replace {to} via {hop}" for to, hop in self.static]
         if self.default:
             routes.append(f"route replace default via {self.default}")
+        routes += [f"route replace ::/0 via {ipv6.GATEWAY} dev {name}" for name in self.links if name.startswith("qg-")]
         ip(self.namespace, *routes)
         nft(self.namespace, self.rules())
 
@@ -116,7 +115,7 @@ class Routers:
     def apply(self, world, fabric):
         """Makes the routers; returns {namespace: networks} of those that exist now."""
         mtus = {bridge: mtu for bridge, (mtu, _) in fabric.bridges.items()}
-        routers = [Router(r, world, fabric.subnets, mtus) for r in world["routers"]]
+        routers = [Router(r, world, fabric, mtus) for r in world["routers"]]
         routers = {r.namespace: r for r in routers if r.links}
         self.age += 1
         for namespace in existing() - set(routers):

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Proves the lab with two projects that use the same addresses: npm run lab -- exec lab/machines/selftest.py
 
-About three minutes. Makes two projects, and removes both with all that is in them.
+About five minutes. Makes two projects, and removes both with all that is in them.
 """
 
 import base64
@@ -19,9 +19,11 @@ USER_DATA = """#cloud-config
 write_files:
 - {path: /srv/index.html, content: "%s"}
 runcmd:
-- systemd-run --unit=web python3 -m http.server 80 -d /srv
+- "systemd-run --unit=web python3 -m http.server 80 --bind :: -d /srv"
 """
 METADATA = "curl -s -m 5 http://169.254.169.254/openstack/latest/meta_data.json"
+MODES = ("slaac", "dhcpv6-stateless", "dhcpv6-stateful", None)
+OPERATOR6, STRANGER6 = "2001:db8:1::1", "2001:db8:2::1"
 failed = []
 
 
@@ -75,9 +77,9 @@ class Project:
         self.servers = [self.server(index) for index in range(2)]
         self.outside = self.floating_ip(self.ports[0].id)
 
-    def allow(self, **rule):
+    def allow(self, ethertype="IPv4", **rule):
         return self.cloud.network.create_security_group_rule(
-            security_group_id=self.group.id, ethertype="IPv4", direction="ingress", **rule
+            security_group_id=self.group.id, ethertype=ethertype, direction="ingress", **rule
         )
 
     def floating_ip(self, port):
@@ -92,7 +94,7 @@ class Project:
     def server(self, index):
         text = USER_DATA % self.name
         return self.cloud.compute.create_server(
-            name=f"{self.name}-{index}",
+            name=f"{self.name}-{index % len(self.ports)}",
             image_id=self.image.id,
             flavor_id=self.cloud.compute.find_flavor("l2.c1r1.10").id,
             networks=[{"port": self.ports[index].id}],
@@ -210,6 +212,72 @@ def balancer(project):
     check("... whom it allows", project.ssh("curl -s -m 2 " + outside) == "")
 
 
+def page(address, source=OPERATOR6):
+    """What this machine gets from a web server by IPv6."""
+    return output("curl", "-s", "-m", "2", "--noproxy", "*", "--interface", source, f"http://[{address}]/")
+
+
+def ipv6_of(project, port, subnet):
+    fixed = project.cloud.network.get_port(port.id).fixed_ips
+    return next((f["ip_address"] for f in fixed if f["subnet_id"] == subnet.id), None)
+
+
+def ipv6_subnet(cloud, network, cidr, mode):
+    modes = {"ipv6_address_mode": mode, "ipv6_ra_mode": mode} if mode else {}
+    return cloud.network.create_subnet(network_id=network.id, ip_version=6, cidr=cidr, **modes)
+
+
+def ipv6_behind_a_router(project):
+    """Running servers get a subnet. Their port 80 is open to everybody by IPv4."""
+    network, web = project.cloud.network, {"protocol": "tcp", "port_range_min": 80, "port_range_max": 80}
+    subnet = ipv6_subnet(project.cloud, project.net, "2001:db8:77::/64", "slaac")
+    network.add_interface_to_router(project.router, subnet_id=subnet.id)
+    first, neighbour = (ipv6_of(project, port, subnet) for port in project.ports)
+    check("a running server gets the address of a new SLAAC subnet", until(lambda: first in project.ssh("hostname -I")))
+
+    def pings(address, source=first):
+        return project.ssh(f"ping -c1 -W1 -I {source} {address} >/dev/null && echo y") == "y"
+
+    check("... and reaches this machine through its router", until(lambda: pings(OPERATOR6), 20))
+    check("rules for IPv4 open nothing for IPv6", page(first) == "" and not pings(neighbour))
+    project.allow("IPv6", remote_ip_prefix="2001:db8:1::/48", **web)
+    check("a rule for IPv6 lets its network in", until(lambda: page(first) == project.name, 20))
+    check("... and nobody else", page(first, STRANGER6) == "" and project.web(f"[{neighbour}]") == "")
+    project.allow("IPv6", remote_group_id=project.group.id, **web)
+    check("a rule for a group lets its members in", until(lambda: project.web(f"[{neighbour}]") == project.name, 20))
+    check("... and nobody else", page(first, STRANGER6) == "")
+    project.allow("IPv6", protocol="ipv6-icmp")
+    check("ping needs a rule of its own", until(lambda: pings(neighbour), 20))
+    virtual = "2001:db8:77::200"
+    project.ssh(f"sudo ip address add {virtual}/64 dev eth0 nodad preferred_lft 0")
+    check("a foreign IPv6 source address is dropped", not pings(neighbour, virtual))
+    network.update_port(project.ports[0], allowed_address_pairs=[{"ip_address": virtual}])
+    check("... and passes as allowed address pair", until(lambda: pings(neighbour, virtual), 20))
+    network.update_port(project.ports[1], security_groups=[], port_security_enabled=False)
+    check("without port security everybody gets in", until(lambda: page(neighbour, STRANGER6) == project.name, 20))
+
+
+def ipv6_of_a_provider(project):
+    """A network without a router for each address mode, and a server in it."""
+    admin, network = openstack.connect(cloud="lab-admin"), project.cloud.network
+    own = {"project_id": project.cloud.current_project_id, "is_router_external": True}
+    for index, mode in enumerate(MODES):
+        net = admin.network.create_network(name=f"{project.name}-{mode}", **own)
+        four = network.create_subnet(network_id=net.id, ip_version=4, cidr=f"100.64.{90 + index}.0/24")
+        six = ipv6_subnet(project.cloud, net, f"2001:db8:{90 + index}::/64", mode)
+        asked = network.create_port(network_id=net.id, fixed_ips=[{"subnet_id": four.id}])
+        is_automatic = mode in ("slaac", "dhcpv6-stateless")
+        what = f"{mode or 'no mode'}: a port that asks for IPv4 gets {'also' if is_automatic else 'no'} IPv6"
+        check(what, bool(ipv6_of(project, asked, six)) == is_automatic)
+        project.ports.append(network.create_port(network_id=net.id, security_groups=[project.group.id]))
+        server, address = project.server(-1), ipv6_of(project, project.ports[-1], six)
+        check(
+            "... the server of one that asks for nothing answers", until(lambda a=address: page(a) == project.name, 120)
+        )
+        check("... but not to a foreign address", page(address, STRANGER6) == "")
+        project.cloud.compute.delete_server(server)
+
+
 def main():
     projects = []
     with tempfile.TemporaryDirectory() as folder:
@@ -221,6 +289,8 @@ def main():
             names(projects[1])
             volumes(projects[0])
             balancer(projects[1])
+            ipv6_behind_a_router(projects[1])
+            ipv6_of_a_provider(projects[1])
         finally:
             for name in ("one", "two"):
                 subprocess.run([LAB + "/openstack/project.sh", "delete", f"selftest-{name}"], check=False)

@@ -95,6 +95,14 @@ if [ -n "$image" ]; then
   esac
 fi
 
+# An extension belongs to the schematic of the image. Its service never starts, so it needs no program.
+if [ -n "${WAITING_SERVICE:-}" ] && [ "${schematic:-}" = "${IMAGE_RELEASE%:*}" ]; then
+  read -r name path <<<"$WAITING_SERVICE"
+  mkdir -p "$root/usr/local/etc/containers"
+  printf 'name: %s\ncontainer: {entrypoint: ./%s}\ndepends: [{path: %s}]\nrestart: always\n' "$name" "$name" "$path" \
+    >"$root/usr/local/etc/containers/$name.yaml"
+fi
+
 cd "$root"
 mkdir -p .old
 pivot_root . .old

@@ -3,6 +3,8 @@
 import json
 import os
 
+from filters import port_addresses
+
 FOLDERS = ("node",)  # what a rebuild deletes
 TALOS_NODE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "talos-node")
 
@@ -24,12 +26,13 @@ def prepare(machine, host, drive, ports):
         "NODE_NAME": host,
         "NODE_ZONE": zone,
         "NODE_UUID": machine.uuid,
-        "NODE_ADDRESS": next((f["ip_address"] for p in ports for f in p["fixed_ips"]), ""),
+        "NODE_ADDRESS": next((address for port in ports for address in port_addresses(port)), ""),
         "NODE_FOLDER": machine.path("node"),
         "USER_DATA_FILE": user_data,
         "RESOLV_CONF": machine.path("resolv.conf"),
         # Until an upgrade.
         "IMAGE_RELEASE": machine.info.get("release", ""),
+        "WAITING_SERVICE": machine.info.get("waiting_service", ""),
     }
     # In a mount namespace, where the lab's resolver is in /etc/resolv.conf.
     inner = 'mount --bind "$RESOLV_CONF" /etc/resolv.conf; exec "$0"'

@@ -89,6 +89,10 @@ class Cloud:
         version = properties.get("os_version", "") if properties.get("os_distro") == "talos" else ""
         return version and f"{properties.get('lab_schematic', '')}:{version}"
 
+    def waiting_service(self, server):
+        """An extension service of the image that waits for a path: NAME PATH; empty if it has none."""
+        return self.image_properties(server).get("lab_waiting_service", "")
+
     def hardware(self, server):
         """What a virtual machine of the server is made of."""
         attached = [self.volume(volume, server) for volume in volumes_of(server)]
