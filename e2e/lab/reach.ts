@@ -5,6 +5,9 @@ import { connect } from "node:net";
 /** An address of this machine that no list of admin networks names; answers find their way back to it. */
 export const STRANGER = "100.64.77.1";
 
+/** IPv6 addresses of this machine, by lab/machines/ipv6.py: the one that it sends from, with its network, and another. */
+export const IPV6 = { operator: "2001:db8:1::1", network: "2001:db8:1::/48", stranger: "2001:db8:2::1" } as const;
+
 /** Gives this machine the stranger's address, if it has not got it yet. */
 export function becomeStranger(): void {
   execFileSync("ip", ["address", "replace", `${STRANGER}/32`, "dev", "lo"]);

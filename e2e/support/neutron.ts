@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import { type GroupName, GROUPS, type FirewallRule } from "../../constructs/openstack/firewall/rules";
 import { CLUSTER } from "../lab/cluster";
 import type { Cloud } from "./openstack";
@@ -40,8 +41,9 @@ export async function ports(cloud: Cloud): Promise<Map<string, Port>> {
   return new Map(all.filter(({ name }) => name !== "").map((port) => [port.name, port]));
 }
 
-/** The address of a port. */
-export const addressOf = (port: Port | undefined): string => port?.fixed_ips[0]?.ip_address ?? "";
+/** The address of a port, of one family; Neutron lists them in any order. */
+export const addressOf = (port: Port | undefined, family: 4 | 6 = 4): string =>
+  port?.fixed_ips.find(({ ip_address: address }) => isIP(address) === family)?.ip_address ?? "";
 
 /** Addresses of the nodes' ports, by node. */
 export async function nodeAddresses(cloud: Cloud, nodes: readonly string[]): Promise<Record<string, string>> {

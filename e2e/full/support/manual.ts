@@ -3,6 +3,14 @@ import { join } from "node:path";
 
 const ROOT = join(__dirname, "..", "..", "..");
 
+/** The first block of YAML below a heading of the manual. */
+export function exampleOf(page: string, heading: string): string {
+  const [, below = ""] = readFileSync(join(ROOT, page), "utf8").split(`# ${heading}\n`);
+  const [, example] = /^```yaml\n([^]*?)^```$/m.exec(below) ?? [];
+  if (example === undefined) throw new Error(`${page} has no example below the heading ${heading}`);
+  return example;
+}
+
 /** Blocks of commands in a chapter of the manual, in their order. */
 export function commandsOf(page: string, chapter: string): readonly string[] {
   const text = readFileSync(join(ROOT, page), "utf8");

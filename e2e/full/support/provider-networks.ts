@@ -12,23 +12,41 @@ export interface ProviderNetworks {
 }
 
 /** Makes networks that servers are in directly: there are no routers, and each network reaches the others. */
-export async function providerNetworks({ admin, cloud, name }: LabProject): Promise<ProviderNetworks> {
-  const add = async (called: string, cidr: string): Promise<TeamNetwork> => {
-    const own = { name: `${name}-${called}`, project_id: cloud.projectId };
-    const id = await make(admin, "network", "/v2.0/networks", {
-      network: { ...own, "router:external": true, shared: true },
-    });
-    const subnetId = await make(admin, "network", "/v2.0/subnets", {
-      subnet: { ...own, network_id: id, ip_version: 4, cidr, dns_nameservers: [OPERATOR] },
-    });
-    return { id, name: own.name, subnetId, cidr };
-  };
-  const [nodes, front] = [await add("nodes", "100.64.80.0/24"), await add("public", "100.64.81.0/24")];
+export async function providerNetworks(project: LabProject): Promise<ProviderNetworks> {
+  const nodes = await providerNetwork(project, "nodes", "100.64.80.0/24");
+  const front = await providerNetwork(project, "public", "100.64.81.0/24");
   return {
     nodes,
     front,
     delete: async () => {
-      for (const { id } of [nodes, front]) await admin.send("DELETE", "network", `/v2.0/networks/${id}`);
+      for (const { id } of [nodes, front]) await project.admin.send("DELETE", "network", `/v2.0/networks/${id}`);
     },
   };
+}
+
+/** Makes one of them. Its IPv6 subnet is stateful, as in clouds with Calico: only a port that names no subnet gets an address. */
+export async function providerNetwork(
+  { admin, cloud, name }: LabProject,
+  called: string,
+  cidr: string,
+  ipv6Cidr?: string,
+): Promise<TeamNetwork> {
+  const own = { name: `${name}-${called}`, project_id: cloud.projectId };
+  const id = await make(admin, "network", "/v2.0/networks", {
+    network: { ...own, "router:external": true, shared: true },
+  });
+  const addSubnet = (subnet: object) =>
+    make(admin, "network", "/v2.0/subnets", { subnet: { ...own, network_id: id, ...subnet } });
+  const subnetId = await addSubnet({ ip_version: 4, cidr, dns_nameservers: [OPERATOR] });
+  if (ipv6Cidr !== undefined) {
+    const mode = "dhcpv6-stateful";
+    await addSubnet({
+      name: `${own.name}-ipv6`,
+      ip_version: 6,
+      cidr: ipv6Cidr,
+      ipv6_address_mode: mode,
+      ipv6_ra_mode: mode,
+    });
+  }
+  return { id, name: own.name, subnetId, cidr };
 }

@@ -1,12 +1,13 @@
-import { connect } from "node:net";
+import { connect, SocketAddress } from "node:net";
 import { OPERATOR } from "../../lab/project";
 import { waitUntil } from "../../support/wait";
 
 /** What begins each connection by version 2 of the PROXY protocol, in hex. */
 const SIGNATURE = "0d0a0d0a000d0a515549540a";
+const TCP_OVER_IPV6 = 0x21;
 
-/** A pod that answers with the first bytes of a connection in hex, 16 of the header and 12 of two addresses and ports. */
-export const HEADER_POD = `
+/** A pod that answers with so many of the first bytes of a connection, in hex. */
+export const headerPod = (bytes: number): string => `
 apiVersion: v1
 kind: Pod
 metadata:
@@ -18,8 +19,11 @@ spec:
   containers:
     - name: header
       image: docker.io/library/busybox:1
-      command: [busybox, nc, -ll, -p, "8080", -e, sh, -c, "busybox head -c 28 | busybox xxd -p"]
+      command: [busybox, nc, -ll, -p, "8080", -e, sh, -c, "busybox head -c ${bytes} | busybox xxd -p"]
 `;
+
+/** That pod for IPv4: 16 bytes of the header, and 12 of two addresses and ports. */
+export const HEADER_POD = headerPod(28);
 
 /** The Service of that pod, on two node ports. */
 export const headerService = (http: number, https: number): string => `
@@ -37,11 +41,13 @@ spec:
 `;
 
 /** The client's address in the header that arrived at the pod, through a port of the load balancer. */
-async function clientInHeader(address: string, port: number): Promise<string> {
+export async function clientInHeader(address: string, port: number): Promise<string> {
   const hex = await firstBytes(address, port);
   if (!hex.startsWith(SIGNATURE)) throw new Error(`${hex} does not begin as the PROXY protocol does`);
-  const source = Buffer.from(hex, "hex").subarray(16, 20);
-  return [...source].join(".");
+  const header = Buffer.from(hex, "hex");
+  if (header[13] !== TCP_OVER_IPV6) return [...header.subarray(16, 20)].join(".");
+  const groups = header.toString("hex", 16, 32).replace(/(.{4})(?!$)/g, "$1:");
+  return new SocketAddress({ address: groups, family: "ipv6" }).address;
 }
 
 /** Expects that the pod learns who asks, on the load balancer's ports for ingress. */

@@ -1,0 +1,99 @@
+import { CLUSTER, clusterFile, imageOf } from "../lab/cluster";
+import { offerInstaller } from "../lab/installers";
+import type { LabProject } from "../lab/project";
+import { useRunOf } from "../lab/run";
+import { inventory } from "../support/inventory";
+import { internalAddress, isReady } from "../support/kubernetes";
+import { servers } from "../support/nova";
+import { story } from "../support/story";
+import { apply, applyWell, complaints } from "./support/apply";
+import { report } from "./support/report";
+
+const NODE = `${CLUSTER}-control-plane-0`;
+const [SERVICE, CHANNEL] = ["qemu-guest-agent", "/dev/virtio-ports/org.qemu.guest_agent.0"];
+const NO_EXTENSIONS = { extensions: [], kernelArgs: [] };
+
+/** One node with the guest agent, in a cloud that does not give servers its channel. */
+function oneNode(project: LabProject, factoryUrl: string) {
+  const base = clusterFile(project, factoryUrl);
+  return {
+    ...base,
+    image: { ...base.image, properties: { ...base.image.properties, lab_waiting_service: `${SERVICE} ${CHANNEL}` } },
+    loadBalancer: { kind: "none" as const },
+    controlPlane: { ...base.controlPlane, count: 1, schedulable: true },
+    workers: {},
+    manifests: { metricsServer: false },
+    // Long enough to become Ready; the boot is waited for as long again.
+    timeouts: { ...base.timeouts, nodesReady: 120 },
+  };
+}
+
+describe("a node whose boot never ends, since an extension waits", () => {
+  const tale = story();
+  const { step, check } = tale;
+  const run = useRunOf(oneNode, tale);
+  const rows: (string | number)[][] = [];
+  let failure: string;
+  let attention: string;
+  let server: string | undefined;
+
+  const status = () => run.project.commands.attempt("npm", ["run", "--silent", "status"], { cwd: run.first.directory });
+  const serverId = async () => (await servers(run.project.cloud)).get(NODE)?.id;
+
+  step("the first apply fails, although the node is Ready", async () => {
+    await run.first.prepare(run.file);
+    const applied = await apply(run.project, run.first);
+    failure = complaints(applied).join("\n");
+    process.stdout.write(`\nThe apply says: ${failure}\n`);
+    rows.push(["the apply fails", applied.seconds]);
+    expect(applied.code).toBe(1);
+    expect(isReady((await run.first.client().nodes()).get(NODE))).toBe(true);
+    server = await serverId();
+  });
+
+  check("it names the node, the service, what that waits for, and the way out", () => {
+    for (const part of [NODE, `ext-${SERVICE}`, CHANNEL, "extensions: []"]) expect(failure).toContain(part);
+  });
+
+  check("npm run status needs attention for the same", async () => {
+    const { code, text } = await status();
+    process.stdout.write(`\nnpm run status says:\n${text}\n`);
+    attention = text.trimEnd();
+    expect(code).toBe(2);
+    const rest = text.slice(text.search(/^ *attention /m)).replace(/\s+/g, " ");
+    for (const part of ["attention", NODE, `ext-${SERVICE}`, CHANNEL]) expect(rest).toContain(part);
+  });
+
+  check("without the extension, as advised, the next apply ends well on the same server", async () => {
+    offerInstaller(NO_EXTENSIONS, run.file.talos.version);
+    const { image, timeouts } = run.file;
+    await run.first.synth({
+      ...run.file,
+      image: { ...image, ...imageOf(NO_EXTENSIONS) },
+      timeouts: { ...timeouts, nodesReady: 300 },
+    });
+    rows.push(["the apply without the extension", (await applyWell(run.project, run.first)).seconds]);
+    expect(await serverId()).toBe(server);
+    const address = internalAddress((await run.first.client().nodes()).get(NODE)) ?? "";
+    const stage = ["get", "machinestatus", "-o", "jsonpath={.spec.stage}"];
+    expect((await run.first.client().talosctl("-n", address, ...stage)).trim()).toBe("running");
+    expect(await status()).toMatchObject({ code: 0 });
+  });
+
+  step("a destroy leaves nothing", async () => {
+    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+    expect(await inventory(run.project.cloud)).toEqual(run.before);
+  });
+
+  afterAll(() => {
+    if (!tale.passed()) return;
+    report(
+      "booting",
+      run.file,
+      "One control plane, whose guest agent waits for a channel that the server lacks.",
+      { head: ["what", "seconds"], rows },
+      `The apply says:\n\n\`\`\`text\n${failure}\n\`\`\``,
+      `\`npm run status\` says:\n\n\`\`\`text\n${attention}\n\`\`\``,
+    );
+  });
+});

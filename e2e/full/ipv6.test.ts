@@ -1,0 +1,252 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+import type { ClusterFile } from "../../constructs/config/cluster";
+import { CLUSTER, clusterFile, fqdnOf, HELM_IMAGE } from "../lab/cluster";
+import { type LabProject, OPERATOR } from "../lab/project";
+import { IPV6, reaches, serverReaches } from "../lab/reach";
+import { useRunOf } from "../lab/run";
+import { inventory } from "../support/inventory";
+import { type ClusterClient, internalAddress } from "../support/kubernetes";
+import * as neutron from "../support/neutron";
+import { servers } from "../support/nova";
+import { make } from "../support/openstack";
+import { story } from "../support/story";
+import { waitUntil } from "../support/wait";
+import { applyWell } from "./support/apply";
+import { answerBehind, BgpRouter } from "./support/bgp";
+import { externalNetwork, type TeamNetwork } from "./support/existing-network";
+import { exampleOf } from "./support/manual";
+import { providerNetwork } from "./support/provider-networks";
+import { clientInHeader, headerPod, headerService } from "./support/proxy-protocol";
+import { report, secondsSince } from "./support/report";
+
+const [CONTROL_PLANE, WORKER] = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
+const NODES = [CONTROL_PLANE, WORKER];
+const NODE_PORTS = { httpNodePort: 30090, httpsNodePort: 30453 };
+/** Of the load balancer. */
+const DOORS = [6443, 50000, 443];
+/** Of nodes: both APIs, trustd, etcd, the kubelet, Cilium's health checks, and ingress. */
+const INNER_PORTS = [6443, 50000, 50001, 2379, 2380, 10250, 4240, NODE_PORTS.httpsNodePort];
+
+/** Stands for the 192.0.2 of the manual, which may be this machine's own network. The manual's clients are in `external`. */
+const SITE = "100.64.82";
+const PEERING = {
+  address: `${SITE}.1`,
+  asn: 65000,
+  peers: `${SITE}.0/26`,
+  peerAsn: 65010,
+  announced: `${SITE}.64/28`,
+};
+/** The manual's rule opens the first of its ports. */
+const SITE_SERVICE = `
+apiVersion: v1
+kind: Service
+metadata: { name: site, namespace: default }
+spec:
+  type: LoadBalancer
+  selector: { app: header }
+  ports: [{ name: open, port: 443, targetPort: 8080 }, { name: closed, port: 8443, targetPort: 8080 }]
+`;
+/** Enough for the header and an IPv6 address. */
+const BYTES = 32;
+const ZEROS = "30".repeat(BYTES);
+
+/** The file of the tests on a provider's network, with the manual's example for BGP. */
+function siteFile(project: LabProject, factoryUrl: string) {
+  const base = clusterFile(project, factoryUrl);
+  const bgp = parse(exampleOf("docs/cloud-provider.md", "BGP").replaceAll("192.0.2.", `${SITE}.`)) as ClusterFile;
+  const network = `${project.name}-default`;
+  const { general } = base.workers;
+  return {
+    ...base,
+    network: { name: network, cidr: PEERING.peers },
+    loadBalancer: { ...base.loadBalancer, network, ingress: { pool: "general", ...NODE_PORTS, proxyProtocol: true } },
+    dns: { ...base.dns, wildcard: "apps" },
+    controlPlane: { ...base.controlPlane, count: 1 },
+    workers: { general: { ...bgp.workers?.["general"], ...general, count: 1 } },
+    cni: { cilium: { ...bgp.cni?.cilium, helmImage: HELM_IMAGE } },
+    access: { ...base.access, ...bgp.access, ingress: [`${OPERATOR}/32`] },
+    patches: { ...base.patches, ...bgp.patches },
+    manifests: { metricsServer: false },
+    timeouts: { ...base.timeouts, nodesReady: 600 },
+  } satisfies ClusterFile;
+}
+
+describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, and Services by BGP", () => {
+  const tale = story();
+  const { step, check } = tale;
+  const run = useRunOf(siteFile, tale);
+  const rows: (string | number)[][] = [];
+  let network: TeamNetwork;
+  let router: BgpRouter | undefined;
+  /** ID of the Neutron router behind which the client of the Service is. */
+  let office: string;
+  let client: ClusterClient;
+  let ports: Map<string, neutron.Port>;
+  /** IPv6 address of the load balancer. */
+  let door: string;
+  let before: object;
+  let service = "";
+
+  afterAll(() => router?.stop());
+
+  step("the provider has a network with both families, and a router that speaks BGP", async () => {
+    const { cloud, directory } = run.project;
+    network = await providerNetwork(run.project, "default", PEERING.peers, "2001:db8:82::/64");
+    office = await make(cloud, "network", "/v2.0/routers", {
+      router: { name: "office", external_gateway_info: { network_id: await externalNetwork(cloud) } },
+    });
+    router = await BgpRouter.start(directory, PEERING);
+  });
+
+  step("one apply brings up a cluster with the manual's example for BGP", async () => {
+    await run.first.prepare(run.file);
+    rows.push(["the cluster is created", (await applyWell(run.project, run.first)).seconds]);
+    client = run.first.client();
+    ports = await neutron.ports(run.project.cloud);
+    door = neutron.addressOf(ports.get(`${CLUSTER}-lb`), 6);
+    const manifest = join(run.project.directory, "objects.yaml");
+    const { httpNodePort: http, httpsNodePort: https } = NODE_PORTS;
+    writeFileSync(manifest, [headerPod(BYTES), headerService(http, https), SITE_SERVICE].join("---"));
+    await client.kubectl("apply", "-f", manifest);
+    await client.wait(180, "--for=condition=Ready", "pod/header");
+  });
+
+  check("without the key, the name has no AAAA record and the load balancer's IPv6 address is closed", async () => {
+    before = await machines();
+    expect(door).toMatch(/^2001:db8:82:/);
+    await expectNoIpv6();
+  });
+
+  check("the running cluster gets loadBalancer.ipv6, and no node or server changes", async () => {
+    const { loadBalancer, access } = run.file;
+    const both = [`${OPERATOR}/32`, IPV6.network];
+    await run.first.synth({
+      ...run.file,
+      loadBalancer: { ...loadBalancer, ipv6: true },
+      access: { ...access, kubernetesApi: both, talosApi: both, ingress: both },
+    });
+    rows.push(["it gets IPv6", (await applyWell(run.project, run.first)).seconds]);
+    expect(await machines()).toEqual(before);
+    await run.first.expectNoDiff();
+  });
+
+  check("kubectl and talosctl work by the AAAA record alone, since the IPv4 address is private", async () => {
+    const name = fqdnOf(run.project);
+    expect([await dig("AAAA", name), await dig("A", name)]).toEqual([door, ""]);
+    expect(await client.kubectl("get", "nodes")).toContain(WORKER);
+    expect(await client.talosctl("-e", name, "-n", ipv4Of(WORKER), "get", "hostname")).toContain(WORKER);
+  });
+
+  check("a pod behind port 443 reads the client's address, of either family", async () => {
+    const address = await dig("AAAA", `shop.apps.${fqdnOf(run.project)}`);
+    expect(address).toBe(door);
+    expect(await waitUntil("the pod to answer", 30, () => clientInHeader(address, 443))).toBe(IPV6.operator);
+    expect(await clientInHeader(ipv4Of(`${CLUSTER}-lb`), 443)).toBe(OPERATOR);
+  });
+
+  check("both APIs and port 443 are open to the allowed network, and closed to another one", async () => {
+    expect(await openPorts(door, DOORS, IPV6.operator)).toEqual(DOORS);
+    expect(await openPorts(door, DOORS, IPV6.stranger)).toEqual([]);
+  });
+
+  check("no node answers on its own IPv6 address, and Kubernetes does not use it", async () => {
+    const nodes = await client.nodes();
+    for (const name of NODES) {
+      const [address, server] = [neutron.addressOf(ports.get(name), 6), ports.get(name)?.device_id ?? ""];
+      // It listens there, so it is the firewall that closes it.
+      expect(serverReaches(server, address, 50000)).toBe(true);
+      expect(await openPorts(address, INNER_PORTS, IPV6.operator)).toEqual([]);
+      expect(serverReaches(ports.get(`${CLUSTER}-lb`)?.device_id ?? "", address, 50000)).toBe(false);
+      expect(internalAddress(nodes.get(name))).toBe(ipv4Of(name));
+    }
+  });
+
+  check("the key goes again, with its records and rules, and no node or server changes", async () => {
+    await run.first.synth(run.file);
+    rows.push(["IPv6 goes again", (await applyWell(run.project, run.first)).seconds]);
+    await expectNoIpv6();
+    expect(await machines()).toEqual(before);
+  });
+
+  check("a Service gets an address, the router learns the way to it, and a client reaches it", async () => {
+    service = await waitUntil("the Service to have an address", 90, async () => {
+      const path = "jsonpath={.status.loadBalancer.ingress[0].ip}";
+      return (await client.kubectl("get", "service", "site", "-o", path)) || undefined;
+    });
+    expect(service.replace(/\.(6[4-9]|7\d)$/, ".64/28")).toBe(PEERING.announced);
+    const hops = await waitUntil("the router to learn a route", 150, async () => {
+      const found = await router?.nextHops(service);
+      return found?.length === 0 ? undefined : found;
+    });
+    expect(hops).toEqual([ipv4Of(WORKER)]);
+    await waitUntil("the Service to answer", 30, async () => (await answerAt(443)) === ZEROS || undefined);
+  });
+
+  check("the example's rule opens port 443 of that address, and no other", async () => {
+    // The lab applies security groups only to the address pairs that are single addresses.
+    const pairs = [PEERING.announced, service].map((address) => ({ ip_address: address }));
+    await run.project.cloud.send("PUT", "network", `/v2.0/ports/${ports.get(WORKER)?.id ?? ""}`, {
+      port: { allowed_address_pairs: pairs },
+    });
+    await waitUntil("port 8443 to be closed", 30, async () => (await answerAt(8443)) === "" || undefined);
+    expect(await answerAt(443)).toBe(ZEROS);
+  });
+
+  check("the route goes with the Service", async () => {
+    expect(await router?.nextHops(service)).toHaveLength(1);
+    const start = Date.now();
+    await client.kubectl("delete", "service", "site");
+    await waitUntil("the route to go", 60, async () => (await router?.nextHops(service))?.length === 0 || undefined);
+    rows.push(["the router forgets a deleted Service", secondsSince(start)]);
+  });
+
+  step("a destroy leaves nothing but what was the provider's", async () => {
+    await run.first.synth(run.file);
+    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+    await run.project.cloud.send("DELETE", "network", `/v2.0/routers/${office}`);
+    await run.project.admin.send("DELETE", "network", `/v2.0/networks/${network.id}`);
+    expect(await inventory(run.project.cloud)).toEqual(run.before);
+  });
+
+  afterAll(() => {
+    if (!tale.passed()) return;
+    report(
+      "ipv6",
+      run.file,
+      "One control plane, one worker and HAProxy in a provider's network with a stateful IPv6 subnet. The gateway runs BIRD, and the file has the manual's example for BGP, with the addresses of that network.",
+      { head: ["what", "seconds"], rows },
+    );
+  });
+
+  const ipv4Of = (port: string) => neutron.addressOf(ports.get(port));
+  const answerAt = (port: number) => answerBehind(office, service, port);
+  const dig = async (type: "A" | "AAAA", name: string) =>
+    (await run.project.commands.run("dig", ["+short", type, name])).trim();
+
+  async function openPorts(address: string, tried: readonly number[], from: string): Promise<number[]> {
+    const isOpen = await Promise.all(tried.map((port) => reaches(address, port, from)));
+    return tried.filter((_, index) => isOpen[index]);
+  }
+
+  async function expectNoIpv6(): Promise<void> {
+    for (const name of [fqdnOf(run.project), `shop.apps.${fqdnOf(run.project)}`]) {
+      await waitUntil(`${name} to have no AAAA record`, 30, async () => (await dig("AAAA", name)) === "" || undefined);
+    }
+    expect((await neutron.rules(run.project.cloud)).filter((rule) => rule.includes("ingress IPv6"))).toEqual([]);
+    expect(await openPorts(door, DOORS, IPV6.operator)).toEqual([]);
+  }
+
+  /** What changes with a new server, a reboot, or another machine config. */
+  async function machines(): Promise<object> {
+    const askEach = (...args: string[]) =>
+      Promise.all(NODES.map((name) => client.talosctl("-n", ipv4Of(name), ...args)));
+    return {
+      servers: Array.from(await servers(run.project.cloud), ([, { id }]) => id).sort(),
+      boots: await askEach("read", "/proc/sys/kernel/random/boot_id"),
+      // The table has the version of the config, and none of its secrets.
+      configs: await askEach("get", "machineconfig", "v1alpha1", "-o", "table"),
+    };
+  }
+});
