@@ -260,7 +260,7 @@ def ipv6_behind_a_router(project):
 def ipv6_of_a_provider(project):
     """A network without a router for each address mode, and a server in it."""
     admin, network = openstack.connect(cloud="lab-admin"), project.cloud.network
-    own = {"project_id": project.cloud.current_project_id, "is_router_external": True}
+    own = {"project_id": project.cloud.current_project_id, "is_router_external": True, "is_shared": True}
     for index, mode in enumerate(MODES):
         net = admin.network.create_network(name=f"{project.name}-{mode}", **own)
         four = network.create_subnet(network_id=net.id, ip_version=4, cidr=f"100.64.{90 + index}.0/24")
