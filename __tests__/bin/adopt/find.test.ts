@@ -238,6 +238,32 @@ const cloudOf =
       },
     });
 
+test("a hidden image is found, although Glance lists it only on request", async () => {
+  const stack = { resource: { openstack_images_image_v2: { image: { name: "demo-talos", hidden: true, tags } } } };
+  const { adopted } = await find(stack, undefined, cloudOf({ [IMAGES]: [], [`${IMAGES}&os_hidden=true`]: [IMAGE] }));
+  expect(adopted.map(({ id }) => id)).toEqual(["image"]);
+});
+
+test("an existing subnet is looked up in its network, as the provider does, so a namesake elsewhere does no harm", async () => {
+  const network_id = "${data.openstack_networking_network_v2.given.id}";
+  const subnet_id = "${data.openstack_networking_subnet_v2.given.id}";
+  const stack = {
+    data: {
+      openstack_networking_network_v2: { given: { name: "Nodes" } },
+      openstack_networking_subnet_v2: { given: { name: "v4", network_id } },
+    },
+    resource: {
+      openstack_networking_port_v2: { port: { name: PORT.name, tags, fixed_ip: [{ subnet_id }], network_id } },
+    },
+  };
+  const lists = {
+    "network/v2.0/networks?name=Nodes": [{ id: "net", name: "nodes" }],
+    "network/v2.0/subnets?name=v4&network_id=net": [{ id: "v4", name: "v4", network_id: "net" }],
+  };
+  const { adopted } = await find(stack, undefined, cloudOf(lists));
+  expect(adopted.map(({ attributes }) => attributes)).toMatchObject([{ id: "port", fixed_ip: [{ subnet_id: "v4" }] }]);
+});
+
 /** A state that has all but some. */
 async function stateWithout(...addresses: readonly (keyof typeof IDS)[]): Promise<State> {
   const { adopted: all } = await find(STACK, undefined, cloudOf());

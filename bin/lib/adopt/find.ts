@@ -161,7 +161,7 @@ function mostRelated(matches: readonly Candidate[], known: KnownAttributes): rea
 
 /** Looks up data sources in OpenStack, since a lost state lacks them too. */
 async function addData(
-  { body }: StackResource,
+  { body }: Pick<StackResource, "body">,
   stack: Stack,
   known: KnownAttributes,
   cloud: () => Promise<Cloud>,
@@ -170,7 +170,12 @@ async function addData(
     const address = `data.${type}.${name}`;
     const source = stack.data?.[type]?.[name];
     if (known.has(address) || source === undefined) continue;
-    const rows = (await DATA[type]?.(source, await cloud())) ?? [];
+    // A subnet is looked up in its network.
+    const { network_id: written = null } = source;
+    await addData({ body: { written } }, stack, known, cloud);
+    const network = known.resolve(written);
+    if (network === undefined) continue;
+    const rows = (await DATA[type]?.({ ...source, network_id: network }, await cloud())) ?? [];
     if (rows.length === 1 && rows[0] !== undefined) known.add(address, type, { id: idOf(rows[0]) });
   }
 }

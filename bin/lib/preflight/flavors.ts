@@ -1,12 +1,17 @@
+import { isUuid } from "../../../constructs/config/texts";
 import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
 import { type Flavor, flavorsOf } from "../openstack/lists";
 import type { CloudCheck } from "./check";
 import { distinct, type WantedServer } from "./wanted";
 
-/** Finds a flavor by name or ID. */
+/** Flavors that the provider finds for a text: the stack gives it a UUID as an ID, and everything else as a name. */
+const flavorsCalled = (text: string, flavors: readonly Flavor[]): readonly Flavor[] =>
+  flavors.filter(({ id, name }) => (isUuid(text) ? id : name) === text);
+
+/** Finds a flavor by name or UUID. */
 export const flavorCalled = (text: string, flavors: readonly Flavor[]): Flavor | undefined =>
-  flavors.find(({ id, name }) => name === text || id === text);
+  flavorsCalled(text, flavors)[0];
 
 /** Minimum memory of Talos in MiB. https://docs.siderolabs.com/talos/v1.13/getting-started/system-requirements */
 const LEAST_MEMORY = { controlPlane: 2048, worker: 1024 };
@@ -33,10 +38,25 @@ const fits = (server: WantedServer) => (flavor: Flavor) =>
 
 function troublesOf(server: WantedServer, flavors: readonly Flavor[], hasVolumes: boolean): readonly Trouble[] {
   const { flavor: name, place } = server;
-  const flavor = flavorCalled(name, flavors);
+  const [flavor, namesake] = flavorsCalled(name, flavors);
   const others = some(flavors.filter(fits(server)).map((one) => one.name)) || "the cloud has none at the moment";
   const another = `set ${place}.flavor to one that fits: ${others}`;
-  if (flavor === undefined) return [{ text: `${place}: the cloud has no flavor ${name}`, remedy: another }];
+  if (flavor === undefined) {
+    const meant = flavors.find((one) => one.id === name || one.name === name);
+    if (meant === undefined) return [{ text: `${place}: the cloud has no flavor ${name}`, remedy: another }];
+    const [is, value] =
+      meant.id === name ? ["the ID of a flavor, not its name", meant.name] : ["the name of a flavor", meant.id];
+    const text = `${place}: ${name} is ${is}, and only a UUID counts as an ID`;
+    if (flavorsCalled(value, flavors).length !== 1) return [{ text, remedy: another }];
+    return [
+      { text, remedy: `set ${place}.flavor to ${value}`, changes: [{ path: [...place.split("."), "flavor"], value }] },
+    ];
+  }
+  if (namesake !== undefined) {
+    const ids = flavorsCalled(name, flavors).map(({ id }) => id);
+    const text = `${place}: ${ids.length} flavors have the name ${name}: ${ids.join(", ")}`;
+    return [{ text, remedy: ids.some(isUuid) ? `set ${place}.flavor to the UUID of one of them` : another }];
+  }
   const troubles: Trouble[] = [];
   if (flavor.ram < leastMemoryOf(server)) {
     const text = `${place}: flavor ${name} has ${flavor.ram} MiB of memory, and Talos needs ${leastMemoryOf(server)}`;

@@ -2,6 +2,7 @@ import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
 import type { OpenStack } from "../../../steps/openstack/client";
 import { type Flavor, flavorsOf } from "../openstack/lists";
+import { filtered } from "../openstack/resources/kind";
 import type { CheckContext, CloudCheck } from "./check";
 import { flavorCalled } from "./flavors";
 import { exceeded } from "./quota-use";
@@ -11,6 +12,8 @@ interface Image {
   readonly id: string;
   readonly name: string;
   readonly status: string;
+  readonly owner?: string;
+  readonly created_at?: string;
   /** Minimum disk in GiB, enforced by Nova. */
   readonly min_disk?: number;
   /** Minimum memory in MiB, enforced by Nova. */
@@ -21,7 +24,7 @@ interface Image {
 interface NamedImage {
   readonly name?: string | undefined;
   readonly id?: string | undefined;
-  /** True if the newest of several images with the name is used. */
+  /** True for a data source, which uses the newest active image with the name; a server needs the only one, of any status. */
   readonly newest: boolean;
   /** New servers that boot from it. */
   readonly servers: readonly WantedServer[];
@@ -45,7 +48,9 @@ function namedImages({ stack, servers, missing }: CheckContext): readonly NamedI
     ...lookedUp,
     ...booted.map((one) => ({ ...one, servers: bootedFrom(JSON.stringify(("id" in one ? one.id : one.name) ?? "")) })),
   ];
-  return [...new Map(all.map((one) => [one.name ?? one.id, one])).values()].filter(({ name, id }) => name ?? id);
+  return [...new Map(all.map((one) => [`${one.name ?? one.id ?? ""} ${one.newest}`, one])).values()].filter(
+    ({ name, id }) => name ?? id,
+  );
 }
 
 /** Servers that are too small for their image. */
@@ -75,6 +80,34 @@ function tooSmall(image: Image, servers: readonly WantedServer[], flavors: reado
   });
 }
 
+/** Images that Glance lists only on request, so that OpenTofu does not find them by name. */
+const UNLISTED = [
+  ["a community image", { visibility: "community" }],
+  ["a hidden image", { os_hidden: "true" }],
+  ["a hidden community image", { visibility: "community", os_hidden: "true" }],
+  ["shared, but not accepted by this project", { visibility: "shared", member_status: "pending" }],
+] as const;
+
+const imagesWith = (filter: Readonly<Record<string, string>>, cloud: OpenStack) =>
+  cloud.list<Image>("image", filtered("/v2/images", filter), "images");
+
+/** Explains a name that is there although the provider does not find it. Anybody can publish an image, so the owner is named. */
+async function unlisted(name: string, cloud: OpenStack): Promise<Trouble | undefined> {
+  for (const [what, filter] of UNLISTED) {
+    // An old Glance refuses some of these filters.
+    const found = await imagesWith({ name, status: "active", ...filter }, cloud).catch(() => []);
+    const ids = found.filter(isActive).map(({ id, owner = "unknown" }) => `${id} of project ${owner}`);
+    if (ids.length === 0) continue;
+    return {
+      text: `image ${name} is ${what}, which OpenTofu does not find by its name`,
+      remedy: `if you trust its owner, use its ID, in image.id or loadBalancer.image: ${some(ids)}`,
+    };
+  }
+  return undefined;
+}
+
+const isActive = ({ status }: Image): boolean => status === "active";
+
 async function troubleOf(
   { name, id, newest, servers }: NamedImage,
   flavors: readonly Flavor[],
@@ -82,18 +115,22 @@ async function troubleOf(
 ): Promise<readonly Trouble[]> {
   const found = id === undefined ? undefined : await cloud.find<Image>("image", `/v2/images/${id}`);
   const images =
-    name === undefined
-      ? [found].filter((image) => image !== undefined)
-      : await cloud.list<Image>("image", `/v2/images?name=${encodeURIComponent(name)}`, "images");
-  const active = images.filter(({ status }) => status === "active");
-  const look = "openstack image list --status active";
-  if (active.length === 0) {
+    name === undefined ? [found].filter((image) => image !== undefined) : await imagesWith({ name }, cloud);
+  const [image] = images.filter(isActive).sort((a, b) => (b.created_at ?? "").localeCompare(a.created_at ?? ""));
+  if (image === undefined) {
     const is = images[0] === undefined ? "does not exist" : `is ${images[0].status}`;
-    return [{ text: `image ${name ?? id ?? ""} ${is}`, remedy: `use one of these: ${look}` }];
+    const remedy = "use one of these: openstack image list --status active";
+    return [
+      (name === undefined ? undefined : await unlisted(name, cloud)) ?? {
+        text: `image ${name ?? id ?? ""} ${is}`,
+        remedy,
+      },
+    ];
   }
-  if (newest || active.length === 1) return active.slice(0, 1).flatMap((image) => tooSmall(image, servers, flavors));
-  const ids = some(active.map((image) => image.id));
-  return [{ text: `${active.length} images have the name ${name ?? ""}: ${ids}`, remedy: "use the ID of one of them" }];
+  if (newest || images.length === 1) return tooSmall(image, servers, flavors);
+  const ids = some(images.map((one) => (isActive(one) ? one.id : `${one.id} (${one.status})`)));
+  const remedy = "use the ID of an active one, or delete or rename the others";
+  return [{ text: `${images.length} images have the name ${name ?? ""}: ${ids}`, remedy }];
 }
 
 /** Checks that servers can boot from the images in the cluster file. */

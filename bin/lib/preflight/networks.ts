@@ -2,8 +2,10 @@ import { some } from "../cli/format";
 import type { Change } from "../cluster/change";
 import { type Trouble, verdict } from "../cluster/trouble";
 import { type Network, networksOf } from "../openstack/lists";
+import { lookUp } from "../openstack/lookups";
 import type { CheckContext, CloudCheck } from "./check";
-import { meantBy, type NamedNetwork, namedNetworks } from "./named-networks";
+import { lookupTroubles } from "./lookups";
+import { type NamedNetwork, namedNetworks } from "./named-networks";
 import { distinct, ofType } from "./wanted";
 
 interface Subnet {
@@ -65,12 +67,12 @@ function idInstead(
 
 function troubleOf(
   named: NamedNetwork,
+  [network, ...others]: readonly Network[],
   networks: readonly Network[],
   subnets: readonly Subnet[],
   context: CheckContext,
 ): readonly Trouble[] {
   const what = `${named.external ? "external " : ""}network ${named.name ?? named.id ?? ""}`;
-  const [network, ...others] = meantBy(named, networks);
   if (network === undefined) {
     const there = distinct(networks.filter((one) => !named.external || one["router:external"]).map(({ name }) => name));
     return [
@@ -106,7 +108,15 @@ export const networksCheck: CloudCheck = {
       cloud.list<Subnet>("network", "/v2.0/subnets", "subnets"),
     ]);
     const named = namedNetworks(context);
-    const troubles = named.flatMap((one) => troubleOf(one, networks, subnets, context));
-    return verdict(troubles, distinct(named.map(({ name, id }) => name ?? id ?? "")).join(", "));
+    const troubles = await Promise.all([
+      ...named.map(async (one) => {
+        const { name = null, id = null, external } = one;
+        const rows = await lookUp("openstack_networking_network_v2", { name, network_id: id, external }, cloud);
+        const found = networks.filter((network) => rows.some((row) => row["id"] === network.id));
+        return troubleOf(one, found, networks, subnets, context);
+      }),
+      lookupTroubles(context.stack, cloud),
+    ]);
+    return verdict(troubles.flat(), distinct(named.map(({ name, id }) => name ?? id ?? "")).join(", "));
   },
 };

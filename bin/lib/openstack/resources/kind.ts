@@ -76,3 +76,15 @@ export const isOurs = (row: Row, { project }: Cloud): boolean => {
 /** A path with the filters of its list. */
 export const filtered = (path: string, filter: Readonly<Record<string, string>>): string =>
   `${path}?${new URLSearchParams(filter).toString()}`;
+
+/** Images that match a filter, if wanted with the hidden ones, which Glance lists only on their own. */
+export async function imagesOf(
+  cloud: Cloud,
+  filter: Readonly<Record<string, string>>,
+  withHidden: boolean,
+): Promise<readonly Row[]> {
+  const lists = [filter, ...(withHidden ? [{ ...filter, os_hidden: "true" }] : [])].map((one) =>
+    cloud.list("image", filtered("/v2/images", one), "images"),
+  );
+  return [...new Map((await Promise.all(lists)).flat().map((row) => [idOf(row), row])).values()];
+}

@@ -1,14 +1,13 @@
 import type { Json, JsonObject } from "../../tofu/stack";
+import { LOOKUPS, lookUp } from "../lookups";
 import { BALANCERS } from "./balancers";
 import type { Cloud, Row } from "./cloud";
-import { filtered, idOf, type Kind, named, text } from "./kind";
-import { NETWORKING, neutron } from "./networking";
+import { idOf, imagesOf, type Kind, named, text } from "./kind";
+import { NETWORKING } from "./networking";
 import { SERVERS } from "./servers";
 
-const images: Kind["find"] = async (wanted, cloud) => {
-  const path = filtered("/v2/images", { name: text(wanted, "name") ?? "" });
-  return named(await cloud.list("image", path, "images"), wanted, cloud);
-};
+const images: Kind["find"] = async (wanted, cloud) =>
+  named(await imagesOf(cloud, { name: text(wanted, "name") ?? "" }, wanted["hidden"] === true), wanted, cloud);
 
 const recordsets: Kind["find"] = async (wanted, cloud) => {
   const zone = text(wanted, "zone_id");
@@ -43,20 +42,11 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   ...SERVERS,
 };
 
-/** Finds a data source by its name, or by an ID in the cluster file. */
-const byNameOr =
-  (id: string, list: string) =>
-  async (wanted: JsonObject, cloud: Cloud): Promise<readonly Row[]> =>
-    (await neutron(cloud, list)).filter((row) =>
-      wanted[id] === undefined ? row["name"] === wanted["name"] : idOf(row) === wanted[id],
-    );
-
 /** Finds the IDs of data sources that resources refer to. */
 export const DATA: Readonly<Record<string, (wanted: JsonObject, cloud: Cloud) => Promise<readonly Row[]>>> = {
-  openstack_networking_network_v2: byNameOr("network_id", "networks"),
-  openstack_networking_router_v2: byNameOr("router_id", "routers"),
-  openstack_networking_subnet_v2: byNameOr("subnet_id", "subnets"),
-  openstack_networking_secgroup_v2: byNameOr("secgroup_id", "security_groups"),
+  ...Object.fromEntries(
+    LOOKUPS.map((type) => [type, (wanted: JsonObject, cloud: Cloud) => lookUp(type, wanted, cloud)]),
+  ),
   openstack_dns_zone_v2: async (wanted, cloud) =>
     (await cloud.list("dns", "/v2/zones", "zones")).filter((row) => row["name"] === wanted["name"]),
 };

@@ -1,6 +1,6 @@
 import type { Json, Stack, State } from "../../tofu/stack";
 import type { Cloud, Row } from "./cloud";
-import { filtered, idOf, isOurs, text } from "./kind";
+import { idOf, imagesOf, isOurs, text } from "./kind";
 import { KINDS } from "./kinds";
 import { INTERFACE_OWNERS, neutron } from "./networking";
 import { clusterOf } from "./servers";
@@ -36,7 +36,7 @@ const LISTS: Readonly<Record<string, (cloud: Cloud) => Promise<readonly Row[]>>>
   openstack_blockstorage_volume_v3: (cloud) => cloud.list("volumev3", "/volumes/detail", "volumes"),
   // Complete images may be kept on purpose; interrupted uploads are useless.
   openstack_images_image_v2: async (cloud) =>
-    (await cloud.list("image", filtered("/v2/images", { owner: cloud.project }), "images")).filter(
+    (await imagesOf(cloud, { owner: cloud.project }, true)).filter(
       ({ status }) => status === "queued" || status === "saving",
     ),
 };

@@ -4,7 +4,7 @@ import { filtered, type Kind, named, objects, text } from "./kind";
 
 /** Entries of a Neutron list with these values. */
 export const neutron = (
-  cloud: Cloud,
+  cloud: Pick<Cloud, "list">,
   list: string,
   filter: Readonly<Record<string, string>> = {},
 ): Promise<readonly Row[]> => {

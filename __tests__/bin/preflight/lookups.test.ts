@@ -1,0 +1,102 @@
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { attention, useGround } from "./support";
+
+const ground = useGround();
+const { check } = ground;
+const pool = (changes: object): Partial<ClusterFile> => ({
+  workers: { db: { count: 1, flavor: "m1.large", ...changes } },
+});
+
+describe("flavors", () => {
+  const UUID = "3d6a0000-0000-4000-8000-000000000000";
+  const offer = (...more: readonly (readonly [id: string, name: string])[]) => {
+    const all = [["1", "m1.small"] as const, ["77", "m1.large"] as const, ...more];
+    const flavors = all.map(([id, name]) => ({ id, name, vcpus: 4, ram: 8192, disk: 40 }));
+    ground.cloud.answers.set("/compute/flavors/detail", { flavors });
+  };
+
+  test("an ID that is not a UUID is a name for the provider, so the flavor's name is proposed", async () => {
+    offer();
+    const found = await check("flavors", pool({ flavor: "77" }));
+    expect(found).toEqual(attention("77 is the ID of a flavor, not its name", "set workers.db.flavor to m1.large"));
+    expect(found?.troubles[0]?.changes).toEqual([{ path: ["workers", "db", "flavor"], value: "m1.large" }]);
+  });
+
+  test("a name wins over the same text as the ID of another flavor", async () => {
+    offer(["78", "77"]);
+    expect(await check("flavors", pool({ flavor: "77" }))).toMatchObject({ status: "well" });
+  });
+
+  test("two of one name are refused, and the UUID of one is accepted", async () => {
+    offer([UUID, "big"], ["9", "big"]);
+    expect(await check("flavors", pool({ flavor: "big" }))).toEqual(attention("2 flavors have the name big", "UUID"));
+    expect(await check("flavors", pool({ flavor: UUID }))).toMatchObject({ status: "well" });
+  });
+});
+
+describe("images", () => {
+  const DEBIAN = { id: "i1", name: "debian-12", status: "active" };
+  const talos = { image: { name: "talos" } };
+  const offer = (imagesOf: (query: URLSearchParams) => readonly object[]) =>
+    ground.cloud.answers.set("/image/v2/images", (url: string) => {
+      const query = new URLSearchParams(url.split("?")[1]);
+      return { images: query.get("name") === DEBIAN.name ? [DEBIAN] : imagesOf(query) };
+    });
+
+  test.each([
+    ["a community image", "visibility", "community"],
+    ["a hidden image", "os_hidden", "true"],
+    ["shared, but not accepted", "member_status", "pending"],
+  ])("one that is %s is there, and needs its ID", async (what, filter, value) => {
+    offer((query) => (query.get(filter) === value ? [{ id: "i2", name: "talos", status: "active", owner: "p9" }] : []));
+    const found = await check("images", talos);
+    expect(found).toEqual(attention(`image talos is ${what}`, "i2 of project p9"));
+    expect(found?.troubles[0]?.changes ?? []).toEqual([]);
+  });
+
+  test("a queued namesake counts for a server, which looks up images of any status", async () => {
+    ground.cloud.answers.set("/image/v2/images", { images: [DEBIAN, { ...DEBIAN, id: "i2", status: "queued" }] });
+    expect(await check("images")).toEqual(attention("2 images have the name debian-12: i1, i2 (queued)", "use the ID"));
+  });
+
+  test("image.name means the newest active one", async () => {
+    offer(() => [
+      { id: "a", name: "talos", status: "active", created_at: "2025-01-01T00:00:00Z", min_disk: 500 },
+      { id: "b", name: "talos", status: "active", created_at: "2026-01-01T00:00:00Z" },
+      { id: "c", name: "talos", status: "queued", created_at: "2026-02-01T00:00:00Z", min_disk: 500 },
+    ]);
+    expect(await check("images", talos)).toMatchObject({ status: "well" });
+  });
+});
+
+describe.each<[string, string, Partial<ClusterFile>]>([
+  ["router", "routers", { network: { create: { externalNetwork: "public", router: "main" } } }],
+  ["subnet", "subnets", { network: { name: "nodes", cidr: "10.0.7.0/24", subnet: "main" } }],
+  ["security group", "security_groups", pool({ securityGroups: ["main"] })],
+])("a %s by name", (what, list, file) => {
+  const offer = (...ids: readonly string[]) => {
+    const rows = [{ id: "other", name: "other" }, ...ids.map((id) => ({ id, name: "main" }))];
+    const all = rows.map((row) => ({ ...row, network_id: "n2", ip_version: 4 }));
+    ground.cloud.answers.set(`/network/v2.0/${list.replace("_", "-")}`, { [list]: all });
+  };
+
+  test("must exist exactly once", async () => {
+    offer();
+    expect(await check("networks", file)).toEqual(attention(`cannot see any ${what} main`, `openstack ${what} list`));
+    offer("a", "b");
+    expect(await check("networks", file)).toEqual(attention(`2 ${what}s have the name main: a, b`, "use the ID"));
+    offer("a");
+    expect(await check("networks", file)).toMatchObject({ status: "well" });
+  });
+});
+
+test("Neutron decides whether the case of a name counts", async () => {
+  const file = { network: { create: { externalNetwork: "Public" } } };
+  expect(await check("networks", file)).toMatchObject({ status: "well" });
+  expect(ground.cloud.requests).toContain("GET /network/v2.0/networks?name=Public&router%3Aexternal=true");
+  const networks = [{ id: "n1", name: "public", "router:external": true }];
+  ground.cloud.answers.set("/network/v2.0/networks", (url: string) => ({
+    networks: url.includes("Public") ? [] : networks,
+  }));
+  expect(await check("networks", file)).toEqual(attention("cannot see any external network Public", "public"));
+});
