@@ -63,12 +63,15 @@ export async function send(
     });
   } catch (error) {
     const reason = signal.aborted ? `no answer in ${seconds} seconds` : messageOf(error);
-    const text = `${method} ${url.replace(/\?.*/, "").replace(/^(\w+:\/\/)[^/]*@/, "$1")}: ${reason}`;
+    const text = `${method} ${withoutSecrets(url)}: ${reason}`;
     if (isOfCertificate(error)) throw new UntrustedError(text);
     if (error instanceof Failure) throw new Failure(text);
     throw (error as NodeJS.ErrnoException).code === "ENOTFOUND" ? new Error(text) : new NoAnswerError(text);
   }
 }
+
+/** URL for messages: without its user, password and query. */
+export const withoutSecrets = (url: string): string => url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/\?.*/, "");
 
 /** Proxy of the environment, by the rules of Go programs: never for this machine itself. */
 function proxyOf(url: string): Pick<RequestOptions, "agent"> {

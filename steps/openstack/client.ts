@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Answer, send } from "../http";
+import { Failure } from "../operator";
 import { endpointOf, overridden, regionsOf, type Service, typesOf } from "./catalogue";
 import type { Credentials } from "./clouds";
 import { type Ask, remedyOf, tokenOf } from "./keystone";
 import { LoginError } from "./login";
-import { meaningOf, pauseOf } from "./refusal";
+import { jsonOf, meaningOf, pauseOf } from "./refusal";
 
 /** Body and headers of a request. */
 export interface RequestOptions {
@@ -80,9 +81,14 @@ export class OpenStack {
   /** Logs in like OpenTofu; `seconds` is the time limit of every request. */
   public static async login(credentials: Credentials, seconds = PATIENCE): Promise<OpenStack> {
     const ask: Ask = (method, url, headers, body) =>
-      patiently(() => send(method, url, headers, body, credentials, seconds), seconds);
+      followed(url, headers === undefined, (to) =>
+        patiently(() => send(method, to, headers, body, credentials, seconds), seconds),
+      );
     const answer = await tokenOf(credentials, ask);
-    return new OpenStack(credentials, (JSON.parse(answer.text) as { token: Token }).token, answer, ask);
+    const { token } = jsonOf("the login at Keystone", answer.text) as { token?: Token };
+    if (token === undefined)
+      throw new LoginError("the answer to the login has no token", "correct auth_url or OS_AUTH_URL");
+    return new OpenStack(credentials, token, answer, ask);
   }
 
   /** Selected region; undefined to use the first one in the catalogue. */
@@ -126,13 +132,13 @@ export class OpenStack {
 
   /** Parsed JSON of a path. */
   public async get<T>(service: string, path: string): Promise<T> {
-    return JSON.parse(await this.request("GET", service, path)) as T;
+    return jsonOf(`GET ${service}${path}`, await this.request("GET", service, path)) as T;
   }
 
   /** Parsed JSON of a path; undefined for HTTP 404. */
   public async find<T>(service: string, path: string): Promise<T | undefined> {
     const text = meaningOf(`GET ${service}${path}`, await this.send("GET", service, path), true);
-    return text === undefined ? undefined : (JSON.parse(text) as T);
+    return text === undefined ? undefined : (jsonOf(`GET ${service}${path}`, text) as T);
   }
 
   /** All entries of a list, from all pages; `key` is its name in the response. */
@@ -143,6 +149,9 @@ export class OpenStack {
     while (next !== undefined && !asked.has(next)) {
       asked.add(next);
       const page: Page = await this.get<Page>(service, next);
+      // A wrong address may lead to the root of the service, which lists its versions.
+      if (["versions", "version", "choices"].some((root) => root in page))
+        throw new Failure(`GET ${service}${next}: the answer has no list ${key}; check the address of the service`);
       lines.push(...((page[key] ?? []) as readonly T[]));
       next = nextOf(page, path);
     }
@@ -169,6 +178,26 @@ export class OpenStack {
     };
     return this.ask(method, address, all, body);
   }
+}
+
+/**
+ * Follows the redirects that work for OpenTofu: 307 and 308, since the others turn each POST into a GET. A token or a password goes
+ * only to the same host, and never from HTTPS to HTTP.
+ *
+ * @param isPublic - true for a GET without credentials, which follows every redirect
+ */
+async function followed(
+  url: string,
+  isPublic: boolean,
+  ask: (url: string) => Promise<Answer>,
+  left = 5,
+): Promise<Answer> {
+  const answer = await ask(url);
+  const { status, headers } = answer;
+  if (left === 0 || status <= 300 || status >= 400 || !URL.canParse(headers.location ?? "//", url)) return answer;
+  const [from, to] = [new URL(url), new URL(headers.location ?? "", url)];
+  const isSafe = to.hostname === from.hostname && [from.protocol, "https:"].includes(to.protocol);
+  return isPublic || (status >= 307 && isSafe) ? followed(to.href, isPublic, ask, left - 1) : answer;
 }
 
 /** Repeats a request that the cloud has put off, within the time limit. */

@@ -4,8 +4,8 @@ import { isAbsolute, join, resolve } from "node:path";
 import { machineAuthorities } from "../authorities";
 import type { Trust } from "../http";
 import { stacksDirectory } from "../output-directory";
-import { type Entry, entriesIn, entryOf } from "./entry";
-import { authOf, type Login, LoginError, loginOf, overruling } from "./login";
+import { type Entry, entriesIn, entryOf, quotesFor, UnknownProfile } from "./entry";
+import { authOf, type Login, LoginError, loginOf, overruling, refuseOtherTypes } from "./login";
 
 /** Cloud settings of a stack; all others come from the environment. */
 export interface CloudChoice {
@@ -51,6 +51,23 @@ export function credentials(
   variables: NodeJS.ProcessEnv = process.env,
   stack = STACK,
 ): Credentials {
+  const ends = Object.keys(variables).filter(
+    (name) => name.startsWith("OS_") && /^[^\n]*\r$/.test(variables[name] ?? ""),
+  );
+  try {
+    const found = credentialsOf(choice, variables, stack);
+    // A variable that the login does not use does no harm.
+    if (ends.length === 0 || !JSON.stringify([found.url, found.login, found.region]).includes('\\r"')) return found;
+  } catch (error) {
+    if (ends.length === 0) throw error;
+  }
+  throw new LoginError(
+    `there is a carriage return at the end of ${ends.join(", ")}, as from a file with Windows' line ends`,
+    `unset ${ends.join(" ")}, and read the file without them: eval "$(tr -d '\\r' < FILE)"`,
+  );
+}
+
+function credentialsOf(choice: CloudChoice, variables: NodeJS.ProcessEnv, stack: string): Credentials {
   const given = (name: string) => variables[`OS_${name}`] || undefined;
   const name = choice.cloud ?? given("CLOUD");
   if (name === undefined && given("AUTH_URL") === undefined) {
@@ -68,6 +85,7 @@ export function credentials(
       "add it, or export OS_AUTH_URL; values below a region apply only if openstack.region or OS_REGION_NAME selects that region",
     );
   }
+  refuseOtherTypes(entry, variables);
   const rivals = overruling(entry, variables, name === undefined);
   return {
     url,
@@ -91,6 +109,8 @@ function loginFor(entry: Entry, variables: NodeJS.ProcessEnv, rivals: readonly s
     return loginOf(entry, variables);
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
+    const quotes = quotesFor(entry);
+    if (quotes !== undefined) throw new LoginError(error.text, quotes);
     if (rivals.length > 0) throw new LoginError(error.text, `unset ${rivals.join(" ")}`);
     const secure = fileIn(["."], "secure");
     if (secure === undefined || entry.auth?.password !== undefined) throw error;
@@ -120,9 +140,9 @@ function namedEntry(name: string, region: string | undefined, variables: NodeJS.
   try {
     return entryOf(name, region, files);
   } catch (error) {
+    if (!(error instanceof UnknownProfile)) throw error;
     const here = files.public === undefined ? fileIn(["."], "clouds-public") : undefined;
-    if (here === undefined) throw error;
-    throw new LoginError((error as Error).message, unseen(here));
+    throw new LoginError(error.message, here === undefined ? error.remedy : unseen(here));
   }
 }
 
@@ -190,8 +210,10 @@ function pemOf(
       `correct ${key} in clouds.yaml or OS_${key.toUpperCase()}`,
     );
   }
+  // A private key without its first line, or in base64, looks like a path.
+  const isPath = key !== "key" || !/[\w+/=]{60}|\n/.test(given);
   throw new LoginError(
-    `the file ${given} of ${key} does not exist${isAbsolute(path) ? "" : " in the stack's directory, where OpenTofu runs"}`,
+    `the file ${isPath ? `${given} ` : ""}of ${key} does not exist${isAbsolute(path) ? "" : " in the stack's directory, where OpenTofu runs"}`,
     `write an absolute path${existsSync(path) && !isAbsolute(path) ? `, ${resolve(path)},` : ""} into clouds.yaml or OS_${key.toUpperCase()}`,
   );
 }

@@ -12,7 +12,7 @@ import {
   usualRoles,
   type Witness,
 } from "./consumers";
-import { entriesIn } from "./entry";
+import { entriesIn, quotesFor } from "./entry";
 
 /** The operator's own credential for a program, logged in. */
 export interface GivenCredential {
@@ -60,6 +60,6 @@ function keyOf(file: string): CredentialKey {
   if (entries.length === 1 && id !== undefined && secret !== undefined) return { id, secret };
   throw new UnfitCredential(
     `${file} must have one entry, with application_credential_id and application_credential_secret`,
-    remedy,
+    quotesFor(entries[0] ?? {}) ?? remedy,
   );
 }

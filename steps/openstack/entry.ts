@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { didYouMean } from "../../constructs/config/reader/nearest";
-import { messageOf } from "../operator";
-import { isMapping, listOf, type Mapping, mappingOf, readYaml, textOf, truthOf } from "./go-yaml";
+import { Failure, messageOf } from "../operator";
+import { isMapping, listOf, lostAt, type Mapping, mappingOf, readYaml, textOf, truthOf } from "./go-yaml";
 
 /** Keys of a login in clouds.yaml. */
 export const AUTH_KEYS = [
@@ -48,6 +48,8 @@ const TEXT_KEYS = [
 export interface Entry extends Readonly<Partial<Record<(typeof TEXT_KEYS)[number], string>>> {
   readonly auth?: Auth;
   readonly verify?: boolean;
+  /** Place of a value of `auth` that is empty for lack of quotes. */
+  readonly unquoted?: string;
   /** Regions, with their own values. */
   readonly regions?: readonly { readonly name?: string; readonly values?: Entry }[];
 }
@@ -59,17 +61,32 @@ export interface CloudFiles {
   readonly secure?: string | undefined;
 }
 
+/** A profile that no file describes. */
+export class UnknownProfile extends Failure {
+  public readonly remedy: string;
+
+  public constructor(text: string, remedy: string) {
+    super(text);
+    this.remedy = remedy;
+  }
+}
+
+/** Remedy for an entry with a value that is empty for lack of quotes. */
+export const quotesFor = ({ unquoted }: Entry): string | undefined =>
+  unquoted && `put the value of ${unquoted} in quotes, since YAML takes its first character for syntax`;
+
 /** Entries of a file by name; `key` is their parent key. */
 export function entriesIn(file: string, key = "clouds"): ReadonlyMap<string, Entry> {
   try {
-    const all = mappingOf(mappingOf(readYaml(readFileSync(file, "utf8")), "it")[key], key);
-    return new Map(Object.entries(all).map(([name, value]) => [name, entryFrom(mappingOf(value, name), name)]));
+    const all = mappingOf(mappingOf(readYaml(readFileSync(file, "utf8"), file), "it")[key], key);
+    return new Map(Object.entries(all).map(([name, value]) => [name, entryFrom(mappingOf(value, name), name, file)]));
   } catch (error) {
+    if (error instanceof Failure) throw error;
     throw new Error(`${file} cannot be read: ${messageOf(error)}`);
   }
 }
 
-function entryFrom(value: Mapping, name: string): Entry {
+function entryFrom(value: Mapping, name: string, file: string): Entry {
   const texts = (keys: readonly string[], from: Mapping, place: string) =>
     Object.fromEntries(
       keys.flatMap((key) => {
@@ -78,20 +95,25 @@ function entryFrom(value: Mapping, name: string): Entry {
       }),
     );
   const verify = truthOf(value["verify"], `${name}.verify`);
-  const auth = texts(AUTH_KEYS, mappingOf(value["auth"], `${name}.auth`), `${name}.auth`);
-  const regions = listOf(value["regions"], `${name}.regions`).map((region) => regionFrom(region, `${name}.regions`));
+  const written = mappingOf(value["auth"], `${name}.auth`);
+  const auth = texts(AUTH_KEYS, written, `${name}.auth`);
+  const lost = AUTH_KEYS.find((key) => lostAt(written[key]) !== undefined);
+  const regions = listOf(value["regions"], `${name}.regions`).map((region) =>
+    regionFrom(region, `${name}.regions`, file),
+  );
   return {
     ...texts(TEXT_KEYS, value, name),
     ...(Object.keys(auth).length === 0 ? {} : { auth }),
+    ...(lost === undefined ? {} : { unquoted: `${lost} in line ${lostAt(written[lost]) ?? 1} of ${file}` }),
     ...(verify === undefined ? {} : { verify }),
     ...(regions.length === 0 ? {} : { regions }),
   };
 }
 
-function regionFrom(region: unknown, place: string) {
+function regionFrom(region: unknown, place: string, file: string) {
   if (!isMapping(region)) return { name: textOf(region, place) ?? "" };
   const { name, values } = region;
-  return { name: textOf(name, `${place}.name`) ?? "", values: entryFrom(mappingOf(values, place), place) };
+  return { name: textOf(name, `${place}.name`) ?? "", values: entryFrom(mappingOf(values, place), place, file) };
 }
 
 /**
@@ -112,7 +134,13 @@ export function entryOf(name: string, region: string | undefined, files: CloudFi
     const found = profiles?.get(profile);
     if (found === undefined) {
       const where = files.public === undefined ? "there is no clouds-public.yaml" : `${files.public} does not have it`;
-      throw new Error(`cloud ${name} has the profile ${profile}, and ${where}`);
+      const key = entry.profile === undefined ? "cloud" : "profile";
+      const url =
+        entry.auth?.auth_url === undefined ? ", and write the auth_url that 'openstack configuration show' prints" : "";
+      throw new UnknownProfile(
+        `cloud ${name} has the profile ${profile}, and ${where}`,
+        `the openstack command has profiles built in, and OpenTofu does not; remove the key ${key} from the entry${url}`,
+      );
     }
     entry = merged(entry, found);
   }

@@ -1,11 +1,15 @@
-import { parseAllDocuments, visit } from "yaml";
+import { visit } from "yaml";
+import { parseSecretYaml } from "../secret-yaml";
 
 /** An unquoted scalar, which is read as a string, a boolean or null, depending on the expected type. */
 class Plain {
   public readonly text: string;
+  /** Line of a value that YAML takes for a tag, an anchor or a comment, which leaves it empty. */
+  public readonly lostAt: number | undefined;
 
-  public constructor(text: string) {
+  public constructor(text: string, lostAt: number | undefined) {
     this.text = text;
+    this.lostAt = lostAt;
   }
 }
 
@@ -20,18 +24,20 @@ export type Mapping = Readonly<Record<string, unknown>>;
  *
  * @throws for invalid YAML, without quoting the line, which may contain a password
  */
-export function readYaml(text: string): unknown {
-  const [document] = parseAllDocuments(text, { schema: "failsafe", merge: true });
-  if (document === undefined || !("errors" in document)) return undefined;
-  const [error] = document.errors;
-  if (error !== undefined) throw new Error(`line ${error.linePos?.[0].line ?? 1} is not valid YAML`);
-  visit(document, {
-    Scalar: (key, node) => {
-      if (key !== "key" && node.type === "PLAIN") node.value = new Plain(node.source ?? "");
-    },
+export const readYaml = (text: string, file: string): unknown =>
+  parseSecretYaml(text, file, { schema: "failsafe", merge: true }, (document, lineAt) => {
+    visit(document, {
+      Scalar: (key, node) => {
+        if (key === "key" || node.type !== "PLAIN") return;
+        const { source = "", tag, anchor, comment, range } = node;
+        const isLost = source === "" && ((tag ?? anchor) !== undefined || /^\S/.test(comment ?? ""));
+        node.value = new Plain(source, isLost ? lineAt(range?.[0]) : undefined);
+      },
+    });
   });
-  return document.toJS();
-}
+
+/** Line of a value that is empty only because it begins with !, & or # and has no quotes. */
+export const lostAt = (value: unknown): number | undefined => (value instanceof Plain ? value.lostAt : undefined);
 
 const isNothing = (value: unknown): boolean =>
   value === undefined || value === null || (value instanceof Plain && /^(~|null|Null|NULL)?$/.test(value.text));
@@ -40,7 +46,7 @@ const isNothing = (value: unknown): boolean =>
 export function textOf(value: unknown, name: string): string | undefined {
   if (isNothing(value)) return undefined;
   const text = value instanceof Plain ? value.text : value;
-  if (typeof text !== "string") throw new Error(`${name} must be a string`);
+  if (typeof text !== "string") throw new Error(`${name} must be a string; put it in quotes`);
   return text === "" ? undefined : text;
 }
 

@@ -1,8 +1,8 @@
 import { messageOf } from "../operator";
-import { type Answer, NoAnswerError, UntrustedError } from "../http";
+import { type Answer, NoAnswerError, UntrustedError, withoutSecrets } from "../http";
 import type { Credentials } from "./clouds";
-import { LoginError } from "./login";
-import { reasonOf } from "./refusal";
+import { type Login, LoginError } from "./login";
+import { jsonOf, reasonOf, redirectOf } from "./refusal";
 
 /** Sends a request to the cloud, with the caller's TLS settings and time limit. */
 export type Ask = (
@@ -32,12 +32,13 @@ export async function keystoneOf(url: string, ask: Ask): Promise<string> {
   if (address.endsWith("/v3/")) return address;
   const { origin, pathname } = new URL(address);
   const base = `${origin}${pathname.replace(/v[0-9.]+.*$/, "")}`;
-  const { status, text } = await ask("GET", base);
+  const answer = await ask("GET", base);
+  const { status, text } = answer;
   if (status !== 200 && status !== 300) {
-    const said = `GET ${base}: ${status} ${reasonOf(text)}`;
+    const said = `GET ${base}: ${status} ${redirectOf(answer) ?? reasonOf(text)}`;
     throw status >= 500 ? new NoAnswerError(said) : new Error(said);
   }
-  const versions = (JSON.parse(text) as Versions).versions?.values ?? [];
+  const versions = (jsonOf(`GET ${base}`, text) as Versions).versions?.values ?? [];
   const found = versions.find(
     ({ id, status: state }) => id.includes("v3") && /^(current|supported|stable)$/i.test(state),
   );
@@ -57,13 +58,30 @@ export async function tokenOf(credentials: Credentials, ask: Ask): Promise<Answe
         ? await ask("GET", address, { "x-auth-token": login.token, "x-subject-token": login.token })
         : await ask("POST", address, { "content-type": "application/json" }, JSON.stringify(login.body));
     if (answer.status < 300) return answer;
-    throw new LoginError(`no token from ${address}: ${answer.status} ${reasonOf(answer.text)}`, remedy, answer.status);
+    const redirect = redirectOf(answer);
+    const reason = redirect ?? (quotes(answer.text, login) ? "(the reason quotes the secret)" : reasonOf(answer.text));
+    throw new LoginError(
+      `no token from ${withoutSecrets(address)}: ${answer.status} ${reason}`,
+      redirect === undefined ? remedy : "set auth_url or OS_AUTH_URL to Keystone's own address, which ends with /v3",
+      answer.status,
+    );
   } catch (error) {
     if (error instanceof LoginError) throw error;
     const text = messageOf(error);
     if (error instanceof UntrustedError) throw new LoginError(text, TRUST);
     throw new LoginError(text, remedy, undefined, error instanceof NoAnswerError);
   }
+}
+
+/** True if a text has the secret of a login: Keystone and proxies may quote a request that they refuse. */
+function quotes(text: string, login: Login): boolean {
+  const secrets = JSON.stringify(login).matchAll(/"(?:password|secret|token|token":\{"id)":("(?:[^"\\]|\\.)+")/g);
+  // Quoting changes special characters, so the parts between them count too.
+  const parts = Array.from(secrets, ([, json = ""]) => JSON.parse(json) as string).flatMap((secret) => [
+    secret,
+    ...(secret.match(/[a-z\d]{8,}/gi) ?? []),
+  ]);
+  return parts.some((part) => text.includes(part));
 }
 
 const TRUST =

@@ -84,6 +84,31 @@ export function loginOf(entry: Entry, variables: NodeJS.ProcessEnv): Login {
   return { isToken, body: { auth: { identity, ...(scope === undefined ? {} : { scope }) } } };
 }
 
+/** Types of logins that only the plugins of the openstack command can do. */
+const OTHER_TYPE = /^\w*(oidc|openid|saml|adfs|sso|kerb|oauth|totp|multifactor|tokenless)\w*/i;
+
+/**
+ * Refuses a federated login and the like. The provider ignores the type, and would send the identity provider's password to Keystone.
+ *
+ * @throws {LoginError} unless there is a token or an application credential, which the provider would use
+ */
+export function refuseOtherTypes(entry: Entry, variables: NodeJS.ProcessEnv): void {
+  const { password, token, application_credential_secret: secret } = completed(entry.auth ?? {}, variables);
+  if (token !== undefined || (password === undefined && secret !== undefined)) return;
+  // The variable says nothing about a password in clouds.yaml.
+  const ofVariable = password === (variables["OS_PASSWORD"] || undefined) ? variables["OS_AUTH_TYPE"] : undefined;
+  const [type] = OTHER_TYPE.exec(entry.auth_type ?? ofVariable ?? "") ?? [];
+  if (type === undefined) return;
+  const [key, remove] =
+    entry.auth_type === undefined
+      ? ["OS_AUTH_TYPE", "unset OS_AUTH_TYPE OS_PASSWORD"]
+      : ["auth_type", "give it its own entry of clouds.yaml"];
+  throw new LoginError(
+    `${key} is ${type}, and OpenTofu cannot log in that way`,
+    `run 'openstack application credential create NAME', log in with that credential, and ${remove}: docs/clouds.md#logins`,
+  );
+}
+
 /** Keys that are ignored if there is a token. */
 const NOBODY = Object.fromEntries(
   (["username", "user_id", "password", "user_domain_id", "user_domain_name"] as const).map((key) => [key, undefined]),
@@ -141,7 +166,7 @@ function scopeOf(auth: Auth, isOfProject: boolean): object | undefined {
       : ["project_domain_name", "OS_PROJECT_DOMAIN_NAME"];
     throw new LoginError(
       `the credentials name project ${auth.project_name ?? ""}, but not its domain`,
-      `add ${key} to clouds.yaml, or export ${variable}; most clouds have the domain Default`,
+      `add ${key} to clouds.yaml, or export ${variable}; ${likelyDomain(auth, "user")}`,
     );
   }
   return { project: { name: auth.project_name, domain: id === undefined ? { name } : { id } } };
@@ -198,12 +223,21 @@ function ownerOf(auth: Auth): object {
   );
 }
 
-function domainOf({ user_domain_id: id, user_domain_name: name }: Auth): object {
+/** Hint at a missing domain: a user and a project are usually in the same one. */
+function likelyDomain(auth: Auth, other: "user" | "project"): string {
+  const [name, id] = [auth[`${other}_domain_name`], auth[`${other}_domain_id`]];
+  if (name !== undefined) return `it is probably that of the ${other}, ${name}`;
+  if (id === undefined) return "most clouds have the domain Default";
+  return `for the domain of the ${other}, set ${other === "user" ? "project" : "user"}_domain_id to ${id} instead`;
+}
+
+function domainOf(auth: Auth): object {
+  const { user_domain_id: id, user_domain_name: name } = auth;
   if (id !== undefined) return { id };
   if (name !== undefined) return { name };
   throw new LoginError(
     "the credentials lack the domain of the user",
-    "add user_domain_name to clouds.yaml, or export OS_USER_DOMAIN_NAME; most clouds have the domain Default",
+    `add user_domain_name to clouds.yaml, or export OS_USER_DOMAIN_NAME; ${likelyDomain(auth, "project")}`,
   );
 }
 

@@ -1,13 +1,16 @@
 import { Failure } from "../operator";
-import type { Answer } from "../http";
+import { type Answer, withoutSecrets } from "../http";
 
 /** A failed request, after which it is unknown whether the requested object exists. */
 export class Refusal extends Failure {
   public readonly status: number;
 
-  public constructor(what: string, { status, text }: Pick<Answer, "status" | "text">) {
+  public constructor(what: string, answer: Pick<Answer, "status" | "text"> & Partial<Answer>) {
+    const { status, text } = answer;
     const meaning = MEANINGS[status];
-    super(`${what}: ${status} ${reasonOf(text)}${meaning === undefined ? "" : ` (${meaning})`}`);
+    const elsewhere = `${redirectOf(answer) ?? ""}; write the service's address, with its version, into openstack.provider.endpoints`;
+    const reason = status < 400 ? elsewhere : reasonOf(text);
+    super(`${what}: ${status} ${reason}${meaning === undefined ? "" : ` (${meaning})`}`);
     this.status = status;
   }
 }
@@ -37,9 +40,30 @@ const MEANINGS: Readonly<Record<number, string>> = {
  * @throws {Refusal} if the response does not tell
  */
 export function meaningOf(what: string, answer: Answer, isOne: boolean): string | undefined {
-  if (answer.status < 400) return answer.text;
+  if (answer.status < 300) return answer.text;
   if (answer.status === 404 && isOne) return undefined;
   throw new Refusal(what, answer);
+}
+
+/** Meaning of a response that points elsewhere; undefined for all others. */
+export function redirectOf({ status, headers }: Pick<Answer, "status"> & Partial<Answer>): string | undefined {
+  if (status < 300 || status >= 400) return undefined;
+  if (status === 300) return "Multiple Choices, a list of the service's versions";
+  return `a redirect to ${withoutSecrets(headers?.location ?? "no address")}`;
+}
+
+/**
+ * Parsed JSON of a response.
+ *
+ * @throws {Failure} for other text, without quoting it: it may have a token or a secret
+ */
+export function jsonOf(what: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    const is = text.trimStart().startsWith("<") ? "a web page, perhaps of a proxy" : "not JSON";
+    throw new Failure(`${what}: the answer is ${is}; check the address of the service`);
+  }
 }
 
 /** Reason of a refusal on one line; every API has its own format, and Octavia another key. */

@@ -88,3 +88,52 @@ test("no answer: the message has the address, but nothing that was sent", async 
     /^POST http:\/\/127\.0\.0\.1:1\/v3\/auth\/tokens: connect ECONNREFUSED 127\.0\.0\.1:1: check OS_CLOUD/,
   );
 });
+
+describe("an answer that is not the one that was asked for", () => {
+  test.each([
+    [300, /300 Multiple Choices, a list of the service's versions; .*openstack\.provider\.endpoints/],
+    [301, /301 a redirect to \/elsewhere; .*openstack\.provider\.endpoints/],
+  ])("%i is named, and is neither an empty list nor a deletion", async (status, said) => {
+    stub.headers = { location: "/elsewhere?token=a" };
+    stub.answers.set("/compute/things", status);
+    const cloud = await login();
+    await expect(cloud.list("compute", "/things", "things")).rejects.toThrow(said);
+    await expect(cloud.find("compute", "/things")).rejects.toThrow(said);
+    await expect(cloud.request("DELETE", "compute", "/things")).rejects.toThrow(said);
+  });
+
+  test("308 is followed on the same host, but not in a circle, and a token goes to no other host", async () => {
+    stub.answers.set("/compute/things", 308).set("/moved", { things: ["a"] });
+    const cloud = await login();
+    stub.headers = { location: "/moved" };
+    expect(await cloud.list("compute", "/things", "things")).toEqual(["a"]);
+    for (const location of ["/compute/things", `${stub.url.replace("127.0.0.1", "localhost")}/moved`]) {
+      stub.headers = { location };
+      await expect(cloud.list("compute", "/things", "things")).rejects.toThrow(`308 a redirect to ${location}`);
+    }
+  });
+
+  test("a redirected login names Keystone's address as the remedy", async () => {
+    stub.headers = { location: "/keystone/v3/auth/tokens" };
+    stub.answers.set("/identity/v3/auth/tokens", 301);
+    await expect(login()).rejects.toThrow("301 a redirect to /keystone/v3/auth/tokens: set auth_url");
+  });
+
+  test("a list of versions with status 200 is not an empty list", async () => {
+    stub.answers.set("/compute/things", { versions: [] });
+    await expect((await login()).list("compute", "/things", "things")).rejects.toThrow("has no list things");
+  });
+
+  test("a web page is named, and not quoted", async () => {
+    const cloud = await login();
+    jest.spyOn(stub, "respond").mockReturnValue({ status: 200, headers: {}, text: "<html>Sign in</html>" });
+    await expect(cloud.get("compute", "/limits")).rejects.toThrow(/^GET compute\/limits: the answer is a web page/);
+    await expect(login()).rejects.toThrow("the answer is a web page");
+  });
+
+  test("a refusal that quotes the password is not passed on", async () => {
+    const text = JSON.stringify({ error: { message: "Invalid input: {'password': 'a secret'}" } });
+    jest.spyOn(stub, "respond").mockReturnValue({ status: 400, headers: {}, text });
+    await expect(login()).rejects.toThrow(/tokens: 400 \(the reason quotes the secret\): check/);
+  });
+});

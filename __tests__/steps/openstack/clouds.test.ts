@@ -63,3 +63,75 @@ test("a file that is no YAML is not quoted: the line may hold a password", () =>
     /clouds\.yaml cannot be read: line 2 is not valid YAML$/,
   );
 });
+
+const ofEntry =
+  (keys: string, variables: NodeJS.ProcessEnv = {}) =>
+  () =>
+    credentials(
+      { cloud: "blue" },
+      { OS_CLIENT_CONFIG_FILE: write("clouds.yaml", `clouds:\n  blue:\n    ${keys}\n`), ...variables },
+    );
+const OPENRC = { OS_AUTH_URL: "https://blue.example/v3", OS_USERNAME: "ops", OS_PASSWORD: "a", OS_PROJECT_ID: "p1" };
+const CREDENTIAL = { OS_APPLICATION_CREDENTIAL_ID: "a1", OS_APPLICATION_CREDENTIAL_SECRET: "b" };
+
+test.each(["*", "!", "@", "&", "#", "%", "`", "|", ">"])(
+  "a password that begins with %s gets its line, and the advice of quotes",
+  (first) => {
+    const keys = (password: string) =>
+      ["auth:", ...AUTH.split(", "), `password: ${password}`, "project_id: p1"].join("\n      ");
+    expect(ofEntry(keys(`${first}hunter2`))).toThrow(/^(?!.*hunter2).*line 8 .*in quotes/);
+    expect(JSON.stringify(ofEntry(keys(`'${first}hunter2'`))().login)).toContain(`"${first}hunter2"`);
+  },
+);
+
+describe.each(["v3oidcpassword", "v3oidcaccesstoken", "v3oidcdeviceauthz", "v3samlpassword", "v3kerberos", "v3totp"])(
+  "the type %s",
+  (type) => {
+    const named = new RegExp(
+      `is ${type}, and OpenTofu cannot log in that way: .*openstack application credential create`,
+    );
+
+    test("is named with the way out, in clouds.yaml and in an openrc file", () => {
+      expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH}, password: a } }`)).toThrow(named);
+      expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH} } }`)).toThrow(named);
+      expect(ofEntry(`auth: { ${AUTH} }`, { OS_AUTH_TYPE: type, OS_PASSWORD: "a" })).toThrow(named);
+      expect(() => credentials({}, { ...OPENRC, OS_AUTH_TYPE: type })).toThrow(named);
+    });
+
+    test("does no harm where OpenTofu has another way in", () => {
+      const { OS_AUTH_URL } = OPENRC;
+      expect(credentials({}, { OS_AUTH_URL, OS_AUTH_TYPE: type, ...CREDENTIAL }).login).toHaveProperty("body");
+      expect(credentials({}, { ...OPENRC, OS_AUTH_TYPE: type, OS_TOKEN: "t" }).login.isToken).toBe(true);
+      expect(ofEntry(`auth: { ${AUTH}, password: a }`, { OS_AUTH_TYPE: type })().login).toHaveProperty("body");
+    });
+  },
+);
+
+test("a profile that only the openstack command knows is to be removed, and the user's domain is suggested for the project", () => {
+  const auth =
+    "auth_url: https://blue.example/v3, username: ops, password: a, project_name: prod, user_domain_name: ACME";
+  expect(ofEntry(`{ profile: otc, auth: { ${auth} } }`)).toThrow(/remove the key profile from the entry$/);
+  expect(ofEntry("{ profile: otc, auth: { username: ops } }")).toThrow(/remove the key profile.*write the auth_url/);
+  expect(ofEntry(`auth: { ${auth} }`)).toThrow(/add project_domain_name.*probably that of the user, ACME$/);
+  expect(ofEntry(`auth: { ${auth}, project_domain_name: ACME }`)().login).toHaveProperty("body");
+});
+
+test.each([...Object.keys(OPENRC), "OS_IDENTITY_API_VERSION", "OS_REGION_NAME"])(
+  "Windows' line end in %s is named",
+  (name) => {
+    const variables: NodeJS.ProcessEnv = { ...OPENRC, OS_IDENTITY_API_VERSION: "3", OS_REGION_NAME: "north" };
+    expect(() => credentials({}, { ...variables, [name]: `${variables[name] ?? ""}\r` })).toThrow(
+      `there is a carriage return at the end of ${name}, as from a file with Windows' line ends`,
+    );
+  },
+);
+
+test("Windows' line end does no harm in a variable that the login does not use", () => {
+  expect(ofEntry(`auth: { ${AUTH}, password: a }\r`, { OS_PASSWORD: "b\r" })().login).toHaveProperty("body");
+});
+
+test("a private key that is not in PEM is not printed as a path", () => {
+  expect(() => credentials({}, { ...OPENRC, OS_KEY: "LS0tLS1CRUdJTi".repeat(9) })).toThrow(
+    /^the file of key does not exist/,
+  );
+});
