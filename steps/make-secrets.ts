@@ -1,11 +1,11 @@
 import { chmodSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { parseDocument } from "yaml";
 import { orFail } from "./answer";
 import { genSecrets, needSecrets, restoreSecrets, type Secrets } from "./cluster/secrets";
 import { keep, warnOf, workBeside } from "./files";
 import { Failure, say } from "./operator";
 import { ask } from "./program";
+import { parseSecretYaml } from "./secret-yaml";
 
 export interface MakeSecretsInput extends Secrets {
   /** Version contract, for example v1.13. */
@@ -49,8 +49,14 @@ export async function makeSecrets({ contract, ...secrets }: MakeSecretsInput): P
 function refuseSharing({ cluster, file }: Secrets): void {
   const talosconfig = join(dirname(file), "talosconfig");
   if (!existsSync(talosconfig)) return;
-  // A file that cannot be parsed names no cluster, and the apply replaces it.
-  const content: unknown = parseDocument(readFileSync(talosconfig, "utf8")).toJS();
+  const text = readFileSync(talosconfig, "utf8");
+  let content: unknown;
+  try {
+    content = parseSecretYaml(text, talosconfig);
+  } catch {
+    // A file that cannot be parsed names no cluster, and the apply replaces it.
+    return;
+  }
   const names = Object.keys((content as { readonly contexts?: object } | null)?.contexts ?? {});
   if (names.length === 0 || names.includes(cluster)) return;
   throw new Failure(

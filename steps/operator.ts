@@ -8,12 +8,19 @@ export class Failure extends Error {}
 
 /**
  * Message of any thrown value. A connection attempt to several addresses fails with an AggregateError, which has no message of
- * its own.
+ * its own. The parsers of JSON and YAML quote their input, which may be a machine config or a Secret, so their messages are replaced.
  */
 export function messageOf(error: unknown): string {
-  const { errors, message } = Object(error) as Partial<AggregateError>;
+  const { errors, message, name } = Object(error) as Partial<AggregateError>;
+  if (name === "SyntaxError" && message?.includes("JSON")) return "a file or an answer is not valid JSON";
+  if (name === "YAMLParseError" || message?.startsWith("Unresolved alias"))
+    return "a file or an answer is not valid YAML";
   return errors?.map(messageOf).join(", ") ?? message ?? String(error);
 }
+
+/** Stack trace of an error without its message and properties, which may quote a secret. */
+export const framesOf = (error: unknown): string =>
+  (Object(error) as Partial<Error>).stack?.match(/^ {4}at .*/gm)?.join("\n") ?? "";
 
 /** Prints text on one line, without the carriage returns that ssh adds. */
 export const say = (text: string): void => {

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { parse } from "yaml";
 import { all, type Answer, known, orFail, unknown } from "./answer";
 import type { AccessInput } from "./access";
 import { Cluster } from "./cluster/cluster";
@@ -12,6 +11,7 @@ import { Failure, say } from "./operator";
 import { ask, lastLine, programs } from "./program";
 import { awaitNoted, lockRotation, runNoted } from "./rotation/processes";
 import { type Addon, restartInstalled } from "./rotation/restart";
+import { parseSecretYaml } from "./secret-yaml";
 import { waitFor } from "./wait";
 
 export interface RotationInput extends AccessInput {
@@ -185,7 +185,7 @@ type Authorities = Readonly<Record<"os" | "k8s", { readonly crt: string }>>;
 
 /** CAs of the Talos API and of the Kubernetes API in a secrets.yaml. */
 const authoritiesIn = (file: string): Authorities =>
-  (parse(readFileSync(file, "utf8")) as { readonly certs: Authorities }).certs;
+  (parseSecretYaml(readFileSync(file, "utf8"), file) as { readonly certs: Authorities }).certs;
 
 /** Writes secrets.yaml from the machine config of a control plane. */
 async function takeSecretsFrom({ work, secrets }: Cluster, config: string): Promise<void> {

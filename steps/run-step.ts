@@ -1,6 +1,6 @@
 import { gunzipSync } from "node:zlib";
 import { type StepName, STEPS } from "./index";
-import { complain, Failure, messageOf } from "./operator";
+import { complain, Failure, framesOf, messageOf } from "./operator";
 
 const isStep = (name: string): name is StepName => Object.hasOwn(STEPS, name);
 
@@ -22,7 +22,8 @@ export async function runStep(name: string): Promise<void> {
     const step = STEPS[name] as (input: unknown) => void | Promise<void>;
     await step(JSON.parse(takeInput()));
   } catch (error) {
-    if (error instanceof Error && !(error instanceof Failure)) console.error(error);
+    if (error instanceof Error && !(error instanceof Failure))
+      console.error(`${error.name}: ${messageOf(error)}\n${framesOf(error)}`);
     complain(messageOf(error));
     process.exitCode = 1;
   }

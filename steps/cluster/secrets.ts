@@ -1,11 +1,12 @@
 import { createPrivateKey, sign, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { orFail } from "../answer";
 import { workBeside } from "../files";
 import { Failure } from "../operator";
 import { ask } from "../program";
+import { parseSecretYaml } from "../secret-yaml";
 
 /** The cluster's secrets.yaml. */
 export interface Secrets {
@@ -60,7 +61,7 @@ export async function writeTalosconfig(
   path: string,
   targets: Targets = { endpoints: [], nodes: [] },
 ): Promise<void> {
-  const { os } = (parse(readFileSync(file, "utf8")) as SecretsFile).certs;
+  const { os } = (parseSecretYaml(readFileSync(file, "utf8"), file) as SecretsFile).certs;
   const work = workBeside(file);
   const [ca, admin] = [join(work, "ca"), join(work, "admin")];
   for (const part of ["crt", "key"] as const)

@@ -7,7 +7,7 @@ import { asCalled } from "./as-called";
 import { ignoreBrokenPipe } from "./broken-pipe";
 import { chooseClusterFile, chosenClusterFile, clusterFile } from "./cluster-file";
 import { UsageError } from "./failure";
-import { Failure, messageOf } from "../../../steps/operator";
+import { Failure, framesOf, messageOf } from "../../../steps/operator";
 import { type CommandHelp, helpText } from "./help";
 import { PACKAGE } from "./package";
 
@@ -101,6 +101,6 @@ function systemMessageOf({ code, path, syscall = "", message }: NodeJS.ErrnoExce
 function mistakeOfThisProgram(error: unknown): string {
   const name = error instanceof Error ? error.name : "something";
   const said = `error: a bug in this program, ${name}: ${messageOf(error).split("\n")[0] ?? ""}`;
-  if (process.env["TRACE"] === "1") return `${said}\n${(error instanceof Error && error.stack) || ""}`;
+  if (process.env["TRACE"] === "1") return `${said}\n${framesOf(error)}`;
   return `${said}; please report it with the cluster file, without its secrets; TRACE=1 prints the stack trace`;
 }

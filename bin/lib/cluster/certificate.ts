@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { parse } from "yaml";
+import { parseSecretYaml } from "../../../steps/secret-yaml";
 
 /** Expiry of a certificate. */
 export const expiryOf = (certificate: string | Buffer): Date => new Date(new X509Certificate(certificate).validTo);
@@ -21,10 +21,10 @@ interface Kubeconfig {
 
 /** Expiry of the client certificate in a talosconfig. */
 export function talosconfigExpiry(text: string): Date {
-  const { context, contexts } = parse(text) as Talosconfig;
+  const { context, contexts } = parseSecretYaml(text, "talosconfig") as Talosconfig;
   return expiryOfEncoded(contexts[context]?.crt ?? "");
 }
 
 /** Expiry of the client certificate in a kubeconfig. */
 export const kubeconfigExpiry = (text: string): Date =>
-  expiryOfEncoded((parse(text) as Kubeconfig).users[0]?.user["client-certificate-data"] ?? "");
+  expiryOfEncoded((parseSecretYaml(text, "kubeconfig") as Kubeconfig).users[0]?.user["client-certificate-data"] ?? "");

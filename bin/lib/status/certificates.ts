@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { parse } from "yaml";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import { parseSecretYaml } from "../../../steps/secret-yaml";
 import { expiryOfEncoded, kubeconfigExpiry, talosconfigExpiry } from "../cluster/certificate";
 import { readIfExists } from "../io/file";
 
@@ -23,7 +23,7 @@ const ROTATED: readonly string[] = ["os", "k8s"];
 /** CA of the Kubernetes API in PEM; undefined if this machine lacks secrets.yaml. */
 export function kubernetesCa({ directories }: ResolvedClusterConfig): string | undefined {
   const [ca] = read(join(directories.talosconfig, "secrets.yaml"), (text) => [
-    (parse(text) as Secrets).certs["k8s"]?.crt,
+    (parseSecretYaml(text, "secrets.yaml") as Secrets).certs["k8s"]?.crt,
   ]);
   return ca === undefined ? undefined : Buffer.from(ca, "base64").toString();
 }
@@ -43,7 +43,7 @@ export function expiringCertificates({
       ending("kubeconfig", kubeconfigExpiry(text), "npm run access makes a new one"),
     ]),
     ...read(join(talosconfig, "secrets.yaml"), (text) => {
-      const { certs } = parse(text) as Secrets;
+      const { certs } = parseSecretYaml(text, "secrets.yaml") as Secrets;
       return Object.entries(CAS).flatMap(([ca, what]) => {
         const certificate = certs[ca]?.crt;
         const renew = ROTATED.includes(ca)

@@ -5,6 +5,8 @@ import { formatPath, type KeyPath } from "./key-path";
 export interface Position {
   readonly line: number;
   readonly column: number;
+  /** True at a key without a colon, as in `{ a: b,c }`: it is probably the rest of a value, and may be part of a secret. */
+  readonly isRest?: true;
 }
 
 /** Message about a place in the cluster file. */
@@ -32,9 +34,12 @@ export const problem = (source: string, position: Position | undefined, path: Ke
   source,
   line: position?.line,
   column: position?.column,
-  path: formatPath(path),
-  message,
+  path: formatPath(position?.isRest ? path.slice(0, -1) : path),
+  message: position?.isRest ? NO_COLON : message,
 });
+
+const NO_COLON =
+  'this key has no colon; write "key: value", or put the value before it in quotes if the comma belongs to that';
 
 /** Maximum number of problems in the message. */
 const SHOWN = 100;

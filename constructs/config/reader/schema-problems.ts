@@ -56,12 +56,13 @@ export function explain(
   // For an invalid key, the value got is the key itself.
   const value = issue.code === "invalid_key" ? path.at(-1) : valueAt(raw, path);
   if (value === undefined) return [{ path, message: issue.message }];
-  // Patches may contain secrets, so messages show only the type of the value.
-  const got = path.includes("patches")
-    ? typeOf(value)
-    : typeof value === "number"
-      ? (numberAt(path) ?? show(value))
-      : show(value);
+  // Patches and values for Helm may contain secrets, so messages show only the type of the value.
+  const got =
+    path.includes("patches") || path.includes("values")
+      ? typeOf(value)
+      : typeof value === "number"
+        ? (numberAt(path) ?? show(value))
+        : show(value);
   return [{ path, message: `${issue.message}; got ${got}${advice(issue, value)}` }];
 }
 

@@ -79,7 +79,11 @@ export function readYaml(text: string, name: string, meaning?: Meaning): YamlSou
     documents: read.map(({ data }) => data),
     problems,
     readable: readable() && read.length > 0,
-    locate: (path, index = 0) => position(placeOf(path, index).offset),
+    locate: (path, index = 0) => {
+      const { offset, node } = placeOf(path, index);
+      // The parser gives only a key without a colon no node as its value.
+      return { ...position(offset), ...(node === null && path.length > 0 ? { isRest: true } : {}) };
+    },
     numberAt: (path) => {
       const { node } = placeOf(path, 0);
       return isScalar(node) && (typeof node.value === "number" || node.value instanceof Literal)
