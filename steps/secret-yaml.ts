@@ -1,5 +1,13 @@
 /** YAML that may have secrets. The parser's errors and warnings quote the text, so none of them is passed on. */
-import { type Document, type DocumentOptions, LineCounter, parseAllDocuments, type SchemaOptions, visit } from "yaml";
+import {
+  type Document,
+  type DocumentOptions,
+  LineCounter,
+  parseAllDocuments,
+  type SchemaOptions,
+  visit,
+  type YAMLError,
+} from "yaml";
 import { Failure } from "./operator";
 
 /** Changes a parsed document before it becomes data; `lineAt` gives the line of an offset. */
@@ -23,8 +31,7 @@ export function parseSecretYaml(
   const [document] = parseAllDocuments(text, { ...options, lineCounter, logLevel: "silent" });
   if (document === undefined) return undefined;
   const [error] = document.errors;
-  if (error !== undefined)
-    throw invalid(error.pos[0], /^Missing closing|^Map keys|^Tabs/.test(error.message) ? "" : QUOTES);
+  if (error !== undefined) throw invalid(error.pos[0], adviceFor(text, error));
   visit(document, {
     Alias: (_, alias) => {
       if (alias.resolve(document) === undefined) throw invalid(alias.range?.[0], QUOTES);
@@ -39,3 +46,11 @@ export function parseSecretYaml(
 }
 
 const QUOTES = "; if a value there has special characters, put it in quotes";
+
+function adviceFor(text: string, { code, message }: YAMLError): string {
+  if (/^```/m.test(text)) return "; remove the lines that begin with ```, which mark code in Markdown";
+  if (/^ *([\w-]+:)?\u00a0/m.test(text)) return "; replace the no-break spaces with ordinary ones";
+  if (code === "TAB_AS_INDENT") return "; indent with spaces, not with tabs";
+  if (code === "DUPLICATE_KEY") return "; its key is given twice";
+  return message.startsWith("Missing closing") ? "" : QUOTES;
+}

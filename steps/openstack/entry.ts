@@ -78,7 +78,7 @@ export const quotesFor = ({ unquoted }: Entry): string | undefined =>
 /** Entries of a file by name; `key` is their parent key. */
 export function entriesIn(file: string, key = "clouds"): ReadonlyMap<string, Entry> {
   try {
-    const all = mappingOf(mappingOf(readYaml(readFileSync(file, "utf8"), file), "it")[key], key);
+    const all = mappingOf(mappingOf(readYaml(readFileSync(file), file), "it")[key], key);
     return new Map(Object.entries(all).map(([name, value]) => [name, entryFrom(mappingOf(value, name), name, file)]));
   } catch (error) {
     if (error instanceof Failure) throw error;

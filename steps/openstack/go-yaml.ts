@@ -17,15 +17,15 @@ class Plain {
 export type Mapping = Readonly<Record<string, unknown>>;
 
 /**
- * Parses the first document of a YAML text for the functions below, and keeps numbers, dates and the like as written.
+ * Parses the first document of a YAML file for the functions below, and keeps numbers, dates and the like as written.
  *
  * The provider reads clouds.yaml with https://github.com/go-yaml/yaml, version 3, where the expected type decides how a value is
  * read: a password of digits keeps its leading zeros.
  *
  * @throws for invalid YAML, without quoting the line, which may contain a password
  */
-export const readYaml = (text: string, file: string): unknown =>
-  parseSecretYaml(text, file, { schema: "failsafe", merge: true }, (document, lineAt) => {
+export const readYaml = (bytes: Buffer, file: string): unknown =>
+  parseSecretYaml(decoded(bytes), file, { schema: "failsafe", merge: true }, (document, lineAt) => {
     visit(document, {
       Scalar: (key, node) => {
         if (key === "key" || node.type !== "PLAIN") return;
@@ -35,6 +35,10 @@ export const readYaml = (text: string, file: string): unknown =>
       },
     });
   });
+
+/** Go also reads UTF-16, which PowerShell writes, and takes a carriage return alone for a line end. */
+const decoded = (bytes: Buffer): string =>
+  bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8").replace(/\r(?!\n)/g, "\n");
 
 /** Line of a value that is empty only because it begins with !, & or # and has no quotes. */
 export const lostAt = (value: unknown): number | undefined => (value instanceof Plain ? value.lostAt : undefined);

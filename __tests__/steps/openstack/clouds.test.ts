@@ -135,3 +135,24 @@ test("a private key that is not in PEM is not printed as a path", () => {
     /^the file of key does not exist/,
   );
 });
+
+describe("a clouds.yaml from another editor", () => {
+  const TEXT = `clouds:\n  blue:\n    auth: { ${AUTH}, password: pä }\n`;
+  const read = (bytes: Buffer | string) => {
+    writeFileSync("clouds.yaml", bytes);
+    return credentials({ cloud: "blue" }, { OS_CLIENT_CONFIG_FILE: "clouds.yaml" }).login;
+  };
+
+  test("is read in UTF-16, and with any line ends", () => {
+    const saved = [Buffer.from(`\ufeff${TEXT}`, "utf16le"), ...["\r", "\r\n"].map((end) => TEXT.replaceAll("\n", end))];
+    for (const bytes of saved) expect(read(bytes)).toEqual(read(TEXT));
+  });
+
+  test.each([
+    ["tabs", TEXT.replaceAll("  ", "\t")],
+    ["Markdown", `\`\`\`yaml\n${TEXT}\`\`\`\n`],
+    ["no-break spaces", TEXT.replace("auth: ", "auth:\u00a0")],
+  ])("is refused for %s, which the message names", (cause, text) => {
+    expect(() => read(text)).toThrow(cause);
+  });
+});
