@@ -19,6 +19,7 @@ import { type Origin, PatchReader } from "./config/reader/patches";
 import { strangeText } from "./config/reader/strange-text";
 import { readYaml } from "./config/reader/yaml";
 import { FILE_RULES, RULES } from "./config/rules";
+import { fittedPatches } from "./config/rules/patch-fitting";
 import type { Rule } from "./config/rules/rule";
 import { inClusterFile, inPatchFile } from "./machine/literals";
 import { manifestNames } from "./machine/manifest-names";
@@ -171,6 +172,8 @@ function checkReading({ written }: Reading, directory: string, origin: Origin, r
     config: resolveCluster(written, surroundings),
     settings: resolveStack(written, surroundings),
   };
+  // Pools and nodes share these objects, and how a patch fits depends on all others.
+  for (const [patch, fitted] of fittedPatches(resolved.config)) Object.assign(patch, { fitted });
   const violations = violationsOf(resolved, written, rules).map(({ path, message, inPatch }) =>
     inPatch === undefined
       ? problem(origin.name, origin.locate(path), path, message)

@@ -39,6 +39,7 @@ import { Rollout } from "./talos/lifecycle/rollout";
 import { MachineConfigs } from "./talos/machine-configs";
 import { NodesReady, zoneRow } from "./talos/nodes-ready";
 import { hashOfServerIds } from "./talos/server-ids";
+import { PatchCheck } from "./talos/patch-check";
 import { StateCheckpoint } from "./talos/state-checkpoint";
 import { TalosBootstrap } from "./talos/talos-bootstrap";
 import { TalosSecrets } from "./talos/talos-secrets";
@@ -298,6 +299,7 @@ export class TalosCluster extends Construct {
         timeoutSeconds: config.timeouts.nodesReady,
         dependsOn: [rollout.done],
       });
+    PatchCheck.before(this, "patches", config);
     this.known = {
       ...dns.known,
       ...served.known,

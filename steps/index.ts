@@ -2,6 +2,7 @@ import { restoreAccess } from "./access";
 import { addressPools } from "./address-pools";
 import { awaitNames } from "./await-names";
 import { bootstrap } from "./bootstrap";
+import { checkPatches } from "./check-patches";
 import { checkpoint } from "./checkpoint";
 import { cloudProvider } from "./cloud-provider";
 import { noteDestroying } from "./destroying";
@@ -23,6 +24,7 @@ import { unmountVolumes } from "./unmount-volumes";
 export const STEPS = {
   "register-schematic": registerSchematic,
   "check-image": checkImage,
+  "check-patches": checkPatches,
   "make-secrets": makeSecrets,
   "render-machine-config": renderMachineConfig,
   "create-dns-record": createRecord,

@@ -8,7 +8,7 @@ import { needSecrets } from "./cluster/secrets";
 import { keep, workBeside } from "./files";
 import { Failure, say } from "./operator";
 import { pinnedManifest } from "./pinned-manifest";
-import { ask } from "./program";
+import { ask, type Call } from "./program";
 
 /** Inputs of a machine config, besides secrets.yaml. */
 export interface MachineConfigInput extends NodeFacts {
@@ -56,18 +56,9 @@ export interface RenderOptions {
 }
 
 /** Renders a node's machine config with talosctl, from the cluster's secrets and patches. */
-export async function render(
-  input: MachineConfigInput,
-  { pin = pinnedManifest, patches = [] }: RenderOptions = {},
-): Promise<string> {
-  const { node, cluster, secrets, kubernetesVersion, secretPatches } = input;
-  const pinned: Json[] = [];
-  for (const [sha256 = "", url = ""] of rowsOf(input.pinnedManifests)) pinned.push(await pin(sha256, url));
-  const texts = [
-    ...[...ownPatches(input, kubernetesVersion), ...passwords(input), ...pinned].map((patch) => JSON.stringify(patch)),
-    ...`${input.rolePatches}\n${input.nodePatches}`.split("\n").filter((line) => line !== ""),
-    ...patches.map((patch) => JSON.stringify(patch)),
-  ];
+export async function render(input: MachineConfigInput, options: RenderOptions = {}): Promise<string> {
+  const { node, secrets, secretPatches } = input;
+  const texts = await patchTexts(input, options);
   const secretFiles = secretPatches.split("\n").filter((path) => path !== "");
   for (const path of secretFiles) {
     if (existsSync(path)) continue;
@@ -75,23 +66,8 @@ export async function render(
       `${path} cannot be read on this machine; patches.secret names it, and the machine config of ${node} needs it`,
     );
   }
-  // Patches go into files, since every user of this machine can read command lines.
   const directory = join(workBeside(secrets), `patches-${node}`);
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const files = texts.map((text, i) => {
-    const path = join(directory, `${i}.yaml`);
-    writeFileSync(path, text, { mode: 0o600 });
-    return path;
-  });
-  const args = [
-    // Without --additional-sans, the certificate of the Talos API has the node's names and addresses, and not the endpoint.
-    ...["gen", "config", cluster, `https://${input.endpoint}:6443`],
-    ...["--with-secrets", secrets, "--additional-sans", input.sans],
-    ...["--kubernetes-version", kubernetesVersion.replace(/^v/, ""), "--talos-version", input.contract],
-    ...["--with-docs=false", "--with-examples=false", "--output-types", input.machineType, "--output", "-"],
-    ...[...files, ...secretFiles].flatMap((path) => ["--config-patch", `@${path}`]),
-  ];
-  const made = await ask({ program: "talosctl", args, seconds: 60, wholeReason: true });
+  const made = await ask(generation(input, texts, secretFiles, directory));
   rmSync(directory, { recursive: true });
   return orFail(made, (reason) => {
     const cannot = `talosctl cannot render the machine config of ${node}`;
@@ -103,6 +79,60 @@ export async function render(
       ? `${cannot}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
       : `${cannot}: ${reason}; check the patches of this node`;
   });
+}
+
+/** All patches of a node but the secret ones, in order, as JSON. */
+export async function patchTexts(
+  input: MachineConfigInput,
+  { pin = pinnedManifest, patches = [] }: RenderOptions,
+): Promise<readonly string[]> {
+  const pinned: Json[] = [];
+  for (const [sha256 = "", url = ""] of rowsOf(input.pinnedManifests)) pinned.push(await pin(sha256, url));
+  return [
+    ...[...ownPatches(input, input.kubernetesVersion), ...passwords(input), ...pinned].map((patch) =>
+      JSON.stringify(patch),
+    ),
+    ...`${input.rolePatches}\n${input.nodePatches}`.split("\n").filter((line) => line !== ""),
+    ...patches.map((patch) => JSON.stringify(patch)),
+  ];
+}
+
+/** Call of talosctl that prints a config. Patches go into files in the directory, since every user can read command lines. */
+export function generation(
+  input: MachineConfigInput,
+  texts: readonly string[],
+  secretFiles: readonly string[],
+  directory: string,
+): Call {
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const files = texts.map((text, i) => {
+    const path = join(directory, `${i}.yaml`);
+    writeFileSync(path, text, { mode: 0o600 });
+    return path;
+  });
+  // talosctl applies --config-patch to both roles, so it could not delete what only one of them has.
+  const option = input.machineType === "worker" ? "--config-patch-worker" : "--config-patch-control-plane";
+  const args = [
+    // Without --additional-sans, the certificate of the Talos API has the node's names and addresses, and not the endpoint.
+    ...["gen", "config", input.cluster, `https://${input.endpoint}:6443`],
+    ...["--with-secrets", input.secrets, "--additional-sans", input.sans],
+    ...["--kubernetes-version", input.kubernetesVersion.replace(/^v/, ""), "--talos-version", input.contract],
+    ...["--with-docs=false", "--with-examples=false", "--output-types", input.machineType, "--output", "-"],
+    ...[...files, ...secretFiles].flatMap((path) => [option, `@${path}`]),
+  ];
+  return { program: "talosctl", args, seconds: 60, wholeReason: true };
+}
+
+/** Call of talosctl that validates a config, which is written to the directory. */
+export function validation(config: string, directory: string): Call {
+  const path = join(directory, "config.yaml");
+  writeFileSync(path, config, { mode: 0o600 });
+  return {
+    program: "talosctl",
+    args: ["validate", "--mode", "cloud", "--config", path],
+    seconds: 30,
+    wholeReason: true,
+  };
 }
 
 /** Documents with the passwords of registries, read only during an apply. */
@@ -130,15 +160,7 @@ export async function renderMachineConfig(input: RenderInput): Promise<void> {
 
 /** Fails for a config that Talos refuses or that is too large for user data. */
 async function checkMachineConfig({ node, secrets, maxBytes }: MachineConfigInput, config: string): Promise<void> {
-  const path = join(workBeside(secrets), "config.yaml");
-  writeFileSync(path, config, { mode: 0o600 });
-  const valid = await ask({
-    program: "talosctl",
-    args: ["validate", "--mode", "cloud", "--config", path],
-    seconds: 30,
-    wholeReason: true,
-  });
-  orFail(valid, (reason) =>
+  orFail(await ask(validation(config, workBeside(secrets))), (reason) =>
     reason.includes("VolumeConfig/ETCD: only")
       ? "talosctl does not support a separate etcd volume: it is older than 1.14; install the version in talos.version"
       : `the machine config of ${node} is not valid: ${reason}`,

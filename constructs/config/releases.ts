@@ -88,27 +88,6 @@ interface GateFate {
 }
 
 /**
- * Keys of the kubelet's configuration that Talos sets itself; it refuses a machine config that sets them.
- *
- * https://github.com/siderolabs/talos/blob/v1.14.1/pkg/machinery/config/types/v1alpha1/v1alpha1_validation.go
- */
-export const PROTECTED_KUBELET_KEYS = [
-  "apiVersion",
-  "authentication",
-  "authorization",
-  "cgroupRoot",
-  "kind",
-  "kubeletCgroups",
-  "port",
-  "protectKernelDefaults",
-  "resolvConf",
-  "rotateCertificates",
-  "systemCgroups",
-  "staticPodPath",
-  "seccompDefault",
-] as const;
-
-/**
  * Size in bytes of a machine config from `talosctl gen config` without patches, compressed and in base64.
  *
  * Measured with talosctl 1.13.0; keys and certificates hardly compress.

@@ -1,8 +1,8 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
 import type { Json } from "../config/json";
 import { nodeCount } from "../config/nodes";
-import { isMapping, valueAt } from "../config/reader/key-path";
-import { documentsByNode, lastAt } from "../config/rules/patch-order";
+import { isMapping } from "../config/reader/key-path";
+import { documentsByNode, lastAt, lastValue } from "../config/rules/patch-order";
 import { KUBE_PRISM } from "../config/rules/patch-values";
 import { sha256 } from "./sha256";
 import { shippedDocuments } from "./shipped";
@@ -89,7 +89,8 @@ const movesKubePrism = (config: CiliumSections): boolean =>
   documentsByNode(config, "controlplane").some((documents) =>
     Object.entries({ enabled: true, port: KUBE_PRISM }).some(([key, usual]) => {
       const path = ["machine", "features", "kubePrism", key];
-      return (valueAt(lastAt(documents, path)?.content, path) ?? usual) !== usual;
+      // Without `enabled`, KubePrism is off.
+      return lastAt(documents, path) !== undefined && (lastValue(documents, path) ?? KUBE_PRISM) !== usual;
     }),
   );
 

@@ -1,6 +1,8 @@
+import { isDeletion } from "../config/rules/patch-forms";
 import { deletes, documentsByNode } from "../config/rules/patch-order";
-import { at, type PatchDocument } from "../config/rules/patches";
-import { rule, type Violation } from "../config/rules/rule";
+import { manifestsIn } from "../config/rules/patch-results";
+import { at } from "../config/rules/patches";
+import { rule } from "../config/rules/rule";
 import { valueAt } from "../config/reader/key-path";
 import { inlineManifests } from "./manifests";
 
@@ -11,7 +13,7 @@ const WAYS_OUT: Readonly<Record<string, string>> = {
   "cilium-install": "cni.cilium.install: false",
 };
 
-/** Talos refuses a config with two inline manifests of the same name. */
+/** A patch cannot use the name of a shipped manifest, unless a patch deletes that. */
 export const manifestNames = rule({
   id: "patch-manifest-name",
   needs: [
@@ -28,41 +30,19 @@ export const manifestNames = rule({
     "cloudProvider",
     "patches",
   ],
-  check(config) {
-    const shipped = inlineManifests(config).map((manifest) => String(valueAt(manifest, ["name"])));
-    const found = [
-      ...documentsByNode(config, "controlplane").flatMap((documents) => [...duplicates(documents, shipped)]),
-      ...documentsByNode(config, "worker").flatMap((documents) => [...duplicates(documents, [])]),
-    ];
-    // Nodes share their patches.
-    const placeOf = ({ inPatch, path }: Violation) => JSON.stringify([inPatch?.patch.source, inPatch?.document, path]);
-    return new Map(found.map((violation) => [placeOf(violation), violation])).values();
+  *check(config) {
+    const shipped = inlineManifests(config).map((manifest) => valueAt(manifest, ["name"]));
+    for (const documents of documentsByNode(config, "controlplane")) {
+      if (documents.some((document) => document.isMain && deletes(document, LIST))) continue;
+      const deleted = documents.flatMap(({ content }) => [valueAt(content, LIST)].flat().filter(isDeletion));
+      for (const [{ value, document, path }] of manifestsIn(documents)) {
+        if (!shipped.includes(value) || deleted.some((item) => valueAt(item, ["name"]) === value)) continue;
+        const name = String(value);
+        const advice = `use another name, or set ${WAYS_OUT[name] ?? ""}`;
+        yield at(document, path, `"${name}" is the name of a manifest that this program ships; ${advice}`);
+      }
+    }
   },
 });
 
 const LIST = ["cluster", "inlineManifests"];
-
-/** Manifests in a node's documents with the name of an earlier one that no patch has deleted. */
-function* duplicates(documents: readonly PatchDocument[], shipped: readonly string[]): Iterable<Violation> {
-  const taken = new Map(
-    shipped.map((name) => [
-      name,
-      `a manifest that this program ships; use another name, or set ${WAYS_OUT[name] ?? ""}`,
-    ]),
-  );
-  for (const document of documents) {
-    if (deletes(document, LIST)) taken.clear();
-    const list = valueAt(document.content, LIST);
-    const named = (Array.isArray(list) ? list : []).flatMap((manifest, i) => {
-      const name = valueAt(manifest, ["name"]);
-      return typeof name === "string" ? [{ name, i, isDeleted: valueAt(manifest, ["$patch"]) !== undefined }] : [];
-    });
-    // Talos deletes before it merges the rest of a patch.
-    for (const { name } of named.filter(({ isDeleted }) => isDeleted)) taken.delete(name);
-    for (const { name, i } of named.filter(({ isDeleted }) => !isDeleted)) {
-      const other = taken.get(name);
-      if (other === undefined) taken.set(name, "another manifest of the same nodes; rename one of them");
-      else yield at(document, [...LIST, i, "name"], `"${name}" is the name of ${other}`);
-    }
-  }
-}

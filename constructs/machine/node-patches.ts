@@ -3,8 +3,9 @@ import type { ResolvedPool } from "../config/nodes";
 import type { ResolvedPatch } from "../config/reader/patches";
 import type { ResolvedNode } from "../config/sections/pool";
 
-/** The documents of patches, in order. */
-export const documentsOf = (patches: readonly ResolvedPatch[]): Json[] => patches.flatMap((patch) => patch.documents);
+/** The documents that Talos gets for patches, in order. */
+export const documentsOf = (patches: readonly ResolvedPatch[]): Json[] =>
+  patches.flatMap(({ documents, fitted }) => fitted?.flat() ?? documents);
 
 /** Patches of a node after those of its role: its name, the labels, annotations and taints of its pool, and its own. */
 export function nodePatches(pool: ResolvedPool, node: ResolvedNode): Json[] {

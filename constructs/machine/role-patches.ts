@@ -1,5 +1,6 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
 import type { Json } from "../config/json";
+import { discoveryAsDocument } from "../config/rules/patch-fitting";
 import type { MachineType } from "../config/sections/pool";
 import { TALOS_ACCESS_OF_BACKUP } from "./etcd-backup";
 import { inlineManifests } from "./manifests";
@@ -31,7 +32,12 @@ export function rolePatches(config: RoleSections, machineType: MachineType): rea
 }
 
 function assemble(config: RoleSections, machineType: MachineType): readonly Json[] {
-  const everywhere = [...shippedPatches("cluster"), networks(config), ...systemPatches(config)];
+  const everywhere = [
+    ...shippedPatches("cluster"),
+    networks(config),
+    ...systemPatches(config),
+    ...discoveryAsDocument(config),
+  ];
   return machineType === "controlplane"
     ? [
         ...everywhere,

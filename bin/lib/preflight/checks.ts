@@ -15,6 +15,7 @@ import { roomCheck, toolsCheck } from "./machine";
 import { networkQuota } from "./network-quota";
 import { networksCheck } from "./networks";
 import { octaviaCheck } from "./octavia";
+import { patchesCheck } from "./patches";
 import { portsCheck } from "./ports";
 import { computeQuota, volumeQuota } from "./quota";
 import { designateCheck, nameServerCheck } from "./records";
@@ -55,6 +56,7 @@ export const OTHER_CHECKS: readonly Check[] = [
   backupCheck,
   factoryCheck,
   filesCheck,
+  patchesCheck,
   toolsCheck,
   roomCheck,
 ];

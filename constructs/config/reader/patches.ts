@@ -13,6 +13,16 @@ export interface ResolvedPatch {
   /** Place in the cluster file, or path of the patch file; for messages. */
   readonly source: string;
   readonly documents: readonly Json[];
+  /** What Talos gets for each of the documents; undefined if that is what is written. */
+  readonly fitted?: readonly (readonly Json[])[];
+}
+
+const places = new WeakMap<ResolvedPatch, (document: number) => Problem>();
+
+/** File and line of a document of a patch, for messages. */
+export function placeOf(patch: ResolvedPatch, document: number): string {
+  const { source = patch.source, line, path = "" } = places.get(patch)?.(document) ?? {};
+  return `${source}${line === undefined ? "" : `:${line}`}${path === "" ? "" : ` (${path})`}`;
 }
 
 /** Cluster file with the positions of its keys; a cluster composed in TypeScript has none. */
@@ -103,6 +113,7 @@ export class PatchReader {
     wrong.forEach((message, i) => message !== undefined && this.problems.push(at(i, [], message)));
     // Invalid documents are removed, which shifts the indexes, so positions are looked up by document.
     this.origins.set(patch, (i, path, message) => at(documents.indexOf(patch.documents[i]), path, message));
+    places.set(patch, (i) => this.problemIn(patch, i, [], ""));
     return patch;
   }
 }

@@ -1,3 +1,4 @@
+import { ciliumValues } from "./cilium-values";
 import { IPV6_RULES } from "./ipv6";
 import { LOAD_BALANCER_RULES } from "./load-balancer";
 import { OWNED_RULES } from "./machine-config";
@@ -5,6 +6,8 @@ import { NAME_RULES } from "./names";
 import { NETWORK_RULES, networkSource } from "./networks";
 import { ADDRESS_RULES } from "./node-addresses";
 import { PATCH_KUBERNETES_RULES } from "./patch-kubernetes";
+import { PATCH_REACH_RULES } from "./patch-reach";
+import { PATCH_RESULT_RULES } from "./patch-results";
 import { patchValue } from "./patch-values";
 import { PATCH_RULES } from "./patches";
 import { POOL_RULES } from "./pools";
@@ -27,6 +30,9 @@ export const RULES: readonly Rule[] = [
   patchValue,
   ...OWNED_RULES,
   ...PATCH_KUBERNETES_RULES,
+  ...PATCH_RESULT_RULES,
+  ...PATCH_REACH_RULES,
+  ciliumValues,
   ...SYSTEM_RULES,
 ];
 

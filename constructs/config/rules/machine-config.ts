@@ -5,6 +5,7 @@
  */
 import type { ResolvedClusterConfig } from "../cluster";
 import { isMapping, type KeyPath, valueAt } from "../reader/key-path";
+import { isPrefix } from "./patch-forms";
 import { documentsByNode, lastAt, type Patched } from "./patch-order";
 import { at, directives, patchRule, setAt } from "./patches";
 import type { Rule } from "./rule";
@@ -12,7 +13,11 @@ import type { Rule } from "./rule";
 /** Key that patches can neither set nor delete, with the alternative. */
 interface Owned {
   readonly owned: string;
+  /** Value that this program gives it, which a patch may repeat. */
+  readonly same?: (config: Sections) => unknown;
 }
+
+type Sections = Pick<ResolvedClusterConfig, "name" | "cni" | "kubernetes" | "controlPlane">;
 
 /** `patch` for free use in patches; any other text is the id of the rule with the limits. */
 type Whose = string | Owned;
@@ -21,7 +26,8 @@ interface Places {
   readonly [key: string]: Whose | Places;
 }
 
-const from = (key: string): Owned => ({
+const from = (key: string, same: NonNullable<Owned["same"]>): Owned => ({
+  same,
   owned: `follows from ${key} of the cluster file; set it there and remove it here`,
 });
 
@@ -36,7 +42,7 @@ const COMPONENT = { env: "patch", extraArgs: "patch-arguments", extraVolumes: "p
 export const MACHINE_CONFIG: Places = {
   version: "patch",
   debug: "patch",
-  persist: "patch-value",
+  persist: "patch",
   machine: {
     type: "patch-machine-type",
     token: SECRETS,
@@ -50,7 +56,7 @@ export const MACHINE_CONFIG: Places = {
       defaultRuntimeSeccompProfileEnabled: "patch",
       disableManifestsDirectory: "patch",
       extraArgs: "patch-arguments",
-      extraConfig: "patch-kubelet-config",
+      extraConfig: "patch-feature-gates",
       extraMounts: "patch",
       image: "patch-image",
       nodeIP: "said-twice",
@@ -68,8 +74,8 @@ export const MACHINE_CONFIG: Places = {
       searchDomains: "patch",
     },
     disks: "patch",
-    install: "patch",
-    files: "patch",
+    install: "patch-no-effect",
+    files: "patch-files",
     env: "said-twice",
     time: "said-twice",
     sysctls: "patch",
@@ -84,7 +90,7 @@ export const MACHINE_CONFIG: Places = {
       kubePrism: "patch-value",
       kubernetesTalosAPIAccess: "patch-value",
       nodeAddressSortAlgorithm: "patch",
-      rbac: "patch-rbac",
+      rbac: "patch",
       stableHostname: "patch",
     },
     udev: "patch",
@@ -99,16 +105,27 @@ export const MACHINE_CONFIG: Places = {
   cluster: {
     id: SECRETS,
     secret: SECRETS,
-    clusterName: from("name"),
+    clusterName: from("name", ({ name }) => name),
     controlPlane: {
-      endpoint: from("name and domain"),
-      localAPIServerPort: { owned: "must be 6443, which the load balancer and the firewall use; remove it" },
+      endpoint: { owned: "follows from name and domain of the cluster file; set it there and remove it here" },
+      localAPIServerPort: {
+        owned: "must be 6443, which the load balancer and the firewall use; remove it",
+        same: () => 6443,
+      },
     },
     network: {
       dnsDomain: "patch",
-      podSubnets: from("kubernetes.podCidr"),
-      serviceSubnets: from("kubernetes.serviceCidr"),
-      cni: { name: from("cni.kind"), flannel: "patch", urls: "patch" },
+      podSubnets: from("kubernetes.podCidr", ({ kubernetes }) => [kubernetes.podCidr]),
+      serviceSubnets: from("kubernetes.serviceCidr", ({ kubernetes }) => [kubernetes.serviceCidr]),
+      cni: {
+        name: {
+          owned:
+            "contradicts cni.kind of the cluster file; remove it, or set cni.kind to flannel or cilium, or to none for a pod network of your own",
+          same: ({ cni }) => (cni.kind === "flannel" ? "flannel" : "none"),
+        },
+        flannel: "patch-no-effect",
+        urls: "patch",
+      },
     },
     token: SECRETS,
     aescbcEncryptionSecret: SECRETS,
@@ -119,15 +136,20 @@ export const MACHINE_CONFIG: Places = {
     serviceAccount: SECRETS,
     apiServer: {
       ...COMPONENT,
-      admissionControl: "patch",
+      admissionControl: "patch-duplicates",
       auditPolicy: "patch",
-      authorizationConfig: "patch",
+      authorizationConfig: "patch-duplicates",
       certSANs: "patch",
       disablePodSecurityPolicy: "patch",
       image: "patch-image",
     },
     controllerManager: { ...COMPONENT, image: "patch-image" },
-    proxy: { disabled: "patch-kube-proxy", extraArgs: "patch", image: "patch-image", mode: "patch" },
+    proxy: {
+      disabled: "patch-kube-proxy",
+      extraArgs: "patch-no-effect",
+      image: "patch-image",
+      mode: "patch-no-effect",
+    },
     scheduler: { ...COMPONENT, config: "patch", image: "patch-image" },
     discovery: { enabled: "said-twice", registries: "patch" },
     etcd: {
@@ -135,7 +157,7 @@ export const MACHINE_CONFIG: Places = {
       ca: SECRETS,
       extraArgs: "patch-arguments",
       image: "patch",
-      listenSubnets: "patch",
+      listenSubnets: "patch-subnets",
       subnet: "said-twice",
     },
     coreDNS: "patch",
@@ -145,7 +167,7 @@ export const MACHINE_CONFIG: Places = {
     inlineManifests: "patch-manifest-name",
     adminKubeconfig: "patch",
     allowSchedulingOnMasters: "patch",
-    allowSchedulingOnControlPlanes: from("controlPlane.schedulable"),
+    allowSchedulingOnControlPlanes: from("controlPlane.schedulable", ({ controlPlane }) => controlPlane.schedulable),
   },
 };
 
@@ -160,8 +182,8 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   ContainerConfig: "patch",
   DHCPv4Config: "patch",
   DHCPv6Config: "patch",
-  DiscoveryIdentityConfig: "patch-schema",
-  DiscoveryServiceConfig: "patch-schema",
+  DiscoveryIdentityConfig: "patch-form",
+  DiscoveryServiceConfig: "said-twice",
   DummyLinkConfig: "patch",
   EnvironmentConfig: "said-twice",
   EtcFileConfig: "patch",
@@ -179,39 +201,39 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   ImageVerificationConfig: "patch",
   KernelModuleConfig: "patch",
   KmsgLogConfig: "patch",
-  KubeAPIServerCAConfig: "patch-schema",
-  KubeAPIServerConfig: "patch-schema",
-  KubeAdmissionControlConfig: "patch-schema",
-  KubeAggregatorCAConfig: "patch-schema",
-  KubeAuditPolicyConfig: "patch-schema",
-  KubeAuthenticationConfig: "patch",
-  KubeAuthorizerConfig: "patch-schema",
-  KubeClusterConfig: "patch-schema",
-  KubeControllerManagerConfig: "patch-schema",
+  KubeAPIServerCAConfig: "patch-form",
+  KubeAPIServerConfig: "patch-form",
+  KubeAdmissionControlConfig: "patch-form",
+  KubeAggregatorCAConfig: "patch-form",
+  KubeAuditPolicyConfig: "patch-form",
+  KubeAuthenticationConfig: "patch-form",
+  KubeAuthorizerConfig: "patch-form",
+  KubeClusterConfig: "patch-form",
+  KubeControllerManagerConfig: "patch-form",
   KubeCoreDNSConfig: "patch",
-  KubeCredentialProviderConfig: "patch-schema",
-  KubeEtcdEncryptionConfig: "patch-schema",
+  KubeCredentialProviderConfig: "patch-form",
+  KubeEtcdEncryptionConfig: "patch-form",
   KubeExternalManifestConfig: "patch",
-  KubeFlannelCNIConfig: "patch-schema",
-  KubeInlineManifestConfig: "patch",
-  KubeNetworkConfig: "patch-schema",
-  KubeNodeConfig: "patch-schema",
-  KubePrismConfig: "patch-schema",
-  KubeProxyConfig: "patch-schema",
-  KubeSchedulerConfig: "patch-schema",
-  KubeServiceAccountConfig: "patch-schema",
+  KubeFlannelCNIConfig: "patch-form",
+  KubeInlineManifestConfig: "patch-manifest",
+  KubeNetworkConfig: "patch-form",
+  KubeNodeConfig: "patch-form",
+  KubePrismConfig: "patch-form",
+  KubeProxyConfig: "patch-form",
+  KubeSchedulerConfig: "patch-form",
+  KubeServiceAccountConfig: "patch-form",
   KubeSpanConfig: "patch-value",
   KubeSpanEndpointsConfig: "patch",
   KubeStaticPodConfig: "patch",
-  KubeTalosAPIAccessConfig: "patch-schema",
-  KubeletConfig: "patch-schema",
+  KubeTalosAPIAccessConfig: "patch-form",
+  KubeletConfig: "patch-form",
   LVMLogicalVolumeConfig: "patch",
   LVMVolumeGroupConfig: "patch",
   Layer2VIPConfig: "patch",
   LinkAliasConfig: "patch",
   LinkConfig: "patch",
-  NetworkDefaultActionConfig: "patch",
-  NetworkRuleConfig: "patch",
+  NetworkDefaultActionConfig: "patch-firewall",
+  NetworkRuleConfig: "patch-firewall",
   OOMConfig: "patch",
   PCIDriverRebindConfig: "patch",
   RAIDArrayConfig: "patch",
@@ -219,7 +241,7 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   RegistryAuthConfig: "said-twice",
   RegistryMirrorConfig: "said-twice",
   RegistryTLSConfig: "patch",
-  ResolverConfig: "patch",
+  ResolverConfig: "patch-form",
   RoutingRuleConfig: "patch",
   SecurityProfileConfig: "patch",
   SideroLinkConfig: "patch",
@@ -231,7 +253,7 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   TimeSyncConfig: "said-twice",
   TrustedRootsConfig: "patch",
   UdevRulesConfig: "patch",
-  UnattendedInstallConfig: "patch-schema",
+  UnattendedInstallConfig: "patch-form",
   UserVolumeConfig: "said-twice",
   VLANConfig: "patch",
   VRFConfig: "patch",
@@ -242,38 +264,6 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   ZswapConfig: "patch",
 };
 
-/**
- * Documents of Talos 1.14, or keys of them, that replace keys of the main document. Talos refuses both together, and `gen config`
- * writes the keys, since machine configs use the version contract of 1.13.
- *
- * `V1Alpha1ConflictValidate` in https://github.com/siderolabs/talos/tree/v1.14.1/pkg/machinery/config/types
- */
-export const INSTEAD_OF_MAIN: ReadonlyMap<string, string> = new Map([
-  ["DiscoveryIdentityConfig", "cluster.id"],
-  ["DiscoveryServiceConfig", "cluster.discovery"],
-  ["KubeAPIServerCAConfig", "cluster.ca"],
-  ["KubeAPIServerConfig", "cluster.apiServer"],
-  ["KubeAdmissionControlConfig", "cluster.apiServer.admissionControl"],
-  ["KubeAggregatorCAConfig", "cluster.aggregatorCA"],
-  ["KubeAuditPolicyConfig", "cluster.apiServer.auditPolicy"],
-  ["KubeAuthorizerConfig", "cluster.apiServer.authorizationConfig"],
-  ["KubeClusterConfig", "cluster.clusterName"],
-  ["KubeControllerManagerConfig", "cluster.controllerManager"],
-  ["KubeCredentialProviderConfig", "machine.kubelet.credentialProviderConfig"],
-  ["KubeEtcdEncryptionConfig", "cluster.secretboxEncryptionSecret"],
-  ["KubeFlannelCNIConfig", "cluster.network.cni.flannel"],
-  ["KubeNetworkConfig", "cluster.network"],
-  ["KubeNodeConfig", "machine.nodeLabels"],
-  ["KubePrismConfig", "machine.features.kubePrism"],
-  ["KubeProxyConfig", "cluster.proxy"],
-  ["KubeSchedulerConfig", "cluster.scheduler"],
-  ["KubeServiceAccountConfig", "cluster.serviceAccount"],
-  ["KubeTalosAPIAccessConfig", "machine.features.kubernetesTalosAPIAccess"],
-  ["KubeletConfig", "machine.kubelet"],
-  ["ResolverConfig.hostDNS", "machine.features.hostDNS"],
-  ["UnattendedInstallConfig", "machine.install"],
-]);
-
 const isOwned = (value: Whose | Places): value is Owned => isMapping(value) && typeof value["owned"] === "string";
 
 /** Keys of the main document in the table, with their owners. */
@@ -283,8 +273,8 @@ export const places = (table: Places = MACHINE_CONFIG, path: KeyPath = []): read
   );
 
 /** Keys that patches can neither set nor delete, with the alternatives. */
-const OWNED_PLACES: readonly (readonly [path: KeyPath, advice: string])[] = places().flatMap(([path, whose]) =>
-  typeof whose === "string" ? [] : [[path, whose.owned] as const],
+const OWNED_PLACES: readonly (readonly [path: KeyPath, owned: Owned])[] = places().flatMap(([path, whose]) =>
+  typeof whose === "string" ? [] : [[path, whose] as const],
 );
 
 const ETCD_CA = ["cluster", "etcd", "ca"];
@@ -311,14 +301,15 @@ export const etcdCaWarnings = (config: Patched): readonly string[] =>
 const ownedIn = ({ cni }: Pick<ResolvedClusterConfig, "cni">): typeof OWNED_PLACES =>
   cni.kind === "none" ? OWNED_PLACES.filter(([path]) => !path.includes("cni")) : OWNED_PLACES;
 
-const NEEDED = ["cni"] as const;
+const NEEDED = ["cni", "kubernetes"] as const;
 
 const patchOwned = patchRule(
   "patch-owned",
   function* (document, config) {
-    for (const [path, advice] of ownedIn(config)) {
-      if (setAt(document, path) === undefined || (isPrefix(ETCD_CA, path) && hasOwnEtcdCa(config))) continue;
-      yield at(document, path, advice);
+    for (const [path, { owned, same }] of ownedIn(config)) {
+      const value = setAt(document, path);
+      if (value === undefined || JSON.stringify(value) === JSON.stringify(same?.(config))) continue;
+      if (!isPrefix(ETCD_CA, path) || !hasOwnEtcdCa(config)) yield at(document, path, owned);
     }
   },
   NEEDED,
@@ -352,8 +343,6 @@ const patchDeletesOwned = patchRule(
   },
   NEEDED,
 );
-
-const isPrefix = (path: KeyPath, of: KeyPath): boolean => path.every((key, i) => key === of[i]);
 
 /** Rules about keys that are not for patches. */
 export const OWNED_RULES: readonly Rule[] = [patchOwned, patchDeletesOwned];

@@ -2,7 +2,7 @@
 import type { ResolvedClusterConfig } from "../cluster";
 import { nodeRestriction } from "../kubernetes-names";
 import { isMapping, type KeyPath } from "../reader/key-path";
-import { fateOfGate, isNewerThan, minorOf, PROTECTED_KUBELET_KEYS } from "../releases";
+import { fateOfGate, isNewerThan, minorOf } from "../releases";
 import { type Patched, reachesComponent } from "./patch-order";
 import { at, patchDocuments, type PatchDocument, patchRule, setAt } from "./patches";
 import type { Rule } from "./rule";
@@ -195,18 +195,6 @@ const patchArguments = patchRule(
 
 const KUBELET_CONFIG = ["machine", "kubelet", "extraConfig"];
 
-const patchKubeletConfig = patchRule("patch-kubelet-config", function* (document) {
-  for (const key of PROTECTED_KUBELET_KEYS) {
-    if (setAt(document, [...KUBELET_CONFIG, key]) !== undefined) {
-      yield at(
-        document,
-        [...KUBELET_CONFIG, key],
-        "is reserved for Talos, which refuses a config that sets it; remove it",
-      );
-    }
-  }
-});
-
 const patchNodeLabels = patchRule("patch-node-labels", function* (document) {
   const labels = setAt(document, ["machine", "nodeLabels"]);
   if (!isMapping(labels) || !document.machineTypes.includes("worker")) return;
@@ -323,7 +311,6 @@ const listOf = (value: unknown): readonly string[] =>
 export const PATCH_KUBERNETES_RULES: readonly Rule[] = [
   patchImage,
   patchArguments,
-  patchKubeletConfig,
   patchNodeLabels,
   patchNodeTaints,
   patchKubeletLabels,

@@ -2,8 +2,9 @@
 import type { ResolvedClusterConfig } from "../cluster";
 import { type KeyPath, valueAt } from "../reader/key-path";
 import type { MachineType } from "../sections/pool";
-import { takesEffect } from "./patch-order";
-import { at, patchDocuments, patchRule } from "./patches";
+import { deletes, takesEffect } from "./patch-order";
+import { isPrefix } from "./patch-forms";
+import { at, directives, patchDocuments, patchRule } from "./patches";
 
 const VALUE_SECTIONS = ["cni", "talos", "backup"] as const;
 type Sections = Pick<ResolvedClusterConfig, (typeof VALUE_SECTIONS)[number]>;
@@ -15,6 +16,8 @@ interface Limit {
   /** Type of the nodes that read the key; without one, all do. */
   readonly only?: MachineType;
   readonly isWrong: (value: unknown, config: Sections) => boolean;
+  /** True if deleting the key, or a mapping above it, is wrong too. */
+  readonly isNeeded?: boolean;
   /** Condition for the limit; without one it always applies. */
   readonly when?: (config: Sections) => boolean;
   readonly message: string | ((config: Sections) => string);
@@ -28,10 +31,12 @@ const is =
 /** Default port of KubePrism, which the shipped values of Cilium name. */
 export const KUBE_PRISM = 7445;
 
-const ciliumPort = ({ cni }: Sections): number => Number(cni.cilium.values["k8sServicePort"] ?? KUBE_PRISM);
+/** Port at which Cilium expects the Kubernetes API. */
+export const ciliumPort = ({ cni }: Pick<Sections, "cni">): number =>
+  Number(cni.cilium.values["k8sServicePort"] ?? KUBE_PRISM);
 
 /** True if the values that Cilium gets lead to a port of its node, other than that of the API server itself. */
-function usesKubePrism(config: Sections): boolean {
+export function usesKubePrism(config: Pick<Sections, "cni">): boolean {
   const { kind, cilium } = config.cni;
   const { k8sServiceHost: host = "localhost" } = cilium.values;
   const isLocal = host === "localhost" || host === "127.0.0.1";
@@ -47,7 +52,6 @@ const NO_DISCOVERY = "KubeSpan finds its peers by discovery, which talos.discove
 const STATIC_POD = "every control plane must run it, and the apply waits until it does; remove it";
 
 const LIMITS: readonly Limit[] = [
-  { path: ["persist"], isWrong: is(false), message: "Talos refuses a config that it must not store; remove it" },
   {
     path: ["machine", "controlPlane", "controllerManager", "disabled"],
     only: "controlplane",
@@ -68,6 +72,7 @@ const LIMITS: readonly Limit[] = [
   {
     path: ["machine", "features", "kubePrism", "enabled"],
     isWrong: is(false),
+    isNeeded: true,
     when: usesKubePrism,
     message:
       "Cilium reaches the Kubernetes API through KubePrism; remove it, or install Cilium yourself with cni.cilium.install: false",
@@ -79,8 +84,14 @@ const LIMITS: readonly Limit[] = [
     message: (config) =>
       `must be ${ciliumPort(config)}, where Cilium expects the Kubernetes API; use the same port here and in cni.cilium.values.k8sServicePort`,
   },
-  { path: [...API_ACCESS, "enabled"], only: "controlplane", isWrong: is(false), when: backsUp, message: BACKUP },
-  { path: [...API_ACCESS, "$patch"], only: "controlplane", isWrong: is("delete"), when: backsUp, message: BACKUP },
+  {
+    path: [...API_ACCESS, "enabled"],
+    only: "controlplane",
+    isWrong: is(false),
+    isNeeded: true,
+    when: backsUp,
+    message: BACKUP,
+  },
   {
     path: ["machine", "network", "kubespan", "enabled"],
     isWrong: is(true),
@@ -94,13 +105,20 @@ const LIMITS: readonly Limit[] = [
 export const patchValue = patchRule(
   "patch-value",
   function* (document, config) {
-    for (const { kind, path, only, isWrong, when = () => true, message } of LIMITS) {
+    for (const { kind, path, only, isWrong, isNeeded = false, when = () => true, message } of LIMITS) {
       if (document.content["kind"] !== kind) continue;
       const value = valueAt(document.content, path);
-      if (value === undefined || value === null || !isWrong(value, config) || !when(config)) continue;
-      const key = path.filter((part) => part !== "$patch");
-      if (takesEffect(document, key, config, only)) {
-        yield at(document, path, typeof message === "string" ? message : message(config));
+      const isDeleted = deletes(document, path);
+      const isBroken = isDeleted ? isNeeded : value !== undefined && value !== null && isWrong(value, config);
+      if (isBroken && when(config) && takesEffect(document, path, config, only)) {
+        const [deletion = path] = [...directives(document.content)]
+          .map((one) => one.path)
+          .filter((one) => isPrefix(one, path));
+        yield at(
+          document,
+          isDeleted ? [...deletion, "$patch"] : path,
+          typeof message === "string" ? message : message(config),
+        );
       }
     }
   },
@@ -114,7 +132,10 @@ export function accessOfPods(config: ResolvedClusterConfig): readonly string[] {
   const isDeleted = said.some(({ value }) => valueAt(value, ["$patch"]) === "delete");
   if (isDeleted || backsUp(config)) return [];
   return said
-    .filter(({ value }) => valueAt(value, ["allowedKubernetesNamespaces"]) !== undefined)
+    .filter(({ value }) => {
+      const namespaces = valueAt(value, ["allowedKubernetesNamespaces"]);
+      return Array.isArray(namespaces) && !namespaces.includes("kube-system");
+    })
     .map(
       ({ patch }) =>
         `${patch.source}: pods of kube-system keep their access to the Talos API, since Talos appends to lists; to allow only these namespaces, delete kubernetesTalosAPIAccess with $patch in an earlier patch`,

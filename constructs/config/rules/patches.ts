@@ -6,6 +6,7 @@ import { didYouMean } from "../reader/nearest";
 import type { ResolvedPatch } from "../reader/patches";
 import { show } from "../reader/schema-problems";
 import type { MachineType, ResolvedNode } from "../sections/pool";
+import { type Translation, translate } from "./patch-forms";
 import { type Rule, rule, type Violation } from "./rule";
 
 /** Document of a patch, and the nodes that it is merged into. */
@@ -18,10 +19,12 @@ export interface PatchDocument {
   readonly machineTypes: readonly MachineType[];
   /** Node of a patch for a single node; otherwise undefined. */
   readonly node: ResolvedNode | undefined;
+  /** Set if the content is that of another document, in terms of the main one. */
+  readonly translation?: Translation;
 }
 
 /** Sections that define patches and the nodes that they apply to. */
-const PATCH_SECTIONS = ["name", "controlPlane", "workers", "patches"] as const;
+export const PATCH_SECTIONS = ["name", "controlPlane", "workers", "patches"] as const;
 /** Name of one of them. */
 export type PatchSection = (typeof PATCH_SECTIONS)[number];
 
@@ -40,13 +43,21 @@ export function patchDocuments(config: Pick<ResolvedClusterConfig, PatchSection>
   ];
 }
 
-/** Documents of a patch for nodes of these types, or for a single node. */
+/**
+ * Documents of a patch for nodes of these types, or for a single node. One that replaces keys of the main document is followed
+ * by its translation, so that every rule about those keys holds for it too.
+ */
 export const reach =
   (machineTypes: readonly MachineType[], node?: ResolvedNode) =>
   (patch: ResolvedPatch): readonly PatchDocument[] =>
-    patch.documents.flatMap((content, index) =>
-      isMapping(content) ? [{ patch, index, content, isMain: content["kind"] === undefined, machineTypes, node }] : [],
-    );
+    patch.documents.flatMap((content, index) => {
+      if (!isMapping(content)) return [];
+      const written = { patch, index, content, isMain: content["kind"] === undefined, machineTypes, node };
+      const translation = translate(content, machineTypes.includes("worker"));
+      return translation === undefined
+        ? [written]
+        : [written, { ...written, content: translation.main, isMain: true, translation }];
+    });
 
 /** Rule about each patch document, with access to more sections if it needs them. */
 export const patchRule = <const S extends ClusterSection = never>(
@@ -63,8 +74,8 @@ export const patchRule = <const S extends ClusterSection = never>(
   });
 
 /** Violation inside a patch document. */
-export const at = ({ patch, index }: PatchDocument, path: KeyPath, message: string): Violation => ({
-  path,
+export const at = ({ patch, index, translation }: PatchDocument, path: KeyPath, message: string): Violation => ({
+  path: translation?.asWritten(path) ?? path,
   message,
   inPatch: { patch, document: index },
 });
@@ -134,36 +145,12 @@ const patchHostname = patchRule("patch-hostname", function* (document) {
       "conflicts with the HostnameConfig document of Talos 1.12 and newer; remove it, since nodes have the names of their servers",
     );
   }
-  const { kind, hostname } = document.content;
+  const { kind, hostname, auto = "off" } = document.content;
+  if (kind === "HostnameConfig" && auto !== "off" && hostname === undefined) {
+    yield at(document, ["auto"], "has no effect, since nodes have the names of their servers; remove the document");
+  }
   if (kind === "HostnameConfig" && hostname !== undefined && hostname !== document.node?.name) {
     yield at(document, ["hostname"], "must be the name of the node's server; remove it");
-  }
-});
-
-/** Settings that Talos accepts on control planes only. */
-const CONTROL_PLANE_ONLY: readonly KeyPath[] = [
-  ["cluster", "etcd"],
-  ["machine", "features", "kubernetesTalosAPIAccess"],
-];
-
-const patchControlPlaneOnly = patchRule("patch-control-plane-only", function* (document) {
-  if (!document.machineTypes.includes("worker")) return;
-  for (const path of CONTROL_PLANE_ONLY) {
-    const value = setAt(document, path);
-    const disabled = typeof value === "object" && value !== null && "enabled" in value && value.enabled === false;
-    if (value !== undefined && value !== "" && !disabled) {
-      yield at(
-        document,
-        path,
-        "is for control planes only, and this patch applies to workers; move it to patches.controlPlane",
-      );
-    }
-  }
-});
-
-const patchRbac = patchRule("patch-rbac", function* (document) {
-  if (setAt(document, ["machine", "features", "rbac"]) === false) {
-    yield at(document, ["machine", "features", "rbac"], "RBAC of the Talos API cannot be turned off; remove it");
   }
 });
 
@@ -202,8 +189,6 @@ interface Directive {
   /** Path of the mapping that it is in. */
   readonly path: KeyPath;
   readonly value: unknown;
-  /** True if the mapping has no other key, which would identify an item of a list. */
-  readonly alone: boolean;
 }
 
 /** Every `$patch` in a document, from its top. */
@@ -212,27 +197,21 @@ export function* directives(content: unknown, path: KeyPath = []): Iterable<Dire
     for (const [i, item] of content.entries()) yield* directives(item, [...path, i]);
   } else if (isMapping(content)) {
     const keys = Object.keys(content);
-    if (keys.includes("$patch")) yield { path, value: content["$patch"], alone: keys.length === 1 };
+    if (keys.includes("$patch")) yield { path, value: content["$patch"] };
     for (const key of keys) yield* directives(content[key], [...path, key]);
   }
 }
 
 const patchDirective = patchRule("patch-directive", function* (document) {
-  for (const { path, value, alone } of directives(document.content)) {
-    const message = directiveObjection(path, value, alone);
-    if (message !== undefined) yield at(document, [...path, "$patch"], message);
+  for (const { path, value } of document.translation === undefined ? directives(document.content) : []) {
+    if (value === "delete") continue;
+    yield at(
+      document,
+      [...path, "$patch"],
+      `must be delete, the only value that Talos supports; got ${show(value)}; write the new value instead`,
+    );
   }
 });
-
-function directiveObjection(path: KeyPath, value: unknown, alone: boolean): string | undefined {
-  if (value !== "delete")
-    return `must be delete, the only value that Talos supports; got ${show(value)}; write the new value instead`;
-  const list = path.findIndex((key) => typeof key === "number");
-  if (list === path.length - 1 && list !== -1) {
-    return alone ? "must identify the item to delete; add one of its keys with its value" : undefined;
-  }
-  return list === -1 ? undefined : "Talos deletes items of a list, not parts of them; move it up to the item";
-}
 
 /** Rules about patches. */
 export const PATCH_RULES: readonly Rule[] = [
@@ -240,8 +219,6 @@ export const PATCH_RULES: readonly Rule[] = [
   patchDocument,
   patchMachineType,
   patchHostname,
-  patchControlPlaneOnly,
-  patchRbac,
   patchKubeProxy,
   patchDirective,
 ];

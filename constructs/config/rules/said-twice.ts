@@ -2,7 +2,7 @@
 import type { ResolvedClusterConfig } from "../cluster";
 import { allPools, poolPath } from "../nodes";
 import { formatPath, type KeyPath, valueAt } from "../reader/key-path";
-import { at, type PatchDocument, patchDocuments, patchRule } from "./patches";
+import { at, PATCH_SECTIONS, type PatchDocument, patchDocuments, patchRule } from "./patches";
 import { type Rule, rule } from "./rule";
 
 /** Place in a machine config that a key of the cluster file sets. */
@@ -26,7 +26,10 @@ function* saidBy({ talos, kubernetes, registries, ...pools }: Sections): Iterabl
     yield main("talos.timeServers", "machine", "time", "servers");
     for (const source of ["ntp", "ptp"]) yield { key: "talos.timeServers", kind: "TimeSyncConfig", path: [source] };
   }
-  if (!talos.discovery) yield main("talos.discovery", "cluster", "discovery", "enabled");
+  if (!talos.discovery) {
+    yield main("talos.discovery", "cluster", "discovery", "enabled");
+    yield { key: "talos.discovery", kind: "DiscoveryServiceConfig", path: ["endpoint"] };
+  }
   if (talos.diskEncryption) {
     yield main("talos.diskEncryption", "machine", "systemDiskEncryption");
     for (const name of ["STATE", "EPHEMERAL"]) {
@@ -103,5 +106,27 @@ const proxyNetwork = rule({
   },
 });
 
+const registryPassword = rule({
+  id: "registry-password",
+  needs: [...PATCH_SECTIONS, "registries"],
+  *check(config) {
+    const hostsOf = (urls: readonly string[]) => urls.flatMap((url) => (URL.canParse(url) ? new URL(url).host : []));
+    const asked = hostsOf(config.registries.flatMap(({ mirrors }) => mirrors));
+    for (const { host, mirrors, fallback, credentialsFile } of config.registries) {
+      const [mirror] = hostsOf(mirrors);
+      if (fallback || mirror === undefined || asked.some((one) => one === host.replace(/:443$/, ""))) continue;
+      const never = `nodes never ask ${host}, which has fallback: false, and do not give its password to a mirror`;
+      if (credentialsFile !== undefined) {
+        const place = formatPath(["registries", mirror, "credentialsFile"]);
+        yield { path: ["registries", host, "credentialsFile"], message: `${never}; remove it, or move it to ${place}` };
+      }
+      for (const document of patchDocuments(config)) {
+        if (document.content["kind"] !== "RegistryAuthConfig" || document.content["name"] !== host) continue;
+        yield at(document, ["name"], `${never}; remove the document, or name ${mirror} here`);
+      }
+    }
+  },
+});
+
 /** Rules about keys of the cluster file that become settings of the nodes. */
-export const SYSTEM_RULES: readonly Rule[] = [saidTwice, proxyNetwork];
+export const SYSTEM_RULES: readonly Rule[] = [saidTwice, proxyNetwork, registryPassword];

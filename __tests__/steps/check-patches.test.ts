@@ -1,0 +1,82 @@
+import { existsSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { patchesCheck } from "../../bin/lib/preflight/patches";
+import type { CheckContext } from "../../bin/lib/preflight/check";
+import { samplesOf } from "../../constructs/machine/samples";
+import { checkPatches } from "../../steps/check-patches";
+import { programs } from "../../steps/program";
+import { Operator, refusal } from "../support/operator";
+import { configOf, type Patched } from "../support/patch-cases";
+
+const label = (value: string) => ({ machine: { nodeLabels: { "example.org/a": value } } });
+
+let operator: Operator;
+beforeEach(() => {
+  operator = new Operator();
+  // The config is its patches, and each label "bad" is a reason of the validation.
+  operator.install("talosctl", (args) => {
+    if (args[1] === "secrets") return "";
+    if (args[0] === "gen")
+      return args.flatMap((word) => (word.startsWith("@") ? readFileSync(word.slice(1), "utf8") : [])).join("\n");
+    const reasons = readFileSync(args.at(-1) ?? "", "utf8").match(/bad-\w+/g) ?? [];
+    return reasons.length === 0 ? "" : refusal(`errors occurred:\n${reasons.map((one) => `\t* ${one}\n`).join("")}`);
+  });
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  operator.leave();
+});
+
+const run = (patched: Patched) => operator.run(() => checkPatches(samplesOf(configOf(patched))));
+
+test("one node stands for all with the same patches, and its secrets are thrown away", async () => {
+  const { said, failure } = await run({ file: { patches: { nodes: { "demo-general-0": [label("good")] } } } });
+  expect([failure, said]).toEqual([
+    undefined,
+    expect.stringContaining("of demo-control-plane-0, demo-general-0, demo-general-1\n"),
+  ]);
+  expect(existsSync(dirname(operator.calls[0]?.split(" ").at(-1) ?? "."))).toBe(false);
+});
+
+test("each refused patch is named once, by its file and line", async () => {
+  const { failure } = await run({ global: [label("good"), label("bad-one")], worker: label("bad-two") });
+  expect(failure?.split("\n")).toEqual([
+    "cluster.yaml:6 (patches.global[1]): talosctl refuses this patch for demo-control-plane-0: bad-one; correct or remove the patch",
+    "cluster.yaml:11 (patches.worker[0]): talosctl refuses this patch for demo-general-0: bad-two; correct or remove the patch",
+  ]);
+});
+
+test("the reason for a secret file is not shown", async () => {
+  operator.write("keys.yaml", "bad-hunter2");
+  const { failure } = await run({ file: { patches: { secret: ["keys.yaml"] } } });
+  expect(failure).toMatch(/^keys\.yaml: talosctl refuses this patch/);
+  expect(failure).not.toContain("hunter2");
+});
+
+test("a machine without a secret file says that nothing is validated", async () => {
+  const patched = { file: { patches: { secret: ["keys.yaml"] } } };
+  expect((await run(patched)).said).toContain("not validated yet: keys.yaml");
+  await expect(patchesCheck.ask({ config: configOf(patched) } as CheckContext)).rejects.toThrow("need keys.yaml");
+});
+
+test("a talosctl that gives no answer neither accepts nor blames a patch", async () => {
+  jest
+    .spyOn(programs, "run")
+    .mockImplementation(({ args }) =>
+      Promise.resolve({ status: args[0] === "validate" ? "late" : 0, stdout: "", stderr: "" }),
+    );
+  expect((await run({ global: label("good") })).failure).toBe(
+    "talosctl gave no answer in 30s, so the patches are not validated; try again",
+  );
+});
+
+test("the preflight reports what talosctl refuses, and has no such check without patches", async () => {
+  const contextOf = (patched: Patched) => ({ config: configOf(patched) }) as CheckContext;
+  expect(patchesCheck.needed?.(contextOf({}))).toBe(false);
+  expect(await patchesCheck.ask(contextOf({ worker: label("bad-one") }))).toEqual([
+    {
+      text: expect.stringContaining("(patches.worker[0]): talosctl refuses") as unknown,
+      remedy: "correct or remove the patch",
+    },
+  ]);
+});

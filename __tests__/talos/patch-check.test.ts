@@ -1,0 +1,34 @@
+import { all, fileWith, nameOf, only, synthCluster } from "../support/synth";
+
+const stackWith = (value: string) =>
+  synthCluster(
+    fileWith({
+      patches: { worker: [{ machine: { sysctls: { a: value } } }] },
+      workers: { general: { count: 1, flavor: "m1.large" } },
+    }),
+  );
+const json = stackWith("1");
+
+test("a cluster without patches has no check of them", () => {
+  expect(
+    Object.keys(all(synthCluster(fileWith()), "null_resource")).filter((name) => name.includes("_patches_")),
+  ).toEqual([]);
+});
+
+test("everything in OpenStack, and every machine config, waits for the check of the patches", () => {
+  const check = `null_resource.${nameOf(json, "null_resource", "_patches_")}`;
+  const waiting = Object.entries(json.resource ?? {}).flatMap(([type, bodies]) =>
+    Object.entries(bodies).filter(([name]) => type.startsWith("openstack_") || name.includes("_configs_")),
+  );
+  expect(waiting.length).toBeGreaterThan(20);
+  for (const [, body] of waiting) expect(body["depends_on"]).toContain(check);
+});
+
+test("the check waits for nothing, and runs again for another patch", () => {
+  const check = only(json, "null_resource", "_patches_");
+  expect(check["depends_on"]).toBeUndefined();
+  expect(json.locals?.[Object.keys(json.locals).find((name) => name.includes("_patches_input")) ?? ""]).not.toMatch(
+    /openstack_\w+_v\d/,
+  );
+  expect(only(stackWith("2"), "null_resource", "_patches_")["triggers"]).not.toEqual(check["triggers"]);
+});

@@ -1,0 +1,291 @@
+/**
+ * Documents of Talos 1.14 that replace keys of the main document, in terms of those keys.
+ *
+ * Talos refuses both forms together, and machine configs have the keys, since they use the version contract of 1.13. See
+ * `V1Alpha1ConflictValidate` and v1alpha1_k8s_bridge.go in https://github.com/siderolabs/talos/tree/v1.14.1/pkg/machinery/config/types
+ */
+import { changed, isMapping, type KeyPath, valueAt } from "../reader/key-path";
+
+/** Content of a document. */
+export type Content = Readonly<Record<string, unknown>>;
+
+/** Place in the main document, with its value. */
+type Setting = readonly [place: string | KeyPath, value: unknown];
+
+/** A key's place in the main document; or its settings there; or why the main document cannot say it. */
+type Move = string | ((value: unknown, isForWorkers: boolean) => readonly Setting[] | { readonly refused: string });
+
+interface Form {
+  /** Key of the main document that Talos refuses the document with. */
+  readonly replaces: string;
+  /** Keys of the document. Without them, the document is an item of the list `replaces`. */
+  readonly keys?: Readonly<Record<string, Move>>;
+  /** What the document says by being there. */
+  readonly present?: Setting;
+  /** What its deletion says; by default, `replaces` is deleted. */
+  readonly deleted?: Setting;
+  /** True if workers ignore it. */
+  readonly isForControlPlanes?: boolean;
+}
+
+const DELETE = { $patch: "delete" };
+
+/** True for `$patch: delete`. */
+export const isDeletion = (value: unknown): boolean => valueAt(value, ["$patch"]) === "delete";
+
+/** Talos' decoder also accepts the booleans of YAML 1.1. */
+const isTrue = (value: unknown): boolean => /^(true|yes|on|y)$/i.test(String(value));
+
+const below = (place: string, ...keys: readonly string[]) =>
+  Object.fromEntries(keys.map((key) => [key, `${place}.${key}`]));
+
+const opposite =
+  (place: string): Move =>
+  (value) => [[place, isDeletion(value) ? false : !isTrue(value)]];
+
+const argument =
+  (component: string, name: string): Move =>
+  (value) => [[`cluster.${component}.extraArgs.${name}`, typeof value === "number" ? String(value) : value]];
+
+/** A key that the main document lacks; its default, or an empty mapping, needs none. */
+const lacking =
+  (advice: string, usual?: unknown): Move =>
+  (value) =>
+    value === usual || isDeletion(value) || JSON.stringify(value) === "{}" ? [] : { refused: advice };
+
+const NO_KEY = "has no equivalent in the machine configs of this program, which have the form of Talos 1.13; remove it";
+const POD = ["image", "extraArgs", "env", "resources"];
+const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
+const CNI = "cluster.network.cni";
+const API_ACCESS = "machine.features.kubernetesTalosAPIAccess";
+
+/** Workers may not change their taints, so they register with them, as with those of their pool. */
+const taints: Move = (value, isForWorkers) => {
+  if (!isMapping(value) || isDeletion(value)) return [["cluster.allowSchedulingOnControlPlanes", true]];
+  const own = Object.entries(value).filter(([key]) => key !== CONTROL_PLANE);
+  const registered = own.map(([key, taint]) => {
+    const [effect, ...text] = String(taint).split(":").reverse();
+    return { key, ...(text.join("") === "" ? {} : { value: text.reverse().join(":") }), effect };
+  });
+  const isRegistered = isForWorkers && own.length > 0;
+  if (isRegistered && !registered.every(({ effect = "" }) => /^(NoExecute|(Prefer)?NoSchedule)$/.test(effect))) {
+    return { refused: "each taint must be EFFECT or VALUE:EFFECT, with NoSchedule, PreferNoSchedule or NoExecute" };
+  }
+  return [
+    ...(CONTROL_PLANE in value
+      ? [["cluster.allowSchedulingOnControlPlanes", isDeletion(value[CONTROL_PLANE])] as const]
+      : []),
+    ...(isRegistered
+      ? [["machine.kubelet.extraConfig.registerWithTaints", registered] as const]
+      : own.map(([key, taint]): Setting => [["machine", "nodeTaints", key], taint])),
+  ];
+};
+
+const staticPod = (name: string, more: Form["keys"] = {}): Form => ({
+  replaces: `cluster.${name}`,
+  keys: { ...below(`cluster.${name}`, ...POD), enabled: opposite(`machine.controlPlane.${name}.disabled`), ...more },
+  deleted: [`machine.controlPlane.${name}.disabled`, true],
+  isForControlPlanes: true,
+});
+
+const whole = (replaces: string, key: string, isForControlPlanes = true): Form => ({
+  replaces,
+  keys: { [key]: replaces },
+  isForControlPlanes,
+});
+
+/** Forms by the kind of their document. */
+export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
+  Object.entries({
+    DiscoveryIdentityConfig: {
+      replaces: "cluster.id",
+      keys: { clusterID: "cluster.id", clusterSecret: "cluster.secret" },
+    },
+    KubeAPIServerCAConfig: {
+      replaces: "cluster.ca",
+      keys: {
+        issuingCA: "cluster.ca",
+        acceptedCAs: (pems) => [
+          ["cluster.acceptedCAs", [pems].flat().map((pem) => ({ crt: Buffer.from(String(pem)).toString("base64") }))],
+        ],
+      },
+    },
+    KubeAPIServerConfig: {
+      replaces: "cluster.apiServer",
+      keys: {
+        ...below("cluster.apiServer", ...POD),
+        apiPort: "cluster.controlPlane.localAPIServerPort",
+        certExtraSANs: "cluster.apiServer.certSANs",
+        startupProbes: lacking(NO_KEY, false),
+      },
+      deleted: ["cluster.controlPlane.localAPIServerPort", DELETE],
+      isForControlPlanes: true,
+    },
+    KubeAdmissionControlConfig: { replaces: "cluster.apiServer.admissionControl", isForControlPlanes: true },
+    KubeAggregatorCAConfig: whole("cluster.aggregatorCA", "issuingCA"),
+    KubeAuditPolicyConfig: whole("cluster.apiServer.auditPolicy", "configuration"),
+    // Talos gives its file to the API server only with a KubeAPIServerConfig.
+    KubeAuthenticationConfig: {
+      replaces: "cluster.apiServer",
+      keys: {
+        configuration: lacking("would never reach the API server; remove the document, and use kubernetes.oidc"),
+      },
+      deleted: ["cluster.apiServer", {}],
+    },
+    KubeAuthorizerConfig: { replaces: "cluster.apiServer.authorizationConfig", isForControlPlanes: true },
+    KubeClusterConfig: {
+      replaces: "cluster.clusterName",
+      keys: { clusterName: "cluster.clusterName", endpoint: "cluster.controlPlane.endpoint" },
+    },
+    KubeControllerManagerConfig: staticPod("controllerManager"),
+    KubeCredentialProviderConfig: whole("machine.kubelet.credentialProviderConfig", "configuration", false),
+    KubeEtcdEncryptionConfig: whole("cluster.secretboxEncryptionSecret", "config"),
+    KubeFlannelCNIConfig: {
+      replaces: `${CNI}.flannel`,
+      keys: {
+        ...below(`${CNI}.flannel`, "extraArgs", "kubeNetworkPoliciesEnabled"),
+        backendType: lacking(
+          "must be vxlan, the only traffic of Flannel that the security groups allow; remove it",
+          "vxlan",
+        ),
+        backendPort: lacking("must be 4789, the port that the security groups allow; remove it", 4789),
+      },
+      present: [`${CNI}.name`, "flannel"],
+      deleted: [`${CNI}.name`, "none"],
+      isForControlPlanes: true,
+    },
+    KubeNetworkConfig: {
+      replaces: "cluster.network",
+      keys: {
+        ...below("cluster.network", "dnsDomain", "podSubnets", "serviceSubnets"),
+        nodeCIDRMaskSizeIPv4: argument("controllerManager", "node-cidr-mask-size-ipv4"),
+        nodeCIDRMaskSizeIPv6: lacking("has no effect, since pods have IPv4 only; remove it", 64),
+      },
+    },
+    KubeNodeConfig: {
+      replaces: "machine.nodeLabels",
+      keys: {
+        ...below("machine.kubelet", "skipNodeRegistration", "registerWithFQDN"),
+        nodeIP: (value) => (JSON.stringify(value) === "{}" ? [] : [["machine.kubelet.nodeIP", value]]),
+        labels: "machine.nodeLabels",
+        annotations: "machine.nodeAnnotations",
+        taints,
+      },
+    },
+    KubePrismConfig: {
+      replaces: "machine.features.kubePrism",
+      keys: below("machine.features.kubePrism", "port"),
+      present: ["machine.features.kubePrism.enabled", true],
+      deleted: ["machine.features.kubePrism.enabled", false],
+    },
+    KubeProxyConfig: {
+      replaces: "cluster.proxy",
+      keys: {
+        ...below("cluster.proxy", "image", "mode", "extraArgs"),
+        enabled: opposite("cluster.proxy.disabled"),
+        config: lacking("kube-proxy has no configuration file here; remove it, and use its flags in extraArgs"),
+      },
+      deleted: ["cluster.proxy.disabled", true],
+      isForControlPlanes: true,
+    },
+    KubeSchedulerConfig: staticPod("scheduler", below("cluster.scheduler", "config")),
+    KubeServiceAccountConfig: {
+      replaces: "cluster.serviceAccount",
+      keys: {
+        "issuer.privateKey": "cluster.serviceAccount",
+        "issuer.issuerURL": argument("apiServer", "service-account-issuer"),
+        accepted: lacking(
+          "has no equivalent here; remove it, and list service-account-issuer or api-audiences in extraArgs of KubeAPIServerConfig",
+        ),
+      },
+      isForControlPlanes: true,
+    },
+    KubeTalosAPIAccessConfig: {
+      replaces: API_ACCESS,
+      keys: below(API_ACCESS, "allowedRoles", "allowedKubernetesNamespaces"),
+      present: [`${API_ACCESS}.enabled`, true],
+      isForControlPlanes: true,
+    },
+    KubeletConfig: {
+      replaces: "machine.kubelet",
+      keys: {
+        ...below("machine.kubelet", "image", "extraArgs", "clusterDNS", "defaultRuntimeSeccompProfileEnabled"),
+        config: "machine.kubelet.extraConfig",
+      },
+      deleted: ["machine.kubelet.skipNodeRegistration", true],
+    },
+    ResolverConfig: whole("machine.features.hostDNS", "hostDNS", false),
+    UnattendedInstallConfig: {
+      replaces: "machine.install",
+      keys: Object.fromEntries(
+        ["reboot", "installer", "provisioning"].map((key) => [
+          key,
+          lacking(
+            "has no effect, since servers boot from an installed image; remove the document, and see the key image",
+          ),
+        ]),
+      ),
+    },
+  } satisfies Record<string, Form>),
+);
+
+/** A document in terms of the main one. */
+export interface Translation {
+  /** Key of the main document that Talos refuses the document with. */
+  readonly replaces: KeyPath;
+  readonly main: Content;
+  /** The part that stays a document of its own, if there is one. */
+  readonly rest: readonly Content[];
+  /** Keys that the main document cannot say, with the advice. */
+  readonly refused: readonly (readonly [path: KeyPath, message: string])[];
+  /** Path in the document as it is written, for a path in `main`. */
+  readonly asWritten: (path: KeyPath) => KeyPath;
+}
+
+const pathOf = (place: string | KeyPath): KeyPath => (typeof place === "string" ? place.split(".") : place);
+
+/** True if the second path begins with the first. */
+export const isPrefix = (path: KeyPath, of: KeyPath): boolean => path.every((key, i) => key === of[i]);
+
+/** A document in terms of the main one; undefined if Talos accepts it beside that. */
+export function translate(content: Content, isForWorkers: boolean): Translation | undefined {
+  const { kind, apiVersion, ...body } = content;
+  const form = FORMS.get(kind);
+  const isResolver = kind === "ResolverConfig";
+  if (form === undefined || (isResolver && !isMapping(body["hostDNS"]))) return undefined;
+  const { keys, replaces, present, deleted = [replaces, DELETE] } = form;
+  const moved: (readonly [from: KeyPath, ...Setting])[] = [];
+  const refused: (readonly [KeyPath, string])[] = [];
+  const rest: Record<string, unknown> = {};
+  const move = (from: KeyPath, value: unknown): void => {
+    const name = from.join(".");
+    const how = keys !== undefined && Object.hasOwn(keys, name) ? keys[name] : undefined;
+    if (value === null) return;
+    if (typeof how === "string") moved.push([from, how, value]);
+    else if (how !== undefined) {
+      const result = how(value, isForWorkers);
+      if ("refused" in result) refused.push([from, result.refused]);
+      else moved.push(...result.map((setting) => [from, ...setting] as const));
+    } else if (isResolver) rest[name] = value;
+    else if (isMapping(value) && Object.keys(keys ?? {}).some((key) => key.startsWith(`${name}.`))) {
+      for (const [key, inner] of Object.entries(value)) move([...from, key], inner);
+    } else refused.push([from, NO_KEY]);
+  };
+  if (keys === undefined) moved.push([[], replaces, [body]]);
+  else if (isDeletion(body)) moved.push([["$patch"], ...deleted]);
+  else {
+    if (present !== undefined) moved.push([["kind"], ...present]);
+    for (const [key, value] of Object.entries(body)) move([key], value);
+  }
+  return {
+    replaces: pathOf(replaces),
+    main: moved.reduce<unknown>((main, [, to, value]) => changed(main, pathOf(to), () => value), {}) as Content,
+    rest: Object.keys(rest).length === 0 ? [] : [{ apiVersion, kind, ...rest }],
+    refused,
+    asWritten: (path) => {
+      const [from = [], to = []] = moved.find(([, place]) => isPrefix(pathOf(place), path)) ?? [];
+      const inner = path.slice(pathOf(to).length + (keys === undefined ? 1 : 0));
+      return to.length === 0 || from[0] === "$patch" ? from : [...from, ...inner];
+    },
+  };
+}

@@ -1,0 +1,188 @@
+/** Rules about what a node ends up with, where talosctl accepts a config that does not work, or a patch without an effect. */
+import { parseDocument } from "yaml";
+import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
+import { type KeyPath, valueAt } from "../reader/key-path";
+import { ADMISSION, EXEMPT, keepsPodSecurity, standsAlone } from "./patch-fitting";
+import { FORMS } from "./patch-forms";
+import {
+  documentsByNode,
+  type Item,
+  itemsAt,
+  lastAt,
+  lastValue,
+  ofKind,
+  type PatchedNode,
+  patchedNodes,
+} from "./patch-order";
+import { at, PATCH_SECTIONS, type PatchDocument, patchRule, type PatchSection } from "./patches";
+import { type Rule, rule, type Violation } from "./rule";
+
+/** Rule about the merged patches of each node. */
+export const nodeRule = <const S extends ClusterSection = never>(
+  id: string,
+  check: (node: PatchedNode, config: Pick<ResolvedClusterConfig, PatchSection | S>) => Iterable<Violation>,
+  more: readonly S[] = [],
+): Rule =>
+  rule<PatchSection | S>({
+    id,
+    needs: [...PATCH_SECTIONS, ...more],
+    check: (config) => patchedNodes(config).flatMap((node) => [...check(node, config)]),
+  });
+
+const patchForm = patchRule("patch-form", function* (document, config) {
+  const { translation, patch, index, machineTypes } = document;
+  if (translation === undefined || standsAlone(document, config)) return;
+  const inPatch = { patch, document: index };
+  // The first one is enough for a document that has to go.
+  for (const [path, message] of translation.refused.slice(0, 1)) yield { path, message, inPatch };
+  if (
+    !machineTypes.includes("controlplane") &&
+    FORMS.get(valueAt(patch.documents[index], ["kind"]))?.isForControlPlanes
+  ) {
+    yield { path: ["kind"], message: "has no effect on workers; move it to patches.controlPlane", inPatch };
+  }
+});
+
+const patchNoEffect = nodeRule(
+  "patch-no-effect",
+  function* ({ pool, documents }, config) {
+    const { cni } = config;
+    function* refuse(path: KeyPath, message: string): Iterable<Violation> {
+      const [document, value] = [lastAt(documents, path), lastValue(documents, path) ?? ""];
+      if (document !== undefined && !/^(""|\[]|{})$/.test(JSON.stringify(value))) yield at(document, path, message);
+    }
+    for (const key of ["extensions", "extraKernelArgs"]) {
+      yield* refuse(
+        ["machine", "install", key],
+        "has no effect, since servers boot from an installed image; remove it, and put it into image.schematic",
+      );
+    }
+    if (pool.machineType === "worker") return;
+    if (cni.kind === "cilium" && lastValue(documents, ["cluster", "network", "cni", "name"]) !== "flannel") {
+      yield* refuse(
+        ["cluster", "network", "cni", "flannel"],
+        "has no effect with Cilium; remove it, or set cni.kind: flannel",
+      );
+    }
+    const disabled = ["cluster", "proxy", "disabled"];
+    const isOff = lastAt(documents, disabled) === undefined ? cni.kind === "cilium" : lastValue(documents, disabled);
+    // Talos installs what any control plane has.
+    const runsSomewhere = () =>
+      documentsByNode(config, "controlplane").some((all) => lastValue(all, disabled) === false);
+    for (const key of isOff === true && !runsSomewhere() ? ["mode", "extraArgs"] : []) {
+      yield* refuse(["cluster", "proxy", key], "has no effect, since this cluster runs no kube-proxy; remove it");
+    }
+  },
+  ["cni"],
+);
+
+/** Where Talos creates files: see WriteUserFiles in its v1alpha1_sequencer_tasks.go. */
+const CREATED = /^\/*var\/|^\/etc\/kubernetes\/manifests\/[^/]+$|^\/etc\/cri\/conf\.d\/20-customization\.part$/;
+
+const patchFiles = nodeRule("patch-files", function* ({ documents }) {
+  for (const { value, document, path } of itemsAt(documents, ["machine", "files"])) {
+    const file = valueAt(value, ["path"]);
+    if (valueAt(value, ["op"]) !== "create" || typeof file !== "string" || CREATED.test(file)) continue;
+    yield at(
+      document,
+      [...path, "path"],
+      "Talos creates files below /var only, and stops its boot for any other; use a path there, or /etc/cri/conf.d/20-customization.part for containerd",
+    );
+  }
+});
+
+/** Items whose name an earlier one has. */
+const repeated = (items: readonly Item[], taken: readonly unknown[] = []): readonly Item[] =>
+  items.filter(({ value }, i) => [...taken, ...items.slice(0, i).map((item) => item.value)].includes(value));
+
+const partOf = ({ value, document, path }: Item, ...keys: KeyPath): Item => ({
+  value: valueAt(value, keys),
+  document,
+  path: [...path, ...keys],
+});
+
+const patchDuplicates = nodeRule("patch-duplicates", function* ({ pool, documents }, config) {
+  if (pool.machineType === "worker") return;
+  const plugins = itemsAt(documents, ADMISSION).filter(({ value }) => valueAt(value, ["name"]) === "PodSecurity");
+  const exempt = (key: string) =>
+    plugins.flatMap((plugin) => {
+      const path = [...EXEMPT.slice(0, -1), key];
+      const list = valueAt(plugin.value, path);
+      return Array.isArray(list) ? list.map((_, i) => partOf(plugin, ...path, i)) : [];
+    });
+  // Where all control planes keep Talos' list, kube-system is taken out of the patches.
+  const isFitted = documentsByNode(config, "controlplane").every(keepsPodSecurity);
+  const namespaces = exempt("namespaces").filter(({ value }) => !isFitted || value !== "kube-system");
+  const authorizers = itemsAt(documents, ["cluster", "apiServer", "authorizationConfig"]);
+  for (const { document, path } of [
+    ...repeated(namespaces, keepsPodSecurity(documents) ? ["kube-system"] : []),
+    ...["runtimeClasses", "usernames"].flatMap((key) => repeated(exempt(key))),
+    ...repeated(authorizers.map((item) => partOf(item, "name"))),
+  ]) {
+    yield at(
+      document,
+      path,
+      "is in this list already, since Talos appends to lists, and the API server does not start with it twice; remove it",
+    );
+  }
+});
+
+/** Names and texts of the inline manifests that a node ends up with, in both forms. */
+export const manifestsIn = (documents: readonly PatchDocument[]): readonly (readonly [name: Item, text: Item])[] => [
+  ...itemsAt(documents, ["cluster", "inlineManifests"]).map(
+    (item) => [partOf(item, "name"), partOf(item, "contents")] as const,
+  ),
+  ...ofKind(documents, "KubeInlineManifestConfig").map((document) => {
+    const item = { value: document.content, document, path: [] };
+    return [partOf(item, "name"), partOf(item, "manifest")] as const;
+  }),
+];
+
+/** Mistakes for which Go's reader of YAML fails too; it forgives others, such as too little indentation inside quotes. */
+const FATAL = /^(TAB_AS_INDENT|BLOCK_AS_IMPLICIT_KEY|MULTILINE_IMPLICIT_KEY|BAD_INDENT (?!Flow))/;
+
+/** Why Talos cannot load a text, without quoting it: see SetYAML in its adapters/k8s/manifest.go. */
+function unloadable(text: string): string | undefined {
+  const parts = [""];
+  for (const line of text.split("\n")) {
+    if (/^---\s*[^\s#]/.test(line)) return "has text after ---, which Talos cannot load; move it to the next line";
+    if (line.startsWith("---") && parts.at(-1) !== "") parts.push("");
+    else parts.push(`${parts.pop() ?? ""}${line}\n`);
+  }
+  for (const [i, part] of parts.map((one) => one.trim()).entries()) {
+    const which = `document ${i + 1} of this manifest`;
+    try {
+      if (part.startsWith("{")) JSON.parse(part);
+    } catch {
+      return `Talos reads ${which} as JSON, since it begins with a brace, and cannot load it; write JSON, or YAML without the outer braces`;
+    }
+    const parsed = parseDocument(part, { uniqueKeys: false, merge: true });
+    const [error] = parsed.errors;
+    if (error !== undefined) {
+      if (!FATAL.test(`${error.code} ${error.message}`)) continue;
+      return `line ${error.linePos?.[0].line ?? 1} in ${which} is not valid YAML, so Talos cannot load it; correct it`;
+    }
+    const isEmpty = parsed.contents === null || /^(null|{})$/.test(JSON.stringify(parsed.contents));
+    const lacks = ["apiVersion", "kind"].find((key) => !parsed.has(key));
+    if (!isEmpty && lacks !== undefined && !part.includes("<<")) {
+      return `${which} has no ${lacks}, so Talos cannot apply it; make it an object of Kubernetes`;
+    }
+  }
+  return undefined;
+}
+
+const patchManifest = nodeRule("patch-manifest", function* ({ pool, documents }) {
+  for (const [, { value, document, path }] of pool.machineType === "worker" ? [] : manifestsIn(documents)) {
+    const message = typeof value === "string" ? unloadable(value) : undefined;
+    if (message !== undefined) yield at(document, path, message);
+  }
+});
+
+/** Rules about the result of patches. */
+export const PATCH_RESULT_RULES: readonly Rule[] = [
+  patchForm,
+  patchNoEffect,
+  patchFiles,
+  patchDuplicates,
+  patchManifest,
+];

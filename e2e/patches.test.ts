@@ -1,0 +1,108 @@
+/** Patches in the shapes of Talos' manuals, through the steps of an apply and the real talosctl. Needs no cluster. */
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { configOf, PATCH_CASES, type Patched } from "../__tests__/support/patch-cases";
+import { documentsIn } from "../constructs/machine/differences";
+import { registryCredentials } from "../constructs/machine/registry-credentials";
+import { samplesOf } from "../constructs/machine/samples";
+import { refusalsOf } from "../steps/check-patches";
+import { removeWork } from "../steps/files";
+import { renderMachineConfig } from "../steps/machine-config";
+
+const directory = mkdtempSync(join(tmpdir(), "patches-"));
+const secrets = join(directory, "secrets.yaml");
+
+beforeAll(() => {
+  execFileSync("talosctl", ["gen", "secrets", "--talos-version", "v1.13", "--output-file", secrets]);
+  writeFileSync(join(directory, "login"), "ops:example\n");
+  // The step reports each config that it renders.
+  jest.spyOn(process.stdout, "write").mockReturnValue(true);
+});
+afterAll(() => {
+  jest.restoreAllMocks();
+  removeWork();
+  rmSync(directory, { recursive: true });
+});
+
+/** Validated configs of a control plane and a worker; the step fails if talosctl refuses one. */
+async function rendered(patched: Patched): Promise<readonly string[]> {
+  const config = configOf(patched, directory);
+  const samples = samplesOf(config);
+  const output = join(directory, "node.yaml");
+  const configs: string[] = [];
+  for (const node of samples.nodes) {
+    await renderMachineConfig({
+      ...{ ...samples, ...node, secrets, output, sans: node.endpoint, maxBytes: 65_535, secretPatches: "" },
+      ...{ rolePatches: samples.roles[node.machineType].lines, nodePatches: node.patches.lines },
+      registryCredentials: registryCredentials(config, (path) => path),
+    });
+    configs.push(readFileSync(output, "utf8"));
+  }
+  return configs;
+}
+
+async function refusals(patched: Patched): Promise<readonly string[]> {
+  const found = await refusalsOf(samplesOf(configOf(patched, directory)));
+  return found.map(({ text, remedy }) => `${text}; ${remedy}`.replace(`${directory}/`, ""));
+}
+
+test.each(PATCH_CASES.filter(([, { then }]) => then === undefined))("nodes get %s", async (_, patched) => {
+  expect.hasAssertions();
+  const configs = await rendered(patched);
+  for (const [i, role] of (["control plane", "worker"] as const).entries()) {
+    const config = configs[i] ?? "";
+    const [holds, lacks] = [patched[`${role} holds`], patched[`${role} lacks`]];
+    for (const part of [patched[`${role} has`] ?? []].flat()) {
+      expect(documentsIn(config)[[part["kind"], part["name"]].filter(Boolean).join(" ")]).toMatchObject(part);
+    }
+    if (holds !== undefined) expect(config.includes(holds)).toBe(true);
+    if (lacks !== undefined) expect(config.includes(lacks)).toBe(false);
+  }
+});
+
+test.each(PATCH_CASES.filter(([, { invalid }]) => invalid !== undefined))(
+  "talosctl refuses %s, and the message has its line",
+  async (_, patched) => {
+    const found = await refusals(patched);
+    expect(found.join("\n")).toContain(patched.invalid);
+    for (const text of found)
+      expect(text).toMatch(/^cluster\.yaml:\d+ \(patches\.\w+\[\d\]\): talosctl refuses this patch for demo-/);
+  },
+);
+
+const advised = PATCH_CASES.flatMap(([title, { then }]) => (then === undefined ? [] : [[title, then] as const]));
+
+// Many pieces of advice end in the same file.
+test.each(
+  advised.filter(
+    ([, then], i) => advised.findIndex(([, other]) => JSON.stringify(other) === JSON.stringify(then)) === i,
+  ),
+)("the advice for %s ends in valid configs", async (_, then) => {
+  expect(await rendered(then)).toHaveLength(2);
+});
+
+test("every mistake in a file of patches is named by its own line, and one in a secret file without its text", async () => {
+  const documents = [
+    "machine: { sysctls: { vm.swappiness: '10' } }",
+    "machine: { nodeLabels: { example.org/card: Model 40 } }",
+    "{ apiVersion: v1alpha1, kind: KubeletConfig, config: { port: 1 } }",
+    "{ apiVersion: v1alpha1, kind: FilesystemTrimConfig, interval: 7d }",
+  ];
+  writeFileSync(join(directory, "four.yaml"), documents.join("\n---\n"));
+  writeFileSync(join(directory, "secret.yaml"), "machine: { nodeLabels: { token: hunter 2 } }\n");
+  const found = await refusals({ file: { patches: { global: ["four.yaml"], secret: ["secret.yaml"] } } });
+  expect(found.map((text) => text.split(": ")[0]).sort()).toEqual([
+    "four.yaml:3",
+    "four.yaml:5",
+    "four.yaml:7",
+    "secret.yaml",
+  ]);
+  expect(found.join()).not.toContain("hunter");
+});
+
+test("talosctl finds nothing in patches that complete each other, or a volume of the file", async () => {
+  const cases = PATCH_CASES.filter(([title]) => /later patch completes|a volume of the file/.test(title));
+  expect(await Promise.all(cases.map(([, patched]) => refusals(patched)))).toEqual([[], []]);
+});
