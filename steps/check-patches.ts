@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { withOwnDisk } from "../constructs/machine/own-patches";
 import type { PlacedPatches, Sample, Samples } from "../constructs/machine/samples";
 import { orFail } from "./answer";
 import { generation, type MachineConfigInput, patchTexts, validation } from "./machine-config";
@@ -75,11 +76,11 @@ interface Part {
   readonly place: string | undefined;
 }
 
-const partsOf = ({ lines, places }: PlacedPatches): readonly Part[] =>
+const partsOf = ({ lines, places }: PlacedPatches, sample: Sample): readonly Part[] =>
   lines
     .split("\n")
     .filter((text) => text !== "")
-    .map((text, i, all) => ({ text, place: places[i - (all.length - places.length)] }));
+    .map((text, i, all) => ({ text: withOwnDisk(text, sample), place: places[i - (all.length - places.length)] }));
 
 /** Reasons of talosctl for a node, each with the place of the patch that brings it about. */
 async function mistakesOf(samples: Samples, sample: Sample, secrets: string, directory: string) {
@@ -89,8 +90,8 @@ async function mistakesOf(samples: Samples, sample: Sample, secrets: string, dir
   };
   let parts: readonly Part[] = [
     ...(await patchTexts(input, { pin: pinnedByName })).map((text) => ({ text, place: undefined })),
-    ...partsOf(samples.roles[sample.machineType]),
-    ...partsOf(sample.patches),
+    ...partsOf(samples.roles[sample.machineType], sample),
+    ...partsOf(sample.patches, sample),
     ...samples.secretPatches.map((secretFile) => ({ secretFile, place: secretFile })),
   ];
   const mistakes: (readonly [place: string, reason: string])[] = [];

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Json } from "../constructs/config/json";
-import { type NodeFacts, ownPatches, rowsOf } from "../constructs/machine/own-patches";
+import { type NodeFacts, ownPatches, rowsOf, withOwnDisk } from "../constructs/machine/own-patches";
 import { orFail } from "./answer";
 import { needSecrets } from "./cluster/secrets";
 import { keep, workBeside } from "./files";
@@ -92,7 +92,10 @@ export async function patchTexts(
     ...[...ownPatches(input, input.kubernetesVersion), ...passwords(input), ...pinned].map((patch) =>
       JSON.stringify(patch),
     ),
-    ...`${input.rolePatches}\n${input.nodePatches}`.split("\n").filter((line) => line !== ""),
+    ...`${input.rolePatches}\n${input.nodePatches}`
+      .split("\n")
+      .filter((line) => line !== "")
+      .map((line) => withOwnDisk(line, input)),
     ...patches.map((patch) => JSON.stringify(patch)),
   ];
 }

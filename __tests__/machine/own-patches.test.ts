@@ -1,4 +1,4 @@
-import { type NodeFacts, ownPatches } from "../../constructs/machine/own-patches";
+import { type NodeFacts, ownPatches, withOwnDisk } from "../../constructs/machine/own-patches";
 
 const FACTS: NodeFacts = {
   ...{ machineType: "worker", endpoint: "demo.example.org", endpointAddresses: "", blocksMetadata: false },
@@ -109,4 +109,26 @@ test("images of Kubernetes have the version that is rendered, whatever registry 
     { machine: { kubelet: { image: "registry.example.org:5000/kubelet:v1.36.3" } } },
     { cluster: { apiServer: { image: "registry.example.org/kube-apiserver:v1.36.3" } } },
   ]);
+});
+
+describe("a patch for a data volume", () => {
+  const facts = { volumes: "data xfs 0123" } as Parameters<typeof withOwnDisk>[1];
+  const patched = (more: object) => JSON.stringify({ kind: "UserVolumeConfig", name: "data", ...more });
+
+  test("keeps the disk and the size, which Talos' merge would drop", () => {
+    expect(JSON.parse(withOwnDisk(patched({ provisioning: { maxSize: "1GiB" } }), facts))).toMatchObject({
+      provisioning: {
+        diskSelector: { match: expect.stringContaining("0123") as unknown },
+        minSize: "100MiB",
+        maxSize: "1GiB",
+      },
+    });
+  });
+
+  test.each([{ provisioning: { diskSelector: { match: "true" } } }, { name: "other" }, { $patch: "delete" }])(
+    "is unchanged with %j",
+    (more) => {
+      expect(withOwnDisk(patched(more), facts)).toBe(patched(more));
+    },
+  );
 });

@@ -1,4 +1,5 @@
 import type { Json } from "../config/json";
+import { isMapping, valueAt } from "../config/reader/key-path";
 
 /**
  * Facts about a node that the apply adds to the patches of the cluster file. Texts with several lines are tables, with
@@ -120,6 +121,18 @@ function dataVolume(name: string, filesystem: string, id: string): Json {
       `disk.serial.contains('${serial}') || disk.symlinks.exists(link, link.contains('${serial}') || link.contains('${id.replaceAll("-", "")}'))`,
     ),
   };
+}
+
+/** A patch for a data volume, with the disk and size that it leaves out: Talos' merge would replace both with nothing. */
+export function withOwnDisk(line: string, { volumes }: NodeFacts): string {
+  if (!line.includes('"UserVolumeConfig"')) return line;
+  const patch = JSON.parse(line) as Readonly<Record<string, Json>>;
+  const [name, filesystem = "", id = ""] = rowsOf(volumes).find(([one]) => one === patch["name"]) ?? [];
+  const written = patch["provisioning"] ?? {};
+  if (name === undefined || patch["kind"] !== "UserVolumeConfig" || line.includes('"$patch"')) return line;
+  if (!isMapping(written) || "diskSelector" in written) return line;
+  const own = valueAt(dataVolume(name, filesystem, id), ["provisioning"]) as object;
+  return JSON.stringify({ ...patch, provisioning: { ...own, ...written } });
 }
 
 /** The volume uses the complete disk, which Talos partitions only if it is empty. */

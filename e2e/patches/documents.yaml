@@ -320,13 +320,18 @@ a volume without a size:
 a volume that a later patch completes:
   worker:
     - { kind: UserVolumeConfig, name: data, provisioning: { diskSelector: { match: "!system_disk" } } }
-    - &size { kind: UserVolumeConfig, name: data, provisioning: { minSize: 1GiB } }
+    - &size {
+        kind: UserVolumeConfig,
+        name: data,
+        provisioning: { diskSelector: { match: "!system_disk" }, minSize: 1GiB },
+      }
   worker has: *size
 an option for a volume of the file:
   file:
     { workers: { general: { count: 2, flavor: m1.large, volumes: [{ name: data, sizeGiB: 10, filesystem: xfs }] } } }
   worker: &quota { kind: UserVolumeConfig, name: data, filesystem: { projectQuotaSupport: true } }
   worker has: *quota
+  worker holds: disk.serial.contains
 a duration in days:
   global: { kind: FilesystemTrimConfig, interval: 7d }
   invalid: 7d

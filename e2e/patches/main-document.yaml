@@ -161,7 +161,7 @@ a key of the kubelet that Talos reserves:
   then: {}
 RBAC of the Talos API turned off:
   global: { machine: { features: { rbac: false } } }
-  invalid: RBAC
+  refused: RBAC of the Talos API cannot be turned off
   then: {}
 a config that is not stored:
   global: { persist: false }

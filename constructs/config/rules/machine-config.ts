@@ -90,7 +90,7 @@ export const MACHINE_CONFIG: Places = {
       kubePrism: "patch-value",
       kubernetesTalosAPIAccess: "patch-value",
       nodeAddressSortAlgorithm: "patch",
-      rbac: "patch",
+      rbac: "patch-rbac",
       stableHostname: "patch",
     },
     udev: "patch",

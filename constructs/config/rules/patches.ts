@@ -154,6 +154,13 @@ const patchHostname = patchRule("patch-hostname", function* (document) {
   }
 });
 
+/** talosctl accepts the key, and Talos ignores it. */
+const patchRbac = patchRule("patch-rbac", function* (document) {
+  if (setAt(document, ["machine", "features", "rbac"]) === false) {
+    yield at(document, ["machine", "features", "rbac"], "RBAC of the Talos API cannot be turned off; remove it");
+  }
+});
+
 const patchKubeProxy = patchRule(
   "patch-kube-proxy",
   function* (document, { cni }) {
@@ -219,6 +226,7 @@ export const PATCH_RULES: readonly Rule[] = [
   patchDocument,
   patchMachineType,
   patchHostname,
+  patchRbac,
   patchKubeProxy,
   patchDirective,
 ];
