@@ -301,8 +301,6 @@ export const etcdCaWarnings = (config: Patched): readonly string[] =>
 const ownedIn = ({ cni }: Pick<ResolvedClusterConfig, "cni">): typeof OWNED_PLACES =>
   cni.kind === "none" ? OWNED_PLACES.filter(([path]) => !path.includes("cni")) : OWNED_PLACES;
 
-const NEEDED = ["cni", "kubernetes"] as const;
-
 const patchOwned = patchRule(
   "patch-owned",
   function* (document, config) {
@@ -312,7 +310,7 @@ const patchOwned = patchRule(
       if (!isPrefix(ETCD_CA, path) || !hasOwnEtcdCa(config)) yield at(document, path, owned);
     }
   },
-  NEEDED,
+  ["cni", "kubernetes"],
 );
 
 /** Documents that every node gets, for its name and the address of the API. */
@@ -341,7 +339,7 @@ const patchDeletesOwned = patchRule(
       }
     }
   },
-  NEEDED,
+  ["cni"],
 );
 
 /** Rules about keys that are not for patches. */

@@ -96,7 +96,7 @@ const whole = (replaces: string, key: string, isForControlPlanes = true): Form =
 
 /** Forms by the kind of their document. */
 export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
-  Object.entries({
+  Object.entries<Form>({
     DiscoveryIdentityConfig: {
       replaces: "cluster.id",
       keys: { clusterID: "cluster.id", clusterSecret: "cluster.secret" },
@@ -226,7 +226,7 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
         ]),
       ),
     },
-  } satisfies Record<string, Form>),
+  }),
 );
 
 /** A document in terms of the main one. */
