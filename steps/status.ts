@@ -1,3 +1,4 @@
+import { placeOfUrl } from "../constructs/config/place-of-url";
 import { type Answer, all, known, unknown, type Yes, YES } from "./answer";
 import { adviseBoot, hasBooted } from "./cluster/boot";
 import { Cluster, type ClusterInput } from "./cluster/cluster";
@@ -6,6 +7,8 @@ import { type Database, databaseOn, quotaIn } from "./cluster/etcd-database";
 import { isHealthy } from "./cluster/health";
 import type { KubernetesNode, KubernetesObject } from "./cluster/kubernetes";
 import { type ChangedNode, changedNodes } from "./cluster/lease";
+import { hiddenErrors, manifestErrors, notInstalled, whyMissing } from "./cluster/manifest-errors";
+import { addedManifests } from "./cluster/manifests";
 import { type ClusterNode, isControlPlane } from "./cluster/nodes";
 import { findBackup } from "./cluster/snapshot";
 import { messageOf } from "./operator";
@@ -46,6 +49,8 @@ export interface ClusterAnswers {
   readonly backup?: { readonly due?: string; readonly succeeded?: string } | null | undefined;
   /** Alarm of etcd; empty if it has none. */
   readonly alarm?: string | undefined;
+  /** Manifests that Talos cannot install, each with its reason and what to do; undefined if no control plane answers. */
+  readonly manifests?: Answer<readonly string[]> | undefined;
   readonly nodes: ReadonlyMap<string, NodeAnswers>;
   /** Services of all namespaces, if the input asks for them and the Kubernetes API answers. */
   readonly services?: Answer<readonly KubernetesObject[]> | undefined;
@@ -91,7 +96,9 @@ export async function askCluster(input: StatusInput): Promise<ClusterAnswers> {
     const etcd = member === undefined ? "missing" : member.isLearner ? "learner" : "voter";
     nodes.set(node.name, { ...nodes.get(node.name), etcd });
   }
+  const answering = cluster.controlPlanes.find(({ name }) => nodes.get(name)?.silence === undefined);
   return {
+    manifests: answering && (await manifestTroubles(cluster, answering)),
     kubernetes: seen.known ? undefined : reasonOf(seen.reason),
     changed: changed.known ? changed.value : [],
     backup: backup.known ? backup.value : undefined,
@@ -102,6 +109,18 @@ export async function askCluster(input: StatusInput): Promise<ClusterAnswers> {
         : undefined,
     nodes,
   };
+}
+
+async function manifestTroubles(cluster: Cluster, node: ClusterNode): Promise<Answer<readonly string[]>> {
+  const added = await addedManifests(cluster, node);
+  if (!added.known) return unknown(reasonOf(added.reason));
+  const errors = await manifestErrors(cluster, node);
+  if (!errors.known) return unknown(reasonOf(errors.reason));
+  const { missing } = added.value;
+  return known([
+    ...missing.map((name) => `the manifest ${placeOfUrl(name)} is not loaded: ${whyMissing(name, errors.value)}`),
+    ...hiddenErrors(errors.value, missing).flatMap(({ isCurrent, reason }) => (isCurrent ? notInstalled(reason) : [])),
+  ]);
 }
 
 /** Removes the gRPC prefix from a reason. */

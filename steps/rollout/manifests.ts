@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { placeOfUrl } from "../../constructs/config/place-of-url";
-import { type Answer, known, orFail, unknown } from "../answer";
+import { type Answer, type Check, isNo, known, no, orFail, unknown, YES } from "../answer";
 import {
   appliedNow,
   type AppliedManifests,
@@ -13,19 +13,16 @@ import {
 import { applyManifests } from "../cluster/apply-manifests";
 import { needCilium } from "../cluster/cilium";
 import type { Cluster } from "../cluster/cluster";
+import { hiddenErrors, manifestErrors, notInstalled, whyMissing } from "../cluster/manifest-errors";
 import { addedManifests, type AddedManifests, forcedManifests, forgetManifests, nameOf } from "../cluster/manifests";
 import type { ClusterNode } from "../cluster/nodes";
 import { keep } from "../files";
 import { complain, Failure, say } from "../operator";
-import { waitFor } from "../wait";
+import { clock, waitFor } from "../wait";
 import type { Rollout } from "./wanted";
 
 /** Time limit in seconds for an answer of Kubernetes, and for control planes to fetch their manifests. */
 const SECONDS = 120;
-
-const NOT_FETCHED = "control planes cannot fetch it. Correct manifests.extra, then apply again";
-const NOT_READ =
-  "control planes cannot read it; 'talosctl logs controller-runtime' says why. Correct it, then apply again";
 
 /** Record of a cluster of which nothing is known, so that every object is applied. */
 const NOTHING: AppliedManifests = { names: [], objects: {} };
@@ -87,22 +84,56 @@ async function settled(cluster: Cluster, nodes: readonly ClusterNode[]): Promise
  * Applies the manifests that differ from those applied last, since Talos only creates objects. Tries all of them before it fails, and
  * leaves those that are gone from the cluster file to their new owners.
  */
-export async function followManifests({ cluster, seconds }: Rollout): Promise<void> {
+export async function followManifests(rollout: Rollout): Promise<void> {
+  const { cluster } = rollout;
   const before = await needRecord(cluster);
   const now = orFail(
     await settled(cluster, cluster.controlPlanes),
     (reason) => `the control planes do not list their manifests: ${reason}. Apply again`,
   );
+  await applyChanges(rollout, before, now);
+  for (const node of cluster.controlPlanes.slice(0, 1)) {
+    const installs = await waitFor(SECONDS, "Talos to install the manifests", () => hasInstalled(cluster, node, now));
+    orFail(installs, (reason) =>
+      isNo(installs) ? notInstalled(reason) : `the log of ${node.name} cannot be read: ${reason}. Apply again`,
+    );
+  }
+}
+
+/** Seconds within which a new try of Talos has failed, if it fails. */
+const TRY_SECONDS = 10;
+
+async function hasInstalled(cluster: Cluster, node: ClusterNode, { missing }: AddedManifests): Promise<Check> {
+  for (let looks = 1; ; looks++) {
+    const errors = await manifestErrors(cluster, node);
+    if (!errors.known) return errors;
+    const hidden = hiddenErrors(errors.value, missing);
+    const reasons = hidden.flatMap(({ isCurrent, reason }) => (isCurrent ? reason : []));
+    if (reasons.length > 0) return no(reasons.slice(0, 5).join("; "));
+    if (hidden.length === 0 || looks === 2) return YES;
+    await clock.sleep(TRY_SECONDS);
+  }
+}
+
+async function applyChanges(
+  { cluster, seconds }: Rollout,
+  before: AppliedManifests,
+  now: AddedManifests,
+): Promise<void> {
   const wanted = appliedNow(now);
   if (isSame(before, wanted) && now.missing.length === 0 && forcedManifests().length === 0) return;
   const failures = new Map<string, string>();
+  const logs = await Promise.all(
+    (now.missing.length > 0 ? cluster.controlPlanes : []).map((node) => manifestErrors(cluster, node)),
+  );
+  const errors = logs.flatMap((log) => (log.known ? log.value : []));
   for (const name of now.missing) {
     // A URL that has stopped to answer since it was applied is no change of this apply.
-    if (before.names.includes(name)) {
+    if (before.names.includes(name) && URL.canParse(name)) {
       say(
         `warning: what ${placeOfUrl(name)} installs may be missing or outdated, since control planes cannot fetch it; see manifests.extra`,
       );
-    } else failures.set(name, URL.canParse(name) ? NOT_FETCHED : NOT_READ);
+    } else failures.set(name, whyMissing(name, errors));
   }
   const due = now.objects.filter((object) => !isApplied(before, object) || forcedManifests().includes(nameOf(object)));
   for (const [name, reason] of await applyManifests(cluster, due, before)) failures.set(name, reason);

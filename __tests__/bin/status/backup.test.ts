@@ -57,3 +57,12 @@ test("a rotation that holds the lock needs attention, with the command that fini
   const changed = [{ node: "all nodes", apply: "killed", hasFailed: false, isRotation: true }];
   expect(findingsOf({ changed })).toContainEqual(expect.stringMatching(/^attention: a rotation .*: npm run rotate$/));
 });
+
+test("a manifest that Talos cannot load needs attention, and no answer about manifests is said", () => {
+  expect(findingsOf({ manifests: { known: true, value: ["shop is not loaded"] } })).toEqual([
+    "attention: shop is not loaded",
+  ]);
+  expect(findingsOf({ manifests: { known: false, reason: "timeout" } })).toEqual([
+    "unknown: its manifests are not checked: timeout",
+  ]);
+});

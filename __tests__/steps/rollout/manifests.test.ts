@@ -135,7 +135,10 @@ describe("a cluster without a record of its manifests", () => {
   });
 
   test.each([
-    ["https://example.org/a.yaml", "cannot fetch it. Correct manifests.extra"],
+    [
+      "https://example.org/a.yaml",
+      "cannot fetch it; 'talosctl logs controller-runtime' says why. Correct manifests.extra",
+    ],
     ["shop", "cannot read it; 'talosctl logs controller-runtime' says why"],
   ])("does not count %s as applied, which Talos has never loaded", async (name, reason) => {
     cluster.urls = [name];
@@ -247,7 +250,7 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
     cluster.urls = [url];
     ship("v0.9.1");
     expect((await roll()).failure).toMatch(
-      /^example\.org\/v2\.yaml does not follow its manifest: control planes cannot fetch it\. Correct manifests\.extra/,
+      /^example\.org\/v2\.yaml does not follow its manifest: control planes cannot fetch it; .* says why\. Correct manifests\.extra/,
     );
     expect(running()[0]).toBe("example.org/metrics:v0.9.1");
     cluster.manifests[`99-${url}`] = [];

@@ -38,6 +38,9 @@ export function clusterFindings(sources: ClusterSources): Finding[] {
     found.push(finding("attention", `etcd has the alarm ${alarm} and refuses every change; ${way}`));
   }
   found.push(...apiFindings(sources), ...loadBalancerFindings(sources), ...backupFindings(sources));
+  const { manifests } = answers;
+  if (manifests?.known === true) found.push(...manifests.value.map((text) => finding("attention", text)));
+  if (manifests?.known === false) found.push(finding("unknown", `its manifests are not checked: ${manifests.reason}`));
   found.push(...planFindings(sources));
   if (answers.changed.some(({ isRotation }) => isRotation === true)) {
     const text =
