@@ -213,3 +213,13 @@ describe("what is uploaded is what was meant", () => {
     expect(made({ file: "talos.raw" })).not.toHaveProperty("provisioner");
   });
 });
+
+test("an image with the guest agent gets the property for its channel, and nothing else changes with that", () => {
+  const uploaded = made({ schematic });
+  expect(uploaded["properties"]).toMatchObject({ hw_qemu_guest_agent: "yes" });
+  expect(uploaded).toMatchObject({
+    name: "demo-talos-v1.13.9-amd64",
+    image_source_url: expect.stringContaining(GUEST_AGENT) as string,
+  });
+  expect(made({})["properties"]).not.toHaveProperty("hw_qemu_guest_agent");
+});

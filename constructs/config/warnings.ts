@@ -3,6 +3,7 @@ import { ALL_SECTIONS, type ResolvedClusterConfig, type StackSettings } from "./
 import { isWithin } from "./ip";
 import { formatPath } from "./reader/key-path";
 import { ipv6Warnings } from "./rules/ipv6";
+import { consoleWarnings } from "./rules/extensions";
 import { etcdCaWarnings } from "./rules/machine-config";
 import { gateWarnings, imageWarnings, initializationWarnings, rangeWarnings } from "./rules/patch-kubernetes";
 import { secretWarnings } from "./rules/patch-secrets";
@@ -18,6 +19,7 @@ export const configWarnings = (config: ResolvedClusterConfig): string[] => [
   ...gateWarnings(config),
   ...imageWarnings(config),
   ...rangeWarnings(config),
+  ...consoleWarnings(config),
   ...etcdCaWarnings(config),
   ...replacedSettings(config),
   ...initializationWarnings(config),

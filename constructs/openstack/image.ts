@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { DataOpenstackImagesImageV2 } from "@cdktf/provider-openstack/data-openstack-images-image-v2";
 import { ImagesImageV2 } from "@cdktf/provider-openstack/images-image-v2";
+import { GUEST_AGENT, GUEST_AGENT_PROPERTY } from "../config/guest-agent";
 import { type Schematic, schematicId, schematicYaml } from "../machine/schematic";
 import type { INodeImage } from "../contracts";
 import { escapeTemplate } from "../core/escape";
@@ -126,7 +127,16 @@ export class NodeImage extends Construct implements INodeImage {
       // a file from another source. So each download gets its own directory, whose name is known only in the apply.
       imageCachePath: `images/${image.imageName}/${Fn.formatdate("YYYYMMDDhhmmss", Fn.timestamp())}`,
     };
-    return this.addImage(image, props, source, registered, image.format === "qcow2" ? "qcow2" : "raw").id;
+    // Without it, the agent holds up the boot. The provider adds a property to an existing image in place.
+    const needed = image.schematic.extensions.includes(GUEST_AGENT) ? { [GUEST_AGENT_PROPERTY]: "yes" } : {};
+    const properties = { ...needed, ...image.properties };
+    return this.addImage(
+      { ...image, properties },
+      props,
+      source,
+      registered,
+      image.format === "qcow2" ? "qcow2" : "raw",
+    ).id;
   }
 
   private addRegistration(url: string, id: string, schematic: Schematic): Resource {

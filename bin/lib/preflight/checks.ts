@@ -8,6 +8,7 @@ import { factoryCheck } from "./factory";
 import { filesCheck } from "./files";
 import { flavorsCheck } from "./flavors";
 import { floatingIpCheck } from "./floating-ip";
+import { guestAgentCheck } from "./guest-agent";
 import { imagesCheck, uploadCheck } from "./images";
 import { keyPairCheck } from "./key-pair";
 import { leftoversCheck } from "./leftovers";
@@ -42,6 +43,7 @@ export const CLOUD_CHECKS: readonly CloudCheck[] = [
   octaviaCheck,
   cloudProviderCheck,
   imagesCheck,
+  guestAgentCheck,
   uploadCheck,
   keyPairCheck,
   designateCheck,

@@ -1,5 +1,6 @@
 import { ciliumValues } from "./cilium-values";
 import { IPV6_RULES } from "./ipv6";
+import { EXTENSION_RULES } from "./extensions";
 import { LOAD_BALANCER_RULES } from "./load-balancer";
 import { OWNED_RULES } from "./machine-config";
 import { NAME_RULES } from "./names";
@@ -34,6 +35,7 @@ export const RULES: readonly Rule[] = [
   ...PATCH_REACH_RULES,
   ciliumValues,
   ...SYSTEM_RULES,
+  ...EXTENSION_RULES,
 ];
 
 /** Rules for cluster files only, not for clusters composed in TypeScript. */

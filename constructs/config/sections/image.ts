@@ -224,6 +224,17 @@ const imageFile: ImageRule = {
   },
 };
 
+/**
+ * Arguments with which no node runs, by patterns of the list from that argument on. A leading "-" removes one of Talos' own.
+ * https://github.com/siderolabs/talos/blob/v1.14.1/internal/app/machined/pkg/runtime/v1alpha1/v1alpha1_sequencer.go
+ */
+const HARMFUL_ARGS: readonly (readonly [RegExp, string])[] = [
+  [/^-pti(=on)?( |$)(?!(.* )?pti=on( |$))/, "removes an argument without which Talos does not boot"],
+  [/^-slab_nomerge=?( |$)(?!(.* )?slab_nomerge\b)/, "removes an argument without which Talos does not boot"],
+  [/^talos\.experimental\.wipe=\S/, "would wipe the node's disk at every boot"],
+  [/^talos\.halt_if_installed=(1|t|true)( |$)/i, "would halt every node, since an image counts as installed"],
+];
+
 const imageSchematic: ImageRule = {
   id: "image-schematic",
   *check(_, image) {
@@ -237,6 +248,8 @@ const imageSchematic: ImageRule = {
       if (/^-?talos\.(platform|config)\b/.test(arg)) {
         yield { path, message: `${arg} would override the OpenStack platform and the user data; remove it` };
       }
+      const harm = HARMFUL_ARGS.find(([pattern]) => pattern.test(kernelArgs.slice(i).join(" ")))?.[1];
+      if (harm !== undefined) yield { path, message: `${arg} ${harm}; remove it` };
     }
   },
 };

@@ -1,0 +1,38 @@
+import { attention, useGround, well } from "./support";
+
+const ground = useGround();
+const ID = "5f1c0000-0000-4000-8000-000000000000";
+const SCHEMATIC = "ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515";
+const talos = { installer: `factory.talos.dev/openstack-installer/${SCHEMATIC}` };
+
+function publish(properties: object = {}): void {
+  const image = { id: ID, name: "talos", status: "active", ...properties };
+  ground.cloud.answers.set("/image/v2/images", { images: [image] }).set(`/image/v2/images/${ID}`, image);
+}
+
+describe.each([{ name: "talos" }, { id: ID }])("the existing image %j", (image) => {
+  const lacks = attention("lacks hw_qemu_guest_agent", `openstack image set --property hw_qemu_guest_agent=yes ${ID}`);
+
+  test("needs the property if the installer has the agent", async () => {
+    publish();
+    expect(await ground.check("guest agent", { image, talos })).toEqual(lacks);
+    publish({ hw_qemu_guest_agent: "True" });
+    expect(await ground.check("guest agent", { image, talos })).toEqual(well("no image lacks hw_qemu_guest_agent"));
+  });
+
+  test("needs it if its own texts name the agent", async () => {
+    publish({ description: "with siderolabs/qemu-guest-agent", hw_qemu_guest_agent: "no" });
+    expect(await ground.check("guest agent", { image })).toEqual(lacks);
+  });
+
+  test("is otherwise accepted without it, and named", async () => {
+    publish();
+    expect(await ground.check("guest agent", { image })).toEqual(
+      well("talos: without hw_qemu_guest_agent, which is right unless siderolabs/qemu-guest-agent is built in"),
+    );
+  });
+});
+
+test("an image that the apply uploads is not looked up", async () => {
+  expect(await ground.check("guest agent")).toBeUndefined();
+});

@@ -1,0 +1,77 @@
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { configWarnings } from "../../../constructs/config/warnings";
+import { parseFile } from "../../../constructs/load";
+import { good } from "../good";
+
+const general = { count: 2, flavor: "m1.large" };
+const parse = (changes: Partial<ClusterFile>) => () => parseFile({ ...good, workers: { general }, ...changes });
+const having = (name: string) => ({ schematic: { extensions: [`siderolabs/${name}`] } });
+const configOf = (name: string, rest: object = { environment: ["A=b"] }) => ({
+  ...{ apiVersion: "v1alpha1", kind: "ExtensionServiceConfig", name },
+  ...rest,
+});
+
+describe.each(["tailscale", "lldpd", "nut-client"])("%s, which waits for its config", (name) => {
+  const image = having(name);
+
+  test("is refused without it, and accepted with it", () => {
+    expect(parse({ image })).toThrow(`siderolabs/${name} waits for its config in the pool control-plane`);
+    expect(parse({ image, patches: { global: [configOf(name)] } })).not.toThrow();
+  });
+
+  test("needs it on every node", () => {
+    expect(parse({ image, patches: { controlPlane: [configOf(name)] } })).toThrow("in the pool general");
+    const nodes = { "demo-general-1": [configOf(name, { $patch: "delete" })] };
+    expect(parse({ image, patches: { global: [configOf(name)], nodes } })).toThrow("in the pool general");
+  });
+
+  test("needs it only in the pool that has the extension", () => {
+    expect(parse({ workers: { general, edge: { ...general, image, patches: [configOf(name)] } } })).not.toThrow();
+  });
+
+  test("may have it in a secret patch, which only the apply reads", () => {
+    expect(parse({ image, patches: { secret: ["token.yaml"] } })).not.toThrow();
+  });
+});
+
+test("an extension whose config is optional is accepted without one", () => {
+  expect(parse({ image: having("multipath-tools") })).not.toThrow();
+});
+
+test("the guest agent is refused where a property turns its channel off, also one that a pool inherits", () => {
+  const agent = having("qemu-guest-agent");
+  const image = { properties: { hw_qemu_guest_agent: "no" } };
+  expect(parse({ image, workers: { general: { ...general, image: agent } } })).toThrow(
+    /workers\.general\.image: .* hw_qemu_guest_agent: "no" turns off/,
+  );
+  expect(parse({ image: { ...agent, properties: { hw_qemu_guest_agent: "True" } } })).not.toThrow();
+});
+
+const withArgs = (kernelArgs: readonly string[]) => parse({ image: { schematic: { kernelArgs: [...kernelArgs] } } });
+
+test.each(["-pti", "-pti=on", "-slab_nomerge", "talos.experimental.wipe=system", "talos.halt_if_installed=1"])(
+  "the kernel argument %s, with which no node runs, is refused",
+  (arg) => {
+    expect(withArgs(["quiet", arg, "nosmt"])).toThrow(`kernelArgs[1]: ${arg} `);
+  },
+);
+
+test.each([[["pti=off"]], [["-pti", "pti=on"]], [["-selinux"]], [["talos.halt_if_installed=0"]]])(
+  "the kernel arguments %j are accepted",
+  (args) => {
+    expect(withArgs(args)).not.toThrow();
+  },
+);
+
+test.each([
+  [["console=ttyS1"], 1],
+  [["console=tty0"], 1],
+  [["-console"], 1],
+  [["console=ttyS1", "console=ttyS0,115200n8"], 0],
+  [["-console=tty1"], 0],
+  [["consoleblank=5"], 0],
+])("the kernel arguments %j get %i warnings that Nova's console log is empty", (args, count) => {
+  expect(configWarnings(withArgs(args)().config)).toEqual(
+    Array(count).fill(expect.stringMatching(/^image: .* has nothing of Talos; add console=ttyS0 after it$/)),
+  );
+});
