@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Json } from "../constructs/config/json";
-import { type NodeFacts, ownPatches, rowsOf, withOwnDisk } from "../constructs/machine/own-patches";
+import { type NodeFacts, ownPatches, rowsOf, withEncryptedEtcd, withOwnDisk } from "../constructs/machine/own-patches";
 import { orFail } from "./answer";
 import { needSecrets } from "./cluster/secrets";
 import { keep, workBeside } from "./files";
@@ -69,7 +69,7 @@ export async function render(input: MachineConfigInput, options: RenderOptions =
   const directory = join(workBeside(secrets), `patches-${node}`);
   const made = await ask(generation(input, texts, secretFiles, directory));
   rmSync(directory, { recursive: true });
-  return orFail(made, (reason) => {
+  const config = orFail(made, (reason) => {
     const cannot = `talosctl cannot render the machine config of ${node}`;
     if (reason.includes("BlackholeRouteConfig")) {
       return `${cannot}: it is older than 1.13; install the version in talos.version`;
@@ -79,6 +79,7 @@ export async function render(input: MachineConfigInput, options: RenderOptions =
       ? `${cannot}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
       : `${cannot}: ${reason}; check the patches of this node`;
   });
+  return withEncryptedEtcd(config, input);
 }
 
 /** All patches of a node but the secret ones, in order, as JSON. */

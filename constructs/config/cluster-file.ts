@@ -336,7 +336,7 @@ export interface TalosSection {
    */
   readonly certificateNames?: readonly string[];
   /**
-   * Encrypt root disks with a key derived from the server's ID. Running nodes get it with their next server.
+   * Encrypt root disks and controlPlane.etcdVolume with a key derived from the server's ID. Running nodes get it with their next server.
    *
    * @default false
    */

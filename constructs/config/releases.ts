@@ -40,6 +40,8 @@ const UPGRADE_NOTES: readonly UpgradeNotes[] = [
       "etcd serves /metrics and /health on port 2383 instead of 2379",
       "etcd and the Kubernetes API accept only clients with TLS 1.3",
       "pods find the cluster's name at the load balancer's address inside the network, as nodes do",
+      "the default time server is asked by NTS: nodes must reach TCP port 4460 too, or they start neither etcd nor the kubelet; talos.timeServers turns NTS off",
+      "the domain of Neutron's DHCP becomes a search domain of nodes and pods; a ResolverConfig with searchDomains: { domains: [] } takes it out",
       "with the last control plane, etcd becomes 3.7; to go back after that, first run talosctl etcd downgrade enable 3.6",
     ],
   },

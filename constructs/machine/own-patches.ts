@@ -1,5 +1,7 @@
+import { parse, stringify } from "yaml";
 import type { Json } from "../config/json";
 import { isMapping, valueAt } from "../config/reader/key-path";
+import { within } from "./differences";
 
 /**
  * Facts about a node that the apply adds to the patches of the cluster file. Texts with several lines are tables, with
@@ -23,6 +25,8 @@ export interface NodeFacts {
   readonly encryptsDisks: boolean;
   /** Size in GiB of the separate volume for etcd; empty without one. */
   readonly etcdVolume: string;
+  /** True for a running node whose volume for etcd is not encrypted: Talos encrypts only empty volumes. */
+  readonly keepsEtcdPlain?: boolean;
   /** Data volumes that Talos formats and mounts: name, filesystem and ID in Cinder. */
   readonly volumes: string;
   /** Kubernetes images other than Talos' defaults: key in the machine config, image without a tag. */
@@ -93,6 +97,23 @@ const interfacePatch = (hardwareAddr: string, settings: Readonly<Record<string, 
 
 const BY_NODE_ID: Json = { provider: "luks2", keys: [{ slot: 0, nodeID: {} }] };
 const ENCRYPTION: Json = { machine: { systemDiskEncryption: { state: BY_NODE_ID, ephemeral: BY_NODE_ID } } };
+
+/**
+ * A rendered config in which the volume for etcd, which has all Secrets, is encrypted like the root disk, unless a patch
+ * encrypts it. This is no patch, since Talos would append that patch's keys, and refuse two in one slot.
+ */
+export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
+  if (!facts.encryptsDisks || facts.etcdVolume === "" || facts.keepsEtcdPlain === true) return config;
+  const encrypt = (text: string) => {
+    const [kind, name, encryption] = ["kind", "name", "encryption"].map((key) => within(parse(text), key));
+    const isPlain = kind === "VolumeConfig" && name === "ETCD" && encryption === undefined;
+    return isPlain ? `${text.trimEnd()}\n${stringify({ encryption: BY_NODE_ID })}` : text;
+  };
+  return config
+    .split(/^(?=---$)/m)
+    .map(encrypt)
+    .join("");
+}
 
 /**
  * Nova creates this volume with the server, so only its size is known. With an encrypted volume type the guest sees

@@ -31,9 +31,14 @@ export class Talos {
     this.#options = ["--talosconfig", talosconfig, "--endpoints", endpoints.join(",")];
   }
 
-  public async call(address: string, args: readonly string[], seconds = this.#seconds): Promise<Answer<string>> {
+  public async call(
+    address: string,
+    args: readonly string[],
+    seconds = this.#seconds,
+    wholeReason = false,
+  ): Promise<Answer<string>> {
     await this.#renew?.();
-    return await ask(this.callOf(address, args, seconds));
+    return await ask({ ...this.callOf(address, args, seconds), wholeReason });
   }
 
   /** Arguments of a call, for callers that need its complete output. */

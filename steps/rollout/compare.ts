@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { differences, ofNewNodes } from "../../constructs/machine/differences";
 import { rowsOf } from "../../constructs/machine/own-patches";
+import { volumesIn } from "../../constructs/machine/volume-layout";
 import { type Answer, known, orFail, unknown } from "../answer";
 import { keepCilium } from "../cluster/cilium";
 import type { Cluster } from "../cluster/cluster";
@@ -16,7 +17,7 @@ import { programs } from "../program";
 import { listed, waitFor } from "../wait";
 import { waitsForBoot } from "./at-boot";
 import { checkDisks, type Disks, disksOf, existingVolumes } from "./disks";
-import { checkInstaller, installerFor, isWanted, type Release, releaseOf } from "./release";
+import { checkInstaller, checkUpgrader, installerFor, isWanted, type Release, releaseOf } from "./release";
 import type { Rollout, WantedNode } from "./wanted";
 import { isUnmounting, unmounted } from "./without-volumes";
 
@@ -125,6 +126,7 @@ async function checkedInstaller(
   checkStep({ who: name, what: "Talos", key: "talos.version", lowest: version, highest, wanted: target });
   const installer = installerFor(wanted, release);
   checkInstaller(name, installer, wanted, release);
+  await checkUpgrader(name);
   if (!hasOldKubernetes) return installer;
   const advice =
     minor(newest) > minor(version)
@@ -160,10 +162,15 @@ export async function wantedConfig(
 }
 
 /** Keys of the file for the disks of a running node, which keep the layout of its first boot. */
-function diskSettings(wanted: WantedNode, now: Now): Pick<WantedNode, "encryptsDisks" | "etcdVolume"> {
+function diskSettings(
+  wanted: WantedNode,
+  now: Now,
+): Pick<WantedNode, "encryptsDisks" | "etcdVolume" | "keepsEtcdPlain"> {
   const volumes = existingVolumes(now);
   const isEncrypted = ["STATE", "EPHEMERAL"].some((id) => volumes.get(id)?.isEncrypted !== false);
+  const etcd = volumes.get("ETCD") ?? volumesIn(now.config).get("ETCD");
   return {
+    keepsEtcdPlain: etcd?.type === "partition" && !etcd.isEncrypted,
     encryptsDisks: wanted.encryptsDisks && isEncrypted,
     etcdVolume: volumes.get("ETCD")?.type === "directory" ? "" : wanted.etcdVolume,
   };
@@ -171,9 +178,10 @@ function diskSettings(wanted: WantedNode, now: Now): Pick<WantedNode, "encryptsD
 
 /** Keys of the file that only the node's next server gets. */
 export function keptOf(wanted: WantedNode, now: Now): readonly string[] {
-  const { encryptsDisks, etcdVolume } = diskSettings(wanted, now);
+  const { encryptsDisks, etcdVolume, keepsEtcdPlain } = diskSettings(wanted, now);
+  const isPlain = !encryptsDisks || (etcdVolume !== "" && keepsEtcdPlain === true);
   return [
-    ...(encryptsDisks === wanted.encryptsDisks ? [] : ["talos.diskEncryption"]),
+    ...(wanted.encryptsDisks && isPlain ? ["talos.diskEncryption"] : []),
     ...(etcdVolume === wanted.etcdVolume ? [] : ["controlPlane.etcdVolume"]),
   ];
 }

@@ -9,7 +9,7 @@ import { checkStep, minor } from "../cluster/versions";
 import { Failure, say } from "../operator";
 import { ask, programs } from "../program";
 import { waitFor } from "../wait";
-import { releaseOf } from "./release";
+import { clientVersion, releaseOf } from "./release";
 import type { Rollout } from "./wanted";
 
 /**
@@ -60,11 +60,7 @@ async function checkClient(
   { name, address }: ClusterNode,
   talos: string,
 ): Promise<void> {
-  const asked = orFail(
-    await ask({ program: "talosctl", args: ["version", "--client"], seconds: 10 }),
-    (reason) => `talosctl does not report its version: ${reason}. Apply again`,
-  );
-  const client = /\bv\d+\.\d+\.\d+\S*/.exec(asked)?.[0];
+  const client = await clientVersion();
   const runs = orFail(
     await waitFor(seconds, `the Talos API of ${name}`, () => releaseOf(cluster, address)),
     (reason) => `${name} does not report its version of Talos: ${reason}. Apply again`,

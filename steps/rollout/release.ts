@@ -1,6 +1,7 @@
-import { type Answer, known, unknown } from "../answer";
+import { type Answer, known, orFail, unknown } from "../answer";
 import type { Cluster } from "../cluster/cluster";
 import { Failure } from "../operator";
+import { ask } from "../program";
 
 /** Version of Talos and, for an image of Image Factory, the ID of its schematic. */
 export interface Release {
@@ -31,6 +32,24 @@ export async function releaseOf({ talos }: Cluster, address: string): Promise<An
   const schematic = [...extensions.value.values()].find(({ metadata }) => metadata.name === "schematic");
   if (runs.value.version === "") return unknown(`${address} does not report its version of Talos`);
   return known({ version: runs.value.version, schematic: schematic?.metadata.version ?? "" });
+}
+
+/** Version of talosctl on this machine; undefined for a build without one. */
+export async function clientVersion(): Promise<string | undefined> {
+  const asked = orFail(
+    await ask({ program: "talosctl", args: ["version", "--client"], seconds: 10 }),
+    (reason) => `talosctl does not report its version: ${reason}. Apply again`,
+  );
+  return /\bv\d+\.\d+\.\d+\S*/.exec(asked)?.[0];
+}
+
+/** Fails for a talosctl without `upgrade --no-reboot`, which came with v1.13.7. */
+export async function checkUpgrader(node: string): Promise<void> {
+  const client = (await clientVersion()) ?? "";
+  if (!/^v1\.(\d\.|1[0-2]\.|13\.[0-6]\b)/.test(client)) return;
+  throw new Failure(
+    `talosctl on this machine is ${client}, which cannot upgrade Talos on ${node} without rebooting it at once: install talosctl v1.13.7 or newer, then apply again. The node is not touched`,
+  );
 }
 
 /** True if a node already has the wanted release. */

@@ -1,4 +1,4 @@
-import { type Answer, type Check, isNo, known, no, orFail, type Yes, YES } from "../answer";
+import { type Answer, type Check, isNo, known, no, orFail, unknown, type Yes, YES } from "../answer";
 import type { Cluster } from "../cluster/cluster";
 import { movePods, uncordon } from "../cluster/drain";
 import { staysHealthy } from "../cluster/health";
@@ -104,8 +104,9 @@ async function install(
   const noted = await note(BEGUN);
   if (!noted.known) return noted;
   const options = ["--no-reboot", "--drain=false", "--wait=false", "--progress", "plain"];
-  const done = await talos.call(address, ["upgrade", "--image", installer, ...options], 900);
-  if (!done.known) return done;
+  const done = await talos.call(address, ["upgrade", "--image", installer, ...options], 900, true);
+  // talosctl prints lines of its own after the installer's reason.
+  if (!done.known) return unknown(done.reason.replace(/^.+(.{500})$/, "… $1"));
   const ended = await note(installer);
   if (!ended.known) say(`${name} cannot be annotated: ${ended.reason}`);
   return YES;

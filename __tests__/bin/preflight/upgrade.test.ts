@@ -1,4 +1,5 @@
 import type { CheckContext } from "../../../bin/lib/preflight/check";
+import { tools, toolsCheck } from "../../../bin/lib/preflight/machine";
 import { upgradeCheck } from "../../../bin/lib/preflight/upgrade";
 import { fileWith } from "../../support/synth";
 
@@ -21,4 +22,21 @@ test("a new cluster, one that has these versions, and one that is to keep its ow
   expect(await said(NEW, undefined, [])).toBeUndefined();
   expect(await said(NEW, { "demo-general-0": "Talos v1.14.1, Kubernetes v1.37.0" })).toBeUndefined();
   expect(await said({})).toBeUndefined();
+});
+
+test("talosctl before 1.13.7 needs attention only where running nodes get another Talos", async () => {
+  const run = jest
+    .spyOn(tools, "run")
+    .mockImplementation(({ command }) =>
+      Promise.resolve({ stdout: command === "talosctl" ? "Tag: v1.13.6" : "", stderr: "" }),
+    );
+  const ask = (version: string, resources = [SERVER]) => {
+    const state = { resources, outputs: { rollout: { value: { "demo-general-0": "Talos v1.13.5" } } } };
+    return toolsCheck.ask({ ...fileWith({ talos: { version } }), state, stack: {} } as unknown as CheckContext);
+  };
+  expect(await ask("v1.13.6")).toMatchObject([{ text: "talosctl has version 1.13.6, but must be >=1.13.7" }]);
+  expect([await ask("v1.13.5"), await ask("v1.13.6", [])]).toEqual(
+    Array(2).fill(expect.stringMatching(/^tofu, talosctl/)),
+  );
+  run.mockRestore();
 });

@@ -1,7 +1,10 @@
 import { stringify } from "yaml";
+import { volumesIn } from "../../../constructs/machine/volume-layout";
+import { render } from "../../../steps/machine-config";
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { type RolloutChanges, runRollout } from "../../support/rollout";
+import { WANTED } from "../../support/wanted";
 
 let cluster: FakeCluster;
 beforeEach(() => {
@@ -165,5 +168,57 @@ describe("a volume that loses its filesystem", () => {
   test("stays mounted without talos.allowReboots", async () => {
     expect((await change(data(), "")).failure).toMatch(/would reboot .*\(unmounting the volume data\)/);
     expect(cluster.changes).toEqual([]);
+  });
+});
+
+describe("talos.diskEncryption with a volume for etcd", () => {
+  const wanted = { encryptsDisks: true, etcdVolume: "20" };
+  const plain = legacy + system("ETCD", OWN);
+  const encrypted = (key: object) => legacy + system("ETCD", { ...OWN, ...luks(key) });
+  const SYSCTL = inMachine("sysctls", { a: "1" });
+  const etcdKeys = (config: string) =>
+    volumesIn(config)
+      .get("ETCD")
+      ?.keys.map(({ kind }) => kind);
+  const renderNew = async (rendered: string, facts = wanted) => {
+    cluster.rendered = CONFIG + rendered;
+    let config = "";
+    await cluster.operator.run(async () => {
+      config = await render({ ...WANTED, node: "cp-0", machineType: "controlplane", ...facts });
+    });
+    return config;
+  };
+
+  test("encrypts it on a new node, and no other volume", async () => {
+    expect(await renderNew(plain + data())).toBe(CONFIG + encrypted(BY_ID) + data());
+  });
+
+  test("leaves it to a patch that has keys for it", async () => {
+    expect(etcdKeys(await renderNew(encrypted(typed(0))))).toEqual(["static"]);
+  });
+
+  test("is needed for that", async () => {
+    expect(etcdKeys(await renderNew(plain, { ...wanted, encryptsDisks: false }))).toEqual([]);
+  });
+
+  test.each([
+    ["in use", {}],
+    ["missing", { phase: "missing" }],
+  ])("leaves a running node its plain volume (%s), without a refusal or a reboot", async (_, status) => {
+    onDisk("ETCD", status);
+    const { failure, said } = await change(plain, SYSCTL + plain, { wanted });
+    expect([failure, cluster.node("w-0").config, cluster.node("w-0").boots]).toEqual([
+      undefined,
+      CONFIG + SYSCTL + plain,
+      0,
+    ]);
+    expect(said).toContain("it gets talos.diskEncryption when you replace it");
+  });
+
+  test("keeps it encrypted on a node that was born so", async () => {
+    onDisk("ETCD", opened("nodeID"));
+    const { failure, said } = await change(encrypted(BY_ID), SYSCTL + plain, { wanted });
+    expect([failure, cluster.node("w-0").config]).toEqual([undefined, CONFIG + SYSCTL + encrypted(BY_ID)]);
+    expect(said).not.toContain("keeps the disk");
   });
 });

@@ -269,3 +269,31 @@ describe("an apply that was killed is finished", () => {
     expect([done(), worker().boots]).toEqual([FINISHED, 0]);
   });
 });
+
+test("an installation that fails says the installer's reason, which talosctl prints before its own lines", async () => {
+  const lines = [
+    ...Array<string>(200).fill("10.0.0.20: copying the boot assets"),
+    "failed to install bootloader: write /boot/B/initramfs.xz: no space left on device",
+    "10.0.0.20: upgrade failed with exit code 1",
+    "error during upgrade: node 10.0.0.20: upgrade failed with exit code 1",
+  ];
+  cluster.answers.push([" upgrade ", refusal(lines.join("\n"))]);
+  const { failure = "" } = await apply();
+  expect(failure).toMatch(/^w-0 cannot install \S+ … .* no space left on device .* exit code 1\. It keeps/);
+  expect(failure.length).toBeLessThan(800);
+});
+
+test.each([
+  ["v1.12.11", false],
+  ["v1.13.0", false],
+  ["v1.13.6", false],
+  ["v1.13.7", true],
+  ["v1.13.10", true],
+  ["v1.14.0", true],
+])("talosctl %s upgrades Talos: %s; otherwise no node is drained for it", async (client, works) => {
+  cluster.answers.push([" version --client", `Client:\n\tTag:         ${client}\n`]);
+  const { failure } = await apply();
+  expect([failure, cluster.changes.length > 0]).toEqual(
+    works ? [undefined, true] : [expect.stringContaining("install talosctl v1.13.7 or newer"), false],
+  );
+});

@@ -6,6 +6,7 @@ import { type Trouble, verdict } from "../cluster/trouble";
 import { notInstalled, run } from "../io/process";
 import { outputDirectory } from "../../../steps/output-directory";
 import type { CheckContext, Check } from "./check";
+import { upgradesTalos } from "./upgrade";
 import { literal, ofType } from "./wanted";
 
 /** A program that an apply runs on this machine. */
@@ -30,8 +31,11 @@ const TOOLS: readonly Tool[] = [
     command: "talosctl",
     args: ["version", "--client"],
     // talosctl supports older nodes, but not the features of newer ones.
-    versions: ({ config: { talos } }) =>
-      `>=${parse(talos.version)?.major ?? 1}.${parse(talos.version)?.minor ?? 0}.0-0`,
+    versions: (context) => {
+      const { major = 1, minor = 0 } = parse(context.config.talos.version) ?? {};
+      // The first one with `upgrade --no-reboot`.
+      return minor <= 13 && upgradesTalos(context) ? ">=1.13.7" : `>=${major}.${minor}.0-0`;
+    },
     install: "https://docs.siderolabs.com/talos/latest/getting-started/talosctl",
   },
   { command: "kubectl", args: ["version", "--client"], install: "https://kubernetes.io/docs/tasks/tools/" },

@@ -10,11 +10,22 @@ function versionIn(rollout: Json, what: "Talos" | "Kubernetes"): string {
   return version ?? DEFAULT_VERSIONS[what === "Talos" ? "talos" : "kubernetes"];
 }
 
+/** The output `rollout` of the last apply; undefined for a cluster without servers. */
+function lastRollout(state: CheckContext["state"]): Json | undefined {
+  if (state === undefined || "reason" in state) return undefined;
+  const runs = state.resources.some(({ type, mode }) => type === "openstack_compute_instance_v2" && mode === "managed");
+  return runs ? (state.outputs?.["rollout"]?.value ?? {}) : undefined;
+}
+
+/** True if the next apply gives running nodes another version of Talos. */
+export function upgradesTalos({ state, config: { talos } }: Pick<CheckContext, "state" | "config">): boolean {
+  const rollout = lastRollout(state);
+  return rollout !== undefined && talos.upgradeTo !== undefined && talos.upgradeTo !== versionIn(rollout, "Talos");
+}
+
 function notesFor({ state, config: { talos, kubernetes } }: Pick<CheckContext, "state" | "config">): readonly string[] {
-  if (state === undefined || "reason" in state) return [];
-  if (!state.resources.some(({ type, mode }) => type === "openstack_compute_instance_v2" && mode === "managed"))
-    return [];
-  const rollout = state.outputs?.["rollout"]?.value ?? {};
+  const rollout = lastRollout(state);
+  if (rollout === undefined) return [];
   const notes = (what: "Talos" | "Kubernetes", { upgradeTo }: { readonly upgradeTo: string | undefined }) =>
     upgradeTo === undefined ? [] : upgradeNotes(what, versionIn(rollout, what), upgradeTo);
   return [...notes("Talos", talos), ...notes("Kubernetes", kubernetes)];

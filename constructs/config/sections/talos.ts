@@ -73,7 +73,7 @@ const schema = z
     }),
     diskEncryption: z.boolean().default(false).meta({
       description:
-        "Encrypt root disks with a key derived from the server's ID. Running nodes get it with their next server.",
+        "Encrypt root disks and controlPlane.etcdVolume with a key derived from the server's ID. Running nodes get it with their next server.",
     }),
     allowReboots: z.boolean().default(false).meta({
       description:
