@@ -1,7 +1,7 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { NodesReady, type NodesReadyProps, zoneRow } from "../../constructs/talos/nodes-ready";
 import { clusterApi, node } from "../support/api";
-import { inputOf, nameOf, only, synth } from "../support/synth";
+import { fileWith, inputOf, nameOf, only, synth, synthCluster } from "../support/synth";
 
 const json = (changes: Partial<NodesReadyProps> = {}) =>
   synth((stack) => {
@@ -45,4 +45,10 @@ test("tells the zones of nodes, and runs once for those that have no label of it
 
 test("comes after the bootstrap", () => {
   expect(nodesReady()["depends_on"]).toEqual([`null_resource.${nameOf(json(), "null_resource", "bootstrap")}`]);
+});
+
+test("waits for the end of each boot by itself, but leaves that to the rollout of a cluster, which may repair one", () => {
+  expect(inputOf(nodesReady(), "nodes-ready").rolloutFollows).toBe(false);
+  const ofCluster = only(synthCluster(fileWith()), "null_resource", "nodes_ready");
+  expect(inputOf(ofCluster, "nodes-ready").rolloutFollows).toBe(true);
 });
