@@ -1,7 +1,6 @@
 import { parse, stringify } from "yaml";
 import type { Json } from "../config/json";
 import { isMapping, valueAt } from "../config/reader/key-path";
-import { within } from "./differences";
 
 /**
  * Facts about a node that the apply adds to the patches of the cluster file. Texts with several lines are tables, with
@@ -105,7 +104,7 @@ const ENCRYPTION: Json = { machine: { systemDiskEncryption: { state: BY_NODE_ID,
 export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
   if (!facts.encryptsDisks || facts.etcdVolume === "" || facts.keepsEtcdPlain === true) return config;
   const encrypt = (text: string) => {
-    const [kind, name, encryption] = ["kind", "name", "encryption"].map((key) => within(parse(text), key));
+    const { kind, name, encryption } = (parse(text) ?? {}) as Readonly<Record<string, unknown>>;
     const isPlain = kind === "VolumeConfig" && name === "ETCD" && encryption === undefined;
     return isPlain ? `${text.trimEnd()}\n${stringify({ encryption: BY_NODE_ID })}` : text;
   };

@@ -128,8 +128,8 @@ export class NodeImage extends Construct implements INodeImage {
       imageCachePath: `images/${image.imageName}/${Fn.formatdate("YYYYMMDDhhmmss", Fn.timestamp())}`,
     };
     // Without it, the agent holds up the boot. The provider adds a property to an existing image in place.
-    const needed = image.schematic.extensions.includes(GUEST_AGENT) ? { [GUEST_AGENT_PROPERTY]: "yes" } : {};
-    const properties = { ...needed, ...image.properties };
+    const hasAgent = image.schematic.extensions.includes(GUEST_AGENT);
+    const properties = hasAgent ? { [GUEST_AGENT_PROPERTY]: "yes", ...image.properties } : image.properties;
     return this.addImage(
       { ...image, properties },
       props,

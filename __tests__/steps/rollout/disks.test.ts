@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
 import { volumesIn } from "../../../constructs/machine/volume-layout";
 import { render } from "../../../steps/machine-config";
+import type { WantedNode } from "../../../steps/rollout/wanted";
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { type RolloutChanges, runRollout } from "../../support/rollout";
@@ -184,7 +185,7 @@ describe("talos.diskEncryption with a volume for etcd", () => {
     cluster.rendered = CONFIG + rendered;
     let config = "";
     await cluster.operator.run(async () => {
-      config = await render({ ...WANTED, node: "cp-0", machineType: "controlplane", ...facts });
+      config = await render({ ...WANTED, node: "cp-0", machineType: "controlplane", ...facts } as WantedNode);
     });
     return config;
   };

@@ -14,7 +14,7 @@ const imagePath = (pool: ResolvedPool): KeyPath =>
 
 const extensionNeeds = rule({
   id: "extension-needs",
-  needs: ["image", "controlPlane", "workers", "patches"],
+  needs: ["name", "image", "controlPlane", "workers", "patches"],
   *check(config) {
     const told = new Set<string>();
     for (const pool of allPools(config)) {
