@@ -9,7 +9,7 @@ import { gateWarnings, imageWarnings, initializationWarnings, rangeWarnings } fr
 import { secretWarnings } from "./rules/patch-secrets";
 import { accessOfPods } from "./rules/patch-values";
 import { nobodyProxies } from "./rules/patches";
-import { replacedSettings } from "./rules/said-twice";
+import { replacedSettings, withoutEtcdDisk } from "./rules/said-twice";
 import { versionWarnings } from "./rules/versions";
 
 /** Warnings about valid settings of a cluster that are probably mistakes, each with a remedy. */
@@ -22,6 +22,7 @@ export const configWarnings = (config: ResolvedClusterConfig): string[] => [
   ...consoleWarnings(config),
   ...etcdCaWarnings(config),
   ...replacedSettings(config),
+  ...withoutEtcdDisk(config),
   ...initializationWarnings(config),
   ...accessOfPods(config),
   ...nobodyProxies(config),

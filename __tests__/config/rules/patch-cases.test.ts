@@ -50,3 +50,14 @@ test.each([
     count,
   );
 });
+
+test("deleting the document for authentication, which no node has, adds nothing to a config", () => {
+  const global = { kind: "KubeAuthenticationConfig", $patch: "delete" };
+  expect(documentsOf(configOf({ global }).patches.global)).toEqual([]);
+});
+
+test("a patch that would take the disk from etcd's volume gets a warning", () => {
+  const file = { controlPlane: { count: 3, flavor: "m1.large", etcdVolume: { sizeGiB: 20 } } };
+  const controlPlane = { kind: "VolumeConfig", name: "ETCD", provisioning: { maxSize: "10GiB" } };
+  expect(configWarnings(configOf({ file, controlPlane }))).toContainEqual(expect.stringContaining("keeps etcd off"));
+});

@@ -130,7 +130,7 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
       keys: {
         configuration: lacking("would never reach the API server; remove the document, and use kubernetes.oidc"),
       },
-      deleted: ["cluster.apiServer", {}],
+      deleted: [[], {}],
     },
     KubeAuthorizerConfig: { replaces: "cluster.apiServer.authorizationConfig", isForControlPlanes: true },
     KubeClusterConfig: {

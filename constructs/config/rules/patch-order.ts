@@ -17,8 +17,16 @@ export interface PatchedNode {
   readonly documents: readonly PatchDocument[];
 }
 
-/** One node for each distinct set of patches in a pool. */
-export const patchedNodes = (config: Patched): readonly PatchedNode[] =>
+const known = new WeakMap<Patched, readonly PatchedNode[]>();
+
+/** One node for each distinct set of patches in a pool. Cached by config, since rules ask once for each document. */
+export function patchedNodes(config: Patched): readonly PatchedNode[] {
+  const nodes = known.get(config) ?? distinctNodes(config);
+  known.set(config, nodes);
+  return nodes;
+}
+
+const distinctNodes = (config: Patched): readonly PatchedNode[] =>
   allPools(config).flatMap((pool) => {
     const { machineType, nodes } = pool;
     const { global, worker, controlPlane } = config.patches;

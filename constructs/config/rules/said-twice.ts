@@ -94,6 +94,17 @@ export const replacedSettings = (config: ResolvedClusterConfig): readonly string
     saidIn(document, config).map((said) => `${document.patch.source}: ${formatPath(said.path)} ${keepOne(said)}`),
   );
 
+/** Warnings about patches that take the disk from `controlPlane.etcdVolume`: Talos' merge replaces a selector with none, too. */
+export const withoutEtcdDisk = (config: ResolvedClusterConfig): readonly string[] =>
+  patchDocuments(config)
+    .filter(({ machineTypes }) => config.controlPlane.etcdVolume !== undefined && machineTypes.includes("controlplane"))
+    .filter(({ content }) => content["kind"] === "VolumeConfig" && content["name"] === "ETCD")
+    .filter(({ content }) => valueAt(content, ["provisioning", "diskSelector"]) === undefined)
+    .map(
+      ({ patch }) =>
+        `${patch.source}: a VolumeConfig ETCD without a diskSelector keeps etcd off controlPlane.etcdVolume; keep one of them`,
+    );
+
 const proxyNetwork = rule({
   id: "proxy-network",
   needs: ["talos", "network"],
