@@ -88,7 +88,7 @@ export function onTheLab({ project, images }: Run, example: string, there: Count
     set({ [`workers.${name}.count`]: 1 });
     for (const index of volumes.keys()) {
       const volume = `workers.${name}.volumes.${index}`;
-      set({ [`${volume}.zone`]: "nova", [`${volume}.keep`]: false }); // Cinder's only zone
+      set({ [`${volume}.zone`]: "nova", [`${volume}.keep`]: false }); // Cinder's default zone
       file.deleteIn(["workers", name, "volumes", index, "filesystem"]); // nodes in container mode see no disks
     }
     replace({ [`workers.${name}.image`]: imageOf({ extensions: [...extensions], kernelArgs: [...kernelArgs] }) });

@@ -22,6 +22,7 @@ import { applyWell } from "./apply";
 import { applyObjects } from "./objects";
 import { report, secondsSince } from "./report";
 import { SteadyRequests } from "./steady-requests";
+import { volumes as inCinder } from "./volumes";
 import { makeZones, removeZones, ZONES } from "./zones";
 
 const LAB = join(__dirname, "..", "..", "..", "lab", "lab.sh");
@@ -195,6 +196,18 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     });
   });
 
+  check("each volume is in the zone of its node, and is bound to it", async () => {
+    const all = [...(await servers(run.project.cloud)).values()];
+    const zones = (await inCinder(run.project.cloud)).map(({ availability_zone: zone, attachments }) => [
+      zone,
+      all.find(({ id }) => id === attachments[0]?.server_id)?.["OS-EXT-AZ:availability_zone"],
+    ]);
+    const wanted = Object.values(ZONES).sort();
+    expect(zones.sort()).toEqual(wanted.map((zone) => [zone, zone]));
+    const path = "jsonpath={.items[*].spec.nodeAffinity.required.nodeSelectorTerms[*].matchExpressions[*].values[*]}";
+    expect((await client.kubectl("get", "persistentvolumes", "-o", path)).split(" ").sort()).toEqual(wanted);
+  });
+
   check("what ran is written down", () => recordVersions(client, run.first.stack, file, chapter));
 
   check("npm run check uses both", async () => {
@@ -211,6 +224,10 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
       spec: { source: { persistentVolumeClaimName: "data-data-0" } },
     });
     await client.wait(180, "--for=jsonpath={.status.readyToUse}=true", "volumesnapshot/taken");
+    // Cinder restores a snapshot only in the zone of its volume.
+    const labelSelector = { matchLabels: { "statefulset.kubernetes.io/pod-name": "data-0" } };
+    const beside = [{ topologyKey: "topology.kubernetes.io/zone", labelSelector }];
+    const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: beside } };
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "copy" } }];
     const mounted = { volumeMounts: [{ name: "data", mountPath: "/data" }], command: ["busybox", "cat", "/data/name"] };
     await make(
@@ -223,7 +240,7 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
       },
       {
         ...{ apiVersion: "v1", kind: "Pod", metadata: { name: "reader" } },
-        spec: { restartPolicy: "Never", volumes, containers: [{ name: "reader", image: IMAGE, ...mounted }] },
+        spec: { restartPolicy: "Never", affinity, volumes, containers: [{ name: "reader", image: IMAGE, ...mounted }] },
       },
     );
     await client.wait(240, "--for=jsonpath={.status.phase}=Succeeded", "pod/reader");
@@ -256,8 +273,8 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
   });
 
   step("credentials from files take the place of those of the apply", async () => {
-    const balancers = await byHand("balancers", "member", "load-balancer_member");
-    const volumes = await byHand("volumes", "member");
+    const balancers = await byHand("balancers", "member", "reader", "load-balancer_member");
+    const volumes = await byHand("volumes", "member", "reader");
     const cloudProvider = {
       loadBalancers: { credentialsFile: balancers.credentialsFile },
       volumes: { credentialsFile: volumes.credentialsFile },

@@ -3,7 +3,7 @@ import type { Cloud } from "../../support/openstack";
 /** Hosts of the lab that are taken out of Nova's own zone, by the zone that each gets; the others stay in it. */
 const HOSTS = { "lab-a": "compute3", "lab-b": "compute4" } as const;
 
-/** Availability zones that the lab's Nova has during a test; `nova` is the one that it always has, and Cinder's only one. */
+/** Availability zones that the lab's Nova has during a test; `nova` is the one that it always has. Cinder always has all three. */
 export const ZONES = { first: "lab-a", second: "lab-b", usual: "nova" } as const;
 
 interface Aggregate {

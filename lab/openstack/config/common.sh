@@ -69,7 +69,22 @@ heartbeat_timeout_threshold = 0
 rpc_conn_pool_size = 10
 [oslo_messaging_notifications]
 driver = noop
+$(policy "$1")
+CONF
+}
+
+# The defaults of 2025.1: oslo.policy 4.4 enforces new rules and scopes, which only Cinder turns off. Where Zed's scopes want a token
+# for the system, and those of 2025.1 one for a project, they stay off. ../policies has the rules that have changed since Zed.
+policy() { # SERVICE
+  local rules=true scopes=false
+  case $1 in
+    cinder) rules=false ;;
+    glance | keystone | nova) scopes=true ;;
+  esac
+  cat <<CONF
 [oslo_policy]
-policy_dirs = $ETC/$1/policy.d
+enforce_new_defaults = $rules
+enforce_scope = $scopes
+policy_dirs = $LAB_SOURCES/openstack/policies/$1
 CONF
 }

@@ -14,6 +14,7 @@ node_staging_uri = file://$DATA/glance/staging
 image_cache_dir = $DATA/glance/cache
 enabled_backends = file:file
 show_multiple_locations = false
+enforce_secure_rbac = true
 [glance_store]
 default_backend = file
 [file]

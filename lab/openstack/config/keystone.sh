@@ -22,8 +22,7 @@ auth_ttl = 15
 enabled = true
 backend = dogpile.cache.pymemcache
 memcache_servers = 127.0.0.1:$P_MEMCACHED
-[oslo_policy]
-policy_dirs = $ETC/keystone/policy.d
+$(policy keystone)
 [oslo_messaging_notifications]
 driver = noop
 CONF

@@ -10,8 +10,7 @@ state_path = $DATA/placement
 auth_strategy = keystone
 [placement_database]
 connection = $(database_url placement)
-[oslo_policy]
-policy_dirs = $ETC/placement/policy.d
+$(policy placement)
 $(authtoken placement placement)
 CONF
 }
