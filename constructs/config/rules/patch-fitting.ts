@@ -43,7 +43,9 @@ const withoutKubeSystem = (content: Content): unknown =>
   pluginsIn(content).reduce<unknown>((result, plugin, i) => {
     const namespaces = valueAt(plugin, EXEMPT);
     if (!isPodSecurity(plugin) || !Array.isArray(namespaces) || !namespaces.includes("kube-system")) return result;
-    return changed(result, [...ADMISSION, i, ...EXEMPT], () => namespaces.filter((name) => name !== "kube-system"));
+    return changed(result, [...ADMISSION, i, ...EXEMPT], (): unknown =>
+      namespaces.filter((name) => name !== "kube-system"),
+    );
   }, content);
 
 /** Talos refuses options of Flannel without its name, although Flannel is its default. */
