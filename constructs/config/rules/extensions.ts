@@ -3,7 +3,7 @@ import type { ResolvedClusterConfig } from "../cluster";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY, isTrueForNova } from "../guest-agent";
 import { allPools, imageOf, poolPath, type ResolvedPool } from "../nodes";
 import { formatPath, type KeyPath } from "../reader/key-path";
-import { deletes, documentsByNode, lastAt } from "./patch-order";
+import { deletes, lastAt, patchedNodes } from "./patch-order";
 import { type Rule, rule } from "./rule";
 
 /** Extensions whose service of the same name has `configuration: true` in https://github.com/siderolabs/extensions/tree/v1.13.9 */
@@ -29,8 +29,8 @@ const extensionNeeds = rule({
       // Only the apply reads secret patches, and it waits for the end of each boot.
       for (const name of config.patches.secret.length > 0 ? [] : NEED_CONFIG) {
         if (!extensions.includes(`siderolabs/${name}`)) continue;
-        const alone = { ...config, controlPlane: { ...config.controlPlane, nodes: [] }, workers: [pool] };
-        const isConfigured = documentsByNode(alone).every((documents) => {
+        const own = patchedNodes(config).filter((one) => one.pool.name === pool.name);
+        const isConfigured = own.every(({ documents }) => {
           const last = lastAt(documents, ["name"], { kind: "ExtensionServiceConfig", name });
           return last !== undefined && !deletes(last, []);
         });
