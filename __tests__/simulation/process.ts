@@ -1,6 +1,6 @@
 import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
-import { parse, parseAllDocuments, stringify } from "yaml";
+import { LineCounter, parse, parseAllDocuments, stringify, visit } from "yaml";
 import type { Call, Ended } from "../../steps/program";
 import type { StubResponse } from "../support/cloud-stub";
 import type { Disk } from "./disk";
@@ -80,12 +80,14 @@ function cached<T>(compute: (text: string) => T): (text: string) => T {
 const CACHED_JSON = { parse: cached((text): unknown => JSON.parse(text)), stringify: JSON.stringify };
 const toYaml = cached((text) => stringify(JSON.parse(text), { lineWidth: 0 }));
 const YAML = {
+  LineCounter,
+  visit,
   parse: cached((text): unknown => parse(text)),
   stringify: (value: unknown) => toYaml(JSON.stringify(value)),
   parseAllDocuments: cached((text) =>
     parseAllDocuments(text).map((document) => {
       const value: unknown = document.toJS();
-      return { toJS: () => value };
+      return Object.assign(document, { toJS: () => value });
     }),
   ),
 };
