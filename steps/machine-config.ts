@@ -148,7 +148,7 @@ const passwords = ({ registryCredentials, node }: MachineConfigInput): readonly 
         `${file} cannot be read on this machine; registries names it, and the machine config of ${node} needs it`,
       );
     }
-    const [line = ""] = readFileSync(file, "utf8").split("\n");
+    const [line = ""] = readFileSync(file, "utf8").split(/\r?\n/);
     if (!/^.+:.+$/.test(line)) throw new Failure(`${file} must have one line, user:password; registries names it`);
     const auth = Buffer.from(line).toString("base64");
     return { apiVersion: "v1alpha1", kind: "RegistryAuthConfig", name, auth };
@@ -163,12 +163,16 @@ export async function renderMachineConfig(input: RenderInput): Promise<void> {
 }
 
 /** Fails for a config that Talos refuses or that is too large for user data. */
-async function checkMachineConfig({ node, secrets, maxBytes }: MachineConfigInput, config: string): Promise<void> {
-  orFail(await ask(validation(config, workBeside(secrets))), (reason) =>
-    reason.includes("VolumeConfig/ETCD: only")
-      ? "talosctl does not support a separate etcd volume: it is older than 1.14; install the version in talos.version"
-      : `the machine config of ${node} is not valid: ${reason}`,
-  );
+async function checkMachineConfig(input: MachineConfigInput, config: string): Promise<void> {
+  const { node, secrets, secretPatches, maxBytes } = input;
+  orFail(await ask(validation(config, workBeside(secrets))), (reason) => {
+    if (reason.includes("VolumeConfig/ETCD: only")) {
+      return "talosctl does not support a separate etcd volume: it is older than 1.14; install the version in talos.version";
+    }
+    return secretPatches === ""
+      ? `the machine config of ${node} is not valid: ${reason}`
+      : `the machine config of ${node} is not valid, for a reason that may quote patches.secret; npm run preflight names the patch`;
+  });
   const bytes = gzipSync(config, { level: 9 }).toString("base64").length;
   // Margin for OpenTofu's compression, which may be slightly worse.
   if (bytes * 1.02 > maxBytes) {

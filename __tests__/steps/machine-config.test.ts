@@ -100,6 +100,12 @@ describe("a registry with a password", () => {
     expect(said + operator.calls.join("\n")).not.toContain("hunter");
   });
 
+  test("gets the same password from a file with Windows' line ends", async () => {
+    operator.write("keys/of a registry", "robot:hunter2\r\n");
+    await run({ registryCredentials });
+    expect(JSON.parse(patches[0] ?? "")).toMatchObject({ auth: Buffer.from("robot:hunter2").toString("base64") });
+  });
+
   test("is named when its file is not here, or holds something else", async () => {
     const { failure } = await run({ registryCredentials });
     expect(failure).toMatch(/^keys\/of a registry cannot be read on this machine; registries names it/);
@@ -122,6 +128,14 @@ describe("a file of patches.secret", () => {
     const { said, failure } = await run({ secretPatches });
     expect(failure).toContain("the files of patches.secret");
     expect(said + (failure ?? "")).not.toContain("hunter2");
+  });
+
+  test("is not quoted when the merged config is invalid", async () => {
+    operator.write(secretPatches, "password: hunter2\n");
+    validation = refusal('1 error occurred:\n\t* invalid key "hunter2"\n');
+    expect((await run({ secretPatches })).failure).toBe(
+      "the machine config of demo-general-0 is not valid, for a reason that may quote patches.secret; npm run preflight names the patch",
+    );
   });
 
   test("that is not here is named", async () => {
