@@ -10,7 +10,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   "reader/files.ts": ["{ readFileSync, type Stats, statSync } from node:fs", "{ homedir } from node:os"],
   "reader/yaml.ts": [
     "{ type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Node, type Pair, " +
-      "parseAllDocuments, type Scalar, YAMLMap } from yaml",
+      "parseAllDocuments, parseDocument, type Scalar, visit, YAMLMap } from yaml",
   ],
 };
 

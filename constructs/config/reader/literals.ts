@@ -1,5 +1,4 @@
 /** Unquoted values whose meaning depends on the program that reads them, such as 1.10, 0644 and off. */
-import { type Document, visit } from "yaml";
 import { isMapping, type KeyPath } from "./key-path";
 
 /** Unquoted value as it is written, with its meaning in YAML 1.2. */
@@ -17,22 +16,14 @@ export type Meaning = (literal: Literal, document: unknown, path: KeyPath) => un
 /** Booleans of YAML 1.1, which are text in YAML 1.2. */
 export const OLD_BOOLEAN = /^(y|Y|yes|Yes|YES|on|On|ON|n|N|no|No|NO|off|Off|OFF)$/;
 
-/** Data of a document, in which `read` gives each literal its value; a literal with an anchor is read at each of its aliases. */
-export function dataOf(document: Document.Parsed, read: Meaning): unknown {
-  let count = 0;
-  visit(document, {
-    Scalar: (key, node) => {
-      const { value, source = "", type, tag, range } = node;
-      const isAmbiguous =
-        typeof value === "string"
-          ? type === "PLAIN" && tag === undefined && (OLD_BOOLEAN.test(source) || goNumber(source) !== undefined)
-          : (typeof value === "number" || typeof value === "boolean") && (String(value) !== source || !isExact(value));
-      if (key === "key" || !isAmbiguous) return;
-      node.value = new Literal(source, value, range?.[0] ?? 0);
-      count++;
-    },
-  });
-  const data: unknown = document.toJS({ maxAliasCount: -1 });
+/** True if programs differ in what they make of an unquoted value, or in how they write it. */
+export const isAmbiguous = (value: unknown, text: string): boolean =>
+  typeof value === "string"
+    ? OLD_BOOLEAN.test(text) || goNumber(text) !== undefined
+    : (typeof value === "number" || typeof value === "boolean") && (String(value) !== text || !isExact(value));
+
+/** Data in which `read` has given each literal its value; a literal with an anchor is read at each of its aliases. */
+export function withMeanings(data: unknown, read: Meaning): unknown {
   const resolved = (value: unknown, path: KeyPath): unknown => {
     if (value instanceof Literal) return read(value, data, path);
     if (!Array.isArray(value) && !isMapping(value)) return value;
@@ -42,7 +33,7 @@ export function dataOf(document: Document.Parsed, read: Meaning): unknown {
     if (before.every(([, item], i) => item === after[i])) return value;
     return Array.isArray(value) ? after : Object.fromEntries(before.map(([key], i) => [key, after[i]]));
   };
-  return count === 0 ? data : resolved(data, []);
+  return resolved(data, []);
 }
 
 /** False for a number that JSON would not carry unchanged. */

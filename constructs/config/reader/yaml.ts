@@ -10,13 +10,15 @@ import {
   type Node,
   type Pair,
   parseAllDocuments,
+  parseDocument,
   type Scalar,
+  visit,
   YAMLMap,
 } from "yaml";
 import { objectionTo, strangeCharactersOf } from "./characters";
 import { type Position, type Problem, problem } from "./errors";
 import type { KeyPath } from "./key-path";
-import { dataOf, isExact, Literal, type Meaning } from "./literals";
+import { isAmbiguous, isExact, Literal, type Meaning, withMeanings } from "./literals";
 import { strangeText } from "./strange-text";
 
 /** Parsed YAML text. */
@@ -91,6 +93,24 @@ export function readYaml(text: string, name: string, meaning?: Meaning): YamlSou
         : undefined;
     },
   };
+}
+
+/** Parses a document that is written for another program, without the rules of this one. */
+export const parseForeign = (text: string): Document.Parsed => parseDocument(text, { uniqueKeys: false, merge: true });
+
+function dataOf(document: Document.Parsed, read: Meaning): unknown {
+  let count = 0;
+  visit(document, {
+    Scalar: (key, node) => {
+      const { value, source = "", type, tag, range } = node;
+      const isText = typeof value === "string" && (type !== "PLAIN" || tag !== undefined);
+      if (key === "key" || isText || !isAmbiguous(value, source)) return;
+      node.value = new Literal(source, value, range?.[0] ?? 0);
+      count++;
+    },
+  });
+  const data: unknown = document.toJS({ maxAliasCount: -1 });
+  return count === 0 ? data : withMeanings(data, read);
 }
 
 /** Maximum depth of a configuration. */

@@ -1,7 +1,7 @@
 /** Rules about what a node ends up with, where talosctl accepts a config that does not work, or a patch without an effect. */
-import { parseDocument } from "yaml";
 import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
 import { type KeyPath, valueAt } from "../reader/key-path";
+import { parseForeign } from "../reader/yaml";
 import { ADMISSION, EXEMPT, keepsPodSecurity, standsAlone } from "./patch-fitting";
 import { FORMS } from "./patch-forms";
 import {
@@ -156,7 +156,7 @@ function unloadable(text: string): string | undefined {
     } catch {
       return `Talos reads ${which} as JSON, since it begins with a brace, and cannot load it; write JSON, or YAML without the outer braces`;
     }
-    const parsed = parseDocument(part, { uniqueKeys: false, merge: true });
+    const parsed = parseForeign(part);
     const [error] = parsed.errors;
     if (error !== undefined) {
       if (!FATAL.test(`${error.code} ${error.message}`)) continue;
