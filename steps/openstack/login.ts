@@ -95,17 +95,19 @@ const OTHER_TYPE = /^\w*(oidc|openid|saml|adfs|sso|kerb|oauth|totp|multifactor|t
 export function refuseOtherTypes(entry: Entry, variables: NodeJS.ProcessEnv): void {
   const { password, token, application_credential_secret: secret } = completed(entry.auth ?? {}, variables);
   if (token !== undefined || (password === undefined && secret !== undefined)) return;
-  // The variable says nothing about a password in clouds.yaml.
-  const ofVariable = password === (variables["OS_PASSWORD"] || undefined) ? variables["OS_AUTH_TYPE"] : undefined;
-  const [type] = OTHER_TYPE.exec(entry.auth_type ?? ofVariable ?? "") ?? [];
+  // The variable says nothing about a password in clouds.yaml, and without an identity provider it is left from another login.
+  const isFederated = Boolean(variables["OS_IDENTITY_PROVIDER"] || variables["OS_PROTOCOL"]);
+  const isMeant = password === undefined || (password === variables["OS_PASSWORD"] && isFederated);
+  const [type] = OTHER_TYPE.exec(entry.auth_type ?? (isMeant ? variables["OS_AUTH_TYPE"] : undefined) ?? "") ?? [];
   if (type === undefined) return;
-  const [key, remove] =
+  const [key, drop, separate] =
     entry.auth_type === undefined
-      ? ["OS_AUTH_TYPE", "unset OS_AUTH_TYPE OS_PASSWORD"]
-      : ["auth_type", "give it its own entry of clouds.yaml"];
+      ? ["OS_AUTH_TYPE", "unset", "unset OS_AUTH_TYPE OS_PASSWORD"]
+      : ["auth_type", "remove", "give it its own entry of clouds.yaml"];
+  const ifOwn = password === undefined ? "" : `if the password is Keystone's own, ${drop} ${key}; otherwise `;
   throw new LoginError(
     `${key} is ${type}, and OpenTofu cannot log in that way`,
-    `run 'openstack application credential create NAME', log in with that credential, and ${remove}: docs/clouds.md#logins`,
+    `${ifOwn}run 'openstack application credential create NAME', log in with that credential, and ${separate}: docs/clouds.md#logins`,
   );
 }
 

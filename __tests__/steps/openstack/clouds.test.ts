@@ -73,6 +73,7 @@ const ofEntry =
     );
 const OPENRC = { OS_AUTH_URL: "https://blue.example/v3", OS_USERNAME: "ops", OS_PASSWORD: "a", OS_PROJECT_ID: "p1" };
 const CREDENTIAL = { OS_APPLICATION_CREDENTIAL_ID: "a1", OS_APPLICATION_CREDENTIAL_SECRET: "b" };
+const FEDERATED = { OS_IDENTITY_PROVIDER: "campus", OS_PROTOCOL: "openid" };
 
 test.each(["*", "!", "@", "&", "#", "%", "`", "|", ">"])(
   "a password that begins with %s gets its line, and the advice of quotes",
@@ -94,8 +95,24 @@ describe.each(["v3oidcpassword", "v3oidcaccesstoken", "v3oidcdeviceauthz", "v3sa
     test("is named with the way out, in clouds.yaml and in an openrc file", () => {
       expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH}, password: a } }`)).toThrow(named);
       expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH} } }`)).toThrow(named);
-      expect(ofEntry(`auth: { ${AUTH} }`, { OS_AUTH_TYPE: type, OS_PASSWORD: "a" })).toThrow(named);
-      expect(() => credentials({}, { ...OPENRC, OS_AUTH_TYPE: type })).toThrow(named);
+      expect(ofEntry(`auth: { ${AUTH} }`, { ...FEDERATED, OS_AUTH_TYPE: type, OS_PASSWORD: "a" })).toThrow(named);
+      expect(() => credentials({}, { ...OPENRC, ...FEDERATED, OS_AUTH_TYPE: type })).toThrow(named);
+      expect(() => credentials({}, { ...OPENRC, OS_PASSWORD: "", OS_AUTH_TYPE: type })).toThrow(named);
+    });
+
+    test("is ignored in a variable beside a password, if no variable names an identity provider or a protocol", () => {
+      expect(credentials({}, { ...OPENRC, OS_AUTH_TYPE: type }).login).toEqual(credentials({}, OPENRC).login);
+      expect(ofEntry(`auth: { ${AUTH} }`, { OS_AUTH_TYPE: type, OS_PASSWORD: "a" })().login).toHaveProperty("body");
+    });
+
+    test("gets the advice for a password of Keystone first, if there is a password", () => {
+      for (const [name, value] of Object.entries(FEDERATED)) {
+        expect(() => credentials({}, { ...OPENRC, OS_AUTH_TYPE: type, [name]: value })).toThrow(
+          "that way: if the password is Keystone's own, unset OS_AUTH_TYPE; otherwise run",
+        );
+      }
+      expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH}, password: a } }`)).toThrow("own, remove auth_type;");
+      expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH} } }`)).toThrow("that way: run");
     });
 
     test("does no harm where OpenTofu has another way in", () => {
