@@ -68,10 +68,29 @@ describe("an apply fails with Talos' reason", () => {
     expect(await failure()).toContain(NO_JSON);
   });
 
-  test.each([
+  test.each<[string, string, string]>([
     [LOADS, `error updating manifests: Object 'Kind' is missing in '{"data":{"a":"hunter2"}}'`, "'Kind' is missing. "],
     [LOADS, "error updating manifests: yaml: unknown anchor 'hunter2' referenced", "unknown anchor. "],
-    [CREATES, 'error creating /v1/Secret/db: .data.a: expected string, got "hunter2"', "/v1/Secret/db. "],
+    [LOADS, "error updating manifests: unsupported map key of type: nil, key: <nil>, value: hunter2", "type: nil. "],
+    ...[
+      ['.data.a: expected string, got "hunter2"', ": .data.a: expected string"],
+      [
+        'failed to create typed patch object (a/db; /v1, Kind=Pod): .spec.env[name="hunter2"].value: expected string, got hunter2',
+        ": .spec.env[].value: expected string",
+      ],
+      ['Pod "db" is invalid: spec.env[0].name: Invalid value: "a: hunter2": no', ": spec.env[0].name: Invalid value"],
+      ['Pod "db" is invalid: [spec.a: Unsupported value: "hunter2", spec.b: Too long]', ": spec.a: Unsupported value"],
+      [
+        'Pod in version "v1" cannot be handled as a Pod: json: cannot unmarshal number hunter2 into Go struct field Pod.a of type int32',
+        ": cannot unmarshal number into Go struct field Pod.a of type int32",
+      ],
+      ['admission webhook "gate" denied the request: hunter2 is weak', ': admission webhook "gate" denied the request'],
+      ["hunter2 is no quantity", ""],
+    ].map(([reason = "", shown = ""]): [string, string, string] => [
+      CREATES,
+      `error creating /v1/Pod/db: ${reason}`,
+      `error creating /v1/Pod/db${shown} ('talosctl logs controller-runtime' says more). `,
+    ]),
   ])("but not with what may be secret: %s, %s", async (controller, error, kept) => {
     log(failed(controller, error));
     const message = await failure();
