@@ -18,11 +18,10 @@ function compile(): void {
   if (status !== 0) throw new Error("tsc -p tsconfig.build.json failed: see above");
 }
 
-/** Nobody reads the compiled steps, which the package does not export; their comments would only make it larger. */
+/** Editors take comments from the declarations; in the compiled code they would only make the package larger. */
 function stripComments(): void {
-  const directory = join(DIST, "steps");
-  for (const file of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
-    const path = join(directory, file);
+  for (const file of readdirSync(DIST, { recursive: true, encoding: "utf8" })) {
+    const path = join(DIST, file);
     if (file.endsWith(".js")) writeFileSync(path, transformSync(readFileSync(path, "utf8")).code);
   }
 }
