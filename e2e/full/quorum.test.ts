@@ -5,14 +5,14 @@ import { Checkout } from "../lab/checkout";
 import { CLUSTER, CONTROL_PLANES, NODES, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { inventory } from "../support/inventory";
-import { type ClusterClient, internalAddress, isReady } from "../support/kubernetes";
+import { type ClusterClient, internalAddress } from "../support/kubernetes";
 import { servers } from "../support/nova";
 import { story } from "../support/story";
-import { apply, applyWell } from "./support/apply";
-import { delayRemovals, killAfterChanges } from "./support/intercept";
-import { unlock } from "./support/kill";
+import { applyWell } from "./support/apply";
+import { expectNodes } from "./support/expect-nodes";
+import { delayRemovals } from "./support/intercept";
 import { release } from "./support/releases";
-import { report, secondsSince } from "./support/report";
+import { report } from "./support/report";
 
 const [FIRST = ""] = CONTROL_PLANES;
 const [DEAD = ""] = WORKERS;
@@ -42,24 +42,6 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
       addresses.map((address) => client.talosctl("-n", address, "read", "/proc/sys/kernel/random/boot_id")),
     );
   };
-  const resize = (count: number) =>
-    run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count } }));
-
-  /** Expects exactly these nodes: Ready and schedulable in Kubernetes, and in etcd, which takes a write. */
-  async function expectNodes(names: readonly string[]): Promise<void> {
-    const nodes = [...(await client.nodes()).values()];
-    expect(nodes.map((node) => [node.metadata.name, isReady(node), node.spec.unschedulable ?? false])).toEqual(
-      names.map((name) => [name, true, false]),
-    );
-    const members = (await client.talosctl("-n", await addressOf(FIRST), "etcd", "members"))
-      .trim()
-      .split("\n")
-      .slice(1);
-    expect(members.map((line) => line.split(/\s+/)[2]).sort()).toEqual(
-      names.filter((name) => CONTROL_PLANES.includes(name)),
-    );
-    await client.kubectl("annotate", "namespace", "default", `written=${Date.now()}`, "--overwrite");
-  }
 
   step("c3bdb107 applies three control planes and two workers", async () => {
     file = run.file;
@@ -68,7 +50,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     await applyWell(run.project, released);
     run.first.takeSecretsOf(released);
     client = released.client();
-    await expectNodes(NODES);
+    await expectNodes(client, NODES);
   });
 
   step("today's program replaces nothing in OpenStack, and reboots no node", async () => {
@@ -84,10 +66,10 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
 
   step("three control planes become one, although each removal from etcd is ten seconds late", async () => {
     const late = delayRemovals(join(run.project.directory, "late"));
-    await resize(1);
+    await run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count: 1 } }));
     const { seconds } = await applyWell(run.project, run.first, [], undefined, late.env);
     expect(late.calls().length).toBeGreaterThanOrEqual(2);
-    await expectNodes([FIRST, ...WORKERS]);
+    await expectNodes(client, [FIRST, ...WORKERS]);
     note("three control planes to one, each removal from etcd 10 s late", seconds, `${late.calls().length} late calls`);
   });
 
@@ -119,7 +101,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     expect(text).toContain(`${DEAD} is not Ready, so its pods are not waited for`);
     const after = await ids();
     expect(Object.keys(after).filter((name) => after[name] !== before[name])).toEqual([DEAD]);
-    await expectNodes([FIRST, ...WORKERS]);
+    await expectNodes(client, [FIRST, ...WORKERS]);
     // It has no controller, so it would keep the new node from being drained.
     await client.kubectl("delete", "pod", "stuck", "--ignore-not-found");
     note("`replace` of a worker whose kubelet is dead", seconds, "it has a new server");
@@ -131,51 +113,8 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     await run.first.synth((file = { ...file, talos: { ...file.talos, allowReboots: true }, patches }));
     const { seconds } = await applyWell(run.project, run.first);
     expect((await boots()).filter((id) => before.includes(id))).toEqual([]);
-    await expectNodes([FIRST, ...WORKERS]);
+    await expectNodes(client, [FIRST, ...WORKERS]);
     note("a patch that needs a reboot", seconds, "three nodes have rebooted");
-  });
-
-  step(
-    "three control planes become one, although the apply is killed after each call that changes something",
-    async () => {
-      await resize(3);
-      await applyWell(run.project, run.first);
-      await expectNodes(NODES);
-      await resize(1);
-      const start = Date.now();
-      const kills = killAfterChanges(join(run.project.directory, "kills"));
-      for (let count = 0; ; count++) {
-        const aim = (_: unknown, { pid = 0 }: { readonly pid?: number | undefined }) => {
-          kills.aimAt(pid);
-        };
-        const { code, text } = await apply(run.project, run.first, [], aim, kills.env);
-        if (code === 0) break;
-        if (kills.calls().length <= count) throw new Error(`this apply has failed without a kill:\n${text}`);
-        count = kills.calls().length - 1;
-        process.stderr.write(`killed after: ${kills.calls().at(-1) ?? ""}\n`);
-        await unlock(run.project, run.first);
-      }
-      expect(kills.calls().filter((call) => /etcd leave|shutdown|delete node/.test(call))).toHaveLength(6);
-      await expectNodes([FIRST, ...WORKERS]);
-      await run.first.expectNoDiff();
-      note(
-        "three control planes to one, killed after each change",
-        secondsSince(start),
-        `${kills.calls().length} kills`,
-      );
-    },
-  );
-
-  check("when a rotation is done, the API answers and CoreDNS trusts it", async () => {
-    const start = Date.now();
-    await run.project.commands.run("npm", ["run", "rotate", "--", CLUSTER], { cwd: run.first.directory });
-    client = run.first.client();
-    const seconds = secondsSince(start);
-    await expectNodes([FIRST, ...WORKERS]);
-    expect(await client.kubectl("-n", "kube-system", "logs", "-l", "k8s-app=kube-dns", "--tail=-1")).not.toContain(
-      "failed to verify certificate",
-    );
-    note("`npm run rotate`", seconds, "CoreDNS trusts the new CA");
   });
 
   step("a destroy leaves nothing behind", async () => {

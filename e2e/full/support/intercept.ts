@@ -41,7 +41,7 @@ export const killAfterChanges = (directory: string): Interception =>
     directory,
     `grep -q leave-cluster "/proc/$PPID/cmdline" || { real "$@"; exit; }
 case "$*" in
-*" -f -") input=$(cat) && call="lease $(grep -o '"holderIdentity":"[^"]*"' <<<"$input")" && real "$@" <<<"$input" ;;
+*" -f -") input=$(cat); call="lease $(grep -o '"holderIdentity":"[^"]*"' <<<"$input")"; real "$@" <<<"$input" ;;
 *" etcd leave"* | *" etcd remove-member"* | *" shutdown "*) call=\${*:6:3} && real "$@" ;;
 *" cordon "* | *" drain "* | *" annotate "*=yes | *" delete "*) call=\${*:4} && real "$@" ;;
 *) real "$@"; exit ;;
