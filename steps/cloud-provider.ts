@@ -180,7 +180,7 @@ async function install(
   await applyObjects(cluster, `the namespace ${consumer}`, documents.slice(0, 1));
   const wanted = given === undefined ? `${input.rights}.${input.renewal}` : "file";
   const secret = await findSecret(cluster, consumer);
-  const used = given ?? (await credentialFor(place, consumer, secret, wanted));
+  const used = given ?? (await credentialFor(place, consumer, secret));
   const data = {
     "cloud.conf": cloudConf(cloud, used, ...conf),
     "ca.pem": [input.trustedCAs, cloud.credentials.cacert ?? ""].filter((text) => text !== "").join("\n"),
@@ -221,12 +221,7 @@ const storedIn = (secret: WithData | undefined): CredentialKey | undefined =>
   keyIn(Buffer.from(secret?.data?.["cloud.conf"] ?? "", "base64").toString());
 
 /** The credential in the Secret if it is the wanted one, passes the tests and is not an administrator's, otherwise a new one. */
-async function credentialFor(
-  place: Place,
-  consumer: Consumer,
-  secret: WithData | undefined,
-  wanted: string,
-): Promise<CredentialKey> {
+async function credentialFor(place: Place, consumer: Consumer, secret: WithData | undefined): Promise<CredentialKey> {
   const { input, cloud, port } = place;
   const stored = storedIn(secret);
   const madeFor = secret?.metadata.annotations?.[MADE_FOR] ?? "";
@@ -234,10 +229,8 @@ async function credentialFor(
     const login = await loginWith(cloud.credentials, stored);
     const admin = adminRoleOf(login.roles);
     const lacksReader = hasRole(cloud.roles, "reader") && !hasRole(login.roles, "reader");
-    // Newer rights do not stop a login that cannot create a credential, as long as the old one works.
-    const isWanted = cloud.makesCredentials
-      ? madeFor === wanted && !lacksReader
-      : madeFor.endsWith(`.${input.renewal}`);
+    // Newer rights alone are no reason: the new credential would belong to whoever applies, and end with that user.
+    const isWanted = madeFor.endsWith(`.${input.renewal}`) && !(lacksReader && cloud.makesCredentials);
     if (admin === undefined && isWanted && (await denialOf(login, consumer, place)) === undefined) return stored;
     if (admin !== undefined) {
       say(

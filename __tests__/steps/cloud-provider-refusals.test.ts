@@ -146,7 +146,14 @@ describe("the credential of an earlier apply", () => {
     expect([inSecret(), inKeystone()]).toEqual(["c1", ["c1"]]);
   });
 
-  test("is kept despite newer rights if it works, and the login cannot create another one", async () => {
+  test("is kept despite newer rights if it has reader and passes the tests", async () => {
+    stub.roles = [MEMBER, { id: "r2", name: "reader" }];
+    stub.grants.set("c1", { roles: stub.roles });
+    expect([(await apply({ volumes, rights: 2 })).failure, inSecret(), inKeystone()]).toEqual([undefined, "c1", ["c1"]]);
+  });
+
+  test("is kept without reader if it works, and the login cannot create another one", async () => {
+    stub.roles = [MEMBER, { id: "r2", name: "reader" }];
     stub.isRestricted = true;
     expect([(await apply({ volumes, rights: 2 })).failure, inSecret()]).toEqual([undefined, "c1"]);
   });

@@ -16,7 +16,7 @@ import { bundleOf } from "../machine/system-patches";
 import type { IClusterApi } from "./cluster-api";
 import { clusterInput } from "./step-inputs";
 
-/** Version of the rights in `steps/openstack/consumers.ts`: with a higher one, every cluster gets new credentials. */
+/** Version of the rights in `steps/openstack/consumers.ts`: with a higher one, every cluster tests its credentials again. */
 const RIGHTS = 2;
 
 export interface CloudProviderProps {
