@@ -60,6 +60,12 @@ export interface CloudProviderInput extends ClusterInput, ProjectInput {
   readonly rights: number;
   /** Number that the cluster file changes to have new credentials. */
   readonly renewal: number;
+  /**
+   * Zones that pools name, with or without nodes; an empty text stands for Nova's choice.
+   *
+   * @default - only the zones of the servers count
+   */
+  readonly poolZones?: readonly string[];
   readonly loadBalancers?: Program & BalancerInput;
   readonly volumes?: Program & {
     /** StorageClasses and others, a list in JSON. */
@@ -108,13 +114,14 @@ async function prepareLoadBalancers(place: Place, program: NonNullable<CloudProv
 }
 
 async function prepareVolumes(place: Place, program: NonNullable<CloudProviderInput["volumes"]>) {
-  const { cluster, cloud } = place;
+  const { input, cluster, cloud } = place;
   const { given } = await inspect(place, "cinder-csi", program);
   await refuseSecondSnapshotter(cluster, objectsOf(program));
   const classes = JSON.parse(program.classes) as readonly StorageClass[];
   await refuseForeignClasses(cluster, classes);
   await refuseSecondDefault(cluster, classes);
-  const { topology, ignoresVolumeZone } = await volumeTopology(cloud, cluster, classes, program.isPaired);
+  const { isPaired } = program;
+  const { topology, ignoresVolumeZone } = await volumeTopology(cloud, cluster, classes, isPaired, input.poolZones);
   const conf = ["BlockStorage", ignoresVolumeZone ? { "ignore-volume-az": true } : {}] as const;
   return async () => {
     await install(place, "cinder-csi", program, given?.key, conf, { TOPOLOGY: String(topology) });

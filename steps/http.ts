@@ -73,10 +73,13 @@ export async function send(
 /** URL for messages: without its user, password and query. */
 export const withoutSecrets = (url: string): string => url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/\?.*/, "");
 
-/** Proxy of the environment, by the rules of Go programs: never for this machine itself. */
+/** True if a proxy of the environment applies, by the rules of Go programs: never for this machine itself. */
+export const hasProxy = (url: string): boolean =>
+  getProxyForUrl(url) !== "" && !/^(localhost|127\..*|\[::1\])$/.test(new URL(url).hostname);
+
 function proxyOf(url: string): Pick<RequestOptions, "agent"> {
+  if (!hasProxy(url)) return {};
   const proxy = getProxyForUrl(url);
-  if (proxy === "" || /^(localhost|127\..*|\[::1\])$/.test(new URL(url).hostname)) return {};
   return { agent: url.startsWith("https:") ? new HttpsProxyAgent(proxy) : new HttpProxyAgent(proxy) };
 }
 

@@ -56,6 +56,11 @@ test("runs again when nodes get another zone, and not when a zone gets more node
   expect(wanted(1, "az1")).not.toEqual(wanted(1, "az2"));
 });
 
+test("knows the zones of pools without nodes, and that Nova chooses those of the control planes", () => {
+  const workers = { spare: { count: 0, flavor: "m1.large", zones: ["az3"] } };
+  expect(inputOf(programs({ volumes: {} }, { workers }), "cloud-provider")).toMatchObject({ poolZones: ["", "az3"] });
+});
+
 test("a restore, which brings back old credentials or none, installs the programs again", () => {
   expect(programs({ volumes: {} })["lifecycle"]).toEqual({ replace_triggered_by: ["null_resource.bootstrap"] });
 });

@@ -25,6 +25,14 @@ export const allPools = ({ controlPlane, workers }: Pools): readonly ResolvedPoo
 /** Every node: control planes first, then the workers by pool. */
 export const allNodes = (pools: Pools): readonly ResolvedNode[] => allPools(pools).flatMap(({ nodes }) => nodes);
 
+/** Zones that pools name, with or without nodes; an empty text stands for a pool that leaves the choice to Nova. */
+export const poolZones = (pools: Pools): readonly string[] => [
+  ...new Set(allPools(pools).flatMap(({ zones }) => (zones.length === 0 ? "" : zones.map(withoutHost)))),
+];
+
+/** Nova also takes `zone:host`. */
+export const withoutHost = (zone: string): string => zone.replace(/:.*/, "");
+
 /** Number of nodes. */
 export const nodeCount = (pools: Pools): number =>
   allPools(pools).reduce((count, { nodes }) => count + nodes.length, 0);

@@ -4,7 +4,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { StepInput } from "../../steps";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import type { Json } from "../config/json";
-import { allNodes } from "../config/nodes";
+import { allNodes, poolZones } from "../config/nodes";
 import type { ICloud, INode, ProviderSettings } from "../contracts";
 import { escapeTemplate, renderJson } from "../core/escape";
 import { addressOf } from "../core/expression";
@@ -89,6 +89,7 @@ export class CloudProvider extends Construct {
           region: cloud.region,
           project: cloud.projectId,
           port: props.node.portId,
+          poolZones: poolZones(config).map(escapeTemplate),
           seconds: config.timeouts.nodesReady,
         }),
       ],

@@ -45,13 +45,7 @@ export async function applyClasses(cluster: Cluster, classes: readonly StorageCl
   for (const one of present) {
     const wanted = wantedFor(one);
     const isOurs = isOwned(one.metadata.labels);
-    // Kubernetes allows no change of what a class says about new volumes.
-    const fixed = ({ parameters, reclaimPolicy, allowedTopologies }: StorageClass) => [
-      parameters,
-      reclaimPolicy,
-      allowedTopologies,
-    ];
-    if (!isOurs || (wanted !== undefined && isDeepStrictEqual(fixed(one), fixed(wanted)))) continue;
+    if (!isOurs || (wanted !== undefined && isSame(one, wanted))) continue;
     if (wanted === undefined && used.has(one.metadata.name)) {
       await keep(cluster, one.metadata.name);
       continue;
@@ -66,6 +60,17 @@ export async function applyClasses(cluster: Cluster, classes: readonly StorageCl
 
 const storageClasses = ({ kubernetes }: Cluster) =>
   listed("the StorageClasses", () => kubernetes.list<StorageClass>(["storageclass"]));
+
+/** Kubernetes allows no change of what a class says about new volumes. */
+const fixed = (one: StorageClass) => [one.parameters, one.reclaimPolicy, one.allowedTopologies];
+const isSame = (a: StorageClass, b: StorageClass): boolean => isDeepStrictEqual(fixed(a), fixed(b));
+
+/** Names of the StorageClasses that the cluster has as they are wanted. */
+export async function installedClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<readonly string[]> {
+  const isWanted = (one: StorageClass) =>
+    classes.some((own) => own.kind === "StorageClass" && own.metadata.name === one.metadata.name && isSame(one, own));
+  return (await storageClasses(cluster)).filter(isWanted).map(({ metadata }) => metadata.name);
+}
 
 /** Marks the class of snapshots that name none; with two for one driver, such snapshots fail. */
 const DEFAULT_OF_SNAPSHOTS = "snapshot.storage.kubernetes.io/is-default-class";

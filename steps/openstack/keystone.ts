@@ -87,6 +87,9 @@ function quotes(text: string, login: Login): boolean {
 const TRUST =
   "set cacert in clouds.yaml or OS_CACERT to the file with the certificate of its CA, install that on this machine, or set verify: false in clouds.yaml; OpenTofu does not read OS_INSECURE";
 
+/** True if a login has failed because the server's certificate is signed by an unknown CA. */
+export const isUntrusted = ({ remedy }: LoginError): boolean => remedy === TRUST;
+
 /** Remedy for a failed login: remove overriding variables, if there are any. */
 export const remedyOf = ({ overruling, entry }: Credentials): string =>
   overruling.length === 0

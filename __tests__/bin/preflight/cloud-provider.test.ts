@@ -1,10 +1,15 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { cloudProviderCheck } from "../../../bin/lib/preflight/cloud-provider";
 import type { ClusterFile } from "../../../constructs/config/cluster";
+import { OpenStack } from "../../../steps/openstack/client";
+import { credentials } from "../../../steps/openstack/clouds";
+import { LoginError } from "../../../steps/openstack/login";
 import { good } from "../../config/good";
 import { CloudStub } from "../../support/cloud-stub";
 import { ROOT } from "../../support/root";
+import { fileWith } from "../../support/synth";
 import { attention, useGround, well } from "./support";
 
 const ground = useGround();
@@ -148,6 +153,43 @@ describe("names in the section", () => {
     expect(await check("Kubernetes", { cloudProvider })).toEqual(well("can create load balancers and volumes"));
   });
 
+  test("are compared by Neutron, which may ignore the case", async () => {
+    const cloudProvider = { loadBalancers: { floatingIpPool: "Public", floatingSubnet: "Wide" } };
+    const file = { network: { create: { externalNetwork: "Public" } }, cloudProvider };
+    expect(await check("Kubernetes", file)).toEqual(well("can create load balancers"));
+    ground.cloud.answers.set("/network/v2.0/subnets", (url: string) => ({
+      subnets: url.includes("Wide") ? [] : [{ id: "s1", name: "wide", network_id: "public" }],
+    }));
+    expect(await check("Kubernetes", file)).toEqual(attention("subnet Wide in Public", "one of wide"));
+  });
+
+  test("may be an ID of a subnet, which it takes if two have one name", async () => {
+    const subnets = ["s1", "s2"].map((id) => ({ id, name: "wide", network_id: "public" }));
+    ground.cloud.answers.set("/network/v2.0/subnets", { subnets });
+    const of = (floatingSubnet: string) => check("Kubernetes", { cloudProvider: { loadBalancers: { floatingSubnet } } });
+    expect(await of("wide")).toEqual(attention("several subnets of public are called wide", "s1, s2"));
+    expect(await of("s2")).toEqual(well("can create load balancers"));
+  });
+
+  describe("with a StorageClass in a zone without nodes", () => {
+    const file = {
+      controlPlane: { ...good.controlPlane, count: 3, zones: ["az1", "az2"] },
+      cloudProvider: { volumes: { classes: { a: { zone: "archive" } } } },
+    };
+
+    test.each([[["archive"]], [[]]])("are well if a pool without nodes has the zones %j", async (zones) => {
+      const workers = { spare: { count: 0, flavor: "m1.large", zones } };
+      expect(await check("Kubernetes", { ...file, workers })).toEqual(well("can create volumes"));
+    });
+
+    test("get a warning if the class may be installed already", async () => {
+      const resources = [{ mode: "managed", type: "null_resource", name: "cloud_provider", instances: [] }];
+      ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
+      const found = await check("Kubernetes", file);
+      expect([found?.status, found?.text]).toEqual(["well", expect.stringContaining("warning: no pod could use")]);
+    });
+  });
+
   test("include the default provider", async () => {
     ground.cloud.answers.set("/lb/v2.0/lbaas/providers", { providers: [{ name: "ovn" }] });
     expect(await check("Kubernetes", BOTH)).toEqual(
@@ -186,6 +228,10 @@ describe("names in the section", () => {
 describe("a cloud with its own CA", () => {
   const fixture = (name: string) => join(ROOT, "__tests__", "fixtures", "cloud", `${name}.pem`);
   const pem = (name: string) => readFileSync(fixture(name), "utf8");
+  const VOLUMES = {
+    ...fileWith({ cloudProvider: { volumes: {} } }),
+    ...{ stack: {}, wanted: [], missing: [], state: undefined, servers: [] },
+  };
   const serve = async (options: object = {}) => {
     ground.cloud.close();
     Object.assign(ground, {
@@ -202,6 +248,36 @@ describe("a cloud with its own CA", () => {
     expect(await check("Kubernetes", { ...BOTH, talos })).toMatchObject({ status: "well" });
     process.env["OS_CACERT"] = fixture("authority");
     expect(await check("Kubernetes", BOTH)).toMatchObject({ status: "well" });
+  });
+
+  test("is unknown if the login without the CAs of this machine gets no answer", async () => {
+    await serve();
+    process.env["OS_CACERT"] = fixture("authority");
+    const cloud = await OpenStack.login(credentials({}, process.env));
+    const ask = () => cloudProviderCheck.ask(VOLUMES, cloud);
+    const login = jest.spyOn(OpenStack, "login");
+    for (const error of [
+      new LoginError("no answer in 60 seconds", "", undefined, true),
+      new LoginError("read ECONNRESET", "", undefined, true),
+      new LoginError("429 too many requests", "", 429),
+    ]) {
+      login.mockRejectedValueOnce(error);
+      await expect(ask()).rejects.toThrow(`of pods has failed: ${error.text}`);
+      Object.assign(cloud.credentials, { cert: pem("certificate"), key: pem("key") });
+      login.mockResolvedValueOnce(cloud).mockRejectedValueOnce(error);
+      await expect(ask()).rejects.toThrow(`of pods has failed: ${error.text}`);
+    }
+  });
+
+  test("is not tried through a proxy, which pods do not use", async () => {
+    const cloud = await OpenStack.login(credentials({}, process.env));
+    Object.assign(cloud.credentials, { url: "https://keystone.invalid/v3" });
+    const login = jest.spyOn(OpenStack, "login").mockResolvedValue(cloud);
+    process.env["HTTPS_PROXY"] = ground.cloud.url;
+    expect([await cloudProviderCheck.ask(VOLUMES, cloud), login.mock.calls]).toEqual(["can create volumes", []]);
+    process.env["NO_PROXY"] = "keystone.invalid";
+    await cloudProviderCheck.ask(VOLUMES, cloud);
+    expect(login).toHaveBeenCalledTimes(1);
   });
 
   test.each([

@@ -1,14 +1,17 @@
 /** Names in `cloudProvider` that the cloud has to have. */
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import { allNodes } from "../../../constructs/config/nodes";
+import { allNodes, poolZones, withoutHost } from "../../../constructs/config/nodes";
 import type { OpenStack } from "../../../steps/openstack/client";
 import { missingOffers } from "../../../steps/openstack/octavia";
 import { strandedClasses } from "../../../steps/openstack/zones";
 import { some } from "../cli/format";
 import type { Trouble } from "../cluster/trouble";
 import { networksOf, zonesOf } from "../openstack/lists";
+import { lookUp } from "../openstack/lookups";
+import { idOf } from "../openstack/resources/kind";
+import type { JsonObject } from "../tofu/stack";
 import { hasWay } from "./floating-ip";
-import { byNameOrId, meantBy } from "./named-networks";
+import { meantBy } from "./named-networks";
 import { distinct } from "./wanted";
 
 interface Named {
@@ -43,8 +46,11 @@ async function floatingIps(
 ): Promise<readonly Trouble[]> {
   const key = "loadBalancers.floatingIpPool";
   const networks = await networksOf(cloud);
-  const externalOf = (name: string) => meantBy({ ...byNameOrId(name), external: true }, networks);
-  const [external, second] = externalOf(pool);
+  const externalOf = async (name: string) => {
+    const ids = await idsOf(cloud, "network", name, { external: true });
+    return networks.filter(({ id }) => ids.includes(id));
+  };
+  const [external, second] = await externalOf(pool);
   if (external === undefined) {
     return [lacking("external network", pool, key, namesOf(networks.filter((one) => one["router:external"] === true)))];
   }
@@ -56,7 +62,7 @@ async function floatingIps(
   const noWay = (remedy: string) => [{ text: `no router leads from the nodes' network to ${pool}`, remedy }];
   if (network.kind === "create") {
     const gateway = network.externalNetwork;
-    if (externalOf(gateway)[0]?.id !== external.id) return noWay(`set cloudProvider.${key} to ${gateway}`);
+    if ((await externalOf(gateway))[0]?.id !== external.id) return noWay(`set cloudProvider.${key} to ${gateway}`);
   } else {
     const named = network.kind === "id" ? { id: network.id } : { name: network.name };
     const [own] = meantBy({ ...named, external: false }, networks);
@@ -66,12 +72,28 @@ async function floatingIps(
     }
   }
   if (subnet === undefined) return [];
+  const found = await idsOf(cloud, "subnet", subnet, { network_id: external.id });
+  if (found.length === 1) return [];
+  if (found.length > 1) {
+    const remedy = `set cloudProvider.loadBalancers.floatingSubnet to one of ${some(found)}`;
+    return [{ text: `several subnets of ${pool} are called ${subnet}`, remedy }];
+  }
   const path = `/v2.0/subnets?network_id=${external.id}`;
   const all = await cloud.list<Named & { readonly network_id: string }>("network", path, "subnets");
   const subnets = all.filter((one) => one.network_id === external.id);
-  return isAmong(subnet, subnets)
-    ? []
-    : [lacking("visible subnet", `${subnet} in ${pool}`, "loadBalancers.floatingSubnet", namesOf(subnets))];
+  return [lacking("visible subnet", `${subnet} in ${pool}`, "loadBalancers.floatingSubnet", namesOf(subnets))];
+}
+
+/** Asks Neutron like the step of the apply: for the name, and then for the ID. */
+async function idsOf(
+  cloud: OpenStack,
+  kind: "network" | "subnet",
+  text: string,
+  filter: JsonObject,
+): Promise<readonly string[]> {
+  const by = (key: string) => lookUp(`openstack_networking_${kind}_v2`, { [key]: text, ...filter }, cloud);
+  const named = await by("name");
+  return (named.length > 0 ? named : await by(`${kind}_id`)).map(idOf);
 }
 
 /** Checks the types and zones of StorageClasses. */
@@ -81,7 +103,7 @@ export async function classNames(cloud: OpenStack, config: ResolvedClusterConfig
   const types = uses("type") ? await cloud.list<Named>("volumev3", "/types", "volume_types") : [];
   const ofCinder = uses("zone") ? await zonesOf(cloud, "volumev3") : [];
   const ofNova = uses("nodeZones") ? await zonesOf(cloud, "compute") : [];
-  const troubles = classes.flatMap(({ name, type, zone, nodeZones = [] }) => {
+  return classes.flatMap(({ name, type, zone, nodeZones = [] }) => {
     const key = `volumes.classes.${name}`;
     return [
       ...(type === undefined || isAmong(type, types)
@@ -95,8 +117,15 @@ export async function classNames(cloud: OpenStack, config: ResolvedClusterConfig
         .map((one) => lacking("available compute zone", one, `${key}.nodeZones`, ofNova)),
     ];
   });
-  if (troubles.length > 0 || uses("nodeZones")) return troubles;
-  // A node whose zone Nova chooses has none here, which leaves the judgement to the apply.
-  const ofNodes = allNodes(config).map(({ zone = "" }) => zone.replace(/:.*/, ""));
-  return strandedClasses(classes, distinct(ofNodes), ofCinder);
+}
+
+/** StorageClasses that no pool of the cluster file can use. */
+export async function uselessClasses(cloud: OpenStack, config: ResolvedClusterConfig): Promise<readonly Trouble[]> {
+  const classes = (config.cloudProvider.volumes?.classes ?? []).filter(({ zone }) => zone !== undefined);
+  const ofPools = poolZones(config);
+  // Where Nova chooses the zone, the judgement is left to the apply.
+  if (classes.length === 0 || classes.some(({ nodeZones }) => nodeZones !== undefined) || ofPools.includes("")) return [];
+  const ofNodes = distinct(allNodes(config).map(({ zone = "" }) => withoutHost(zone)));
+  const stranded = strandedClasses(classes, ofNodes, ofPools, await zonesOf(cloud, "volumev3"));
+  return stranded.map(({ text, remedy }) => ({ text, remedy }));
 }

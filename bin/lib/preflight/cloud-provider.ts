@@ -1,6 +1,7 @@
 import { rootCertificates } from "node:tls";
 import { bundleOf } from "../../../constructs/machine/system-patches";
 import { applicationCredentials, type Consumer } from "../../../steps/openstack/application-credentials";
+import { hasProxy } from "../../../steps/http";
 import { OpenStack } from "../../../steps/openstack/client";
 import {
   adminRoleOf,
@@ -10,6 +11,7 @@ import {
   UnfitCredential,
 } from "../../../steps/openstack/consumers";
 import { tryCredentialsFile } from "../../../steps/openstack/credentials-file";
+import { isUntrusted } from "../../../steps/openstack/keystone";
 import { LoginError } from "../../../steps/openstack/login";
 import { ports } from "../../../steps/openstack/made-by-kubernetes";
 import { livingClusters, NOWHERE, takenBalancers } from "../../../steps/openstack/ownership";
@@ -17,7 +19,7 @@ import { unlessDenied } from "../../../steps/openstack/refusal";
 import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
 import type { CheckContext, CloudCheck } from "./check";
-import { balancerNames, classNames } from "./cloud-provider-names";
+import { balancerNames, classNames, uselessClasses } from "./cloud-provider-names";
 
 const PARTS = [
   {
@@ -37,10 +39,21 @@ export const cloudProviderCheck: CloudCheck = {
   ask: async (context, cloud) => {
     const parts = PARTS.filter(({ key }) => context.config.cloudProvider[key] !== undefined);
     const troubles = await Promise.all(parts.map((part) => troublesOf(part, context, cloud).catch(asTrouble)));
-    const ofTls = await withoutTrust(context, cloud);
-    return verdict([...troubles.flat(), ...ofTls], `can create ${parts.map(({ what }) => what).join(" and ")}`);
+    // A later question without an answer must not hide these.
+    if (troubles.flat().length > 0) return troubles.flat();
+    const useless = await uselessClasses(cloud, context.config);
+    if (useless.length > 0 && !mayBeInstalled(context)) return useless;
+    const warnings = useless.map(
+      ({ text, remedy }) => `; warning: ${text}, and the apply refuses the class unless it is installed: ${remedy}`,
+    );
+    const well = `can create ${parts.map(({ what }) => what).join(" and ")}${warnings.join("")}`;
+    return verdict(await withoutTrust(context, cloud), well);
   },
 };
+
+/** Only the cluster knows which classes it has, and the preflight does not ask it. */
+const mayBeInstalled = ({ state }: CheckContext): boolean =>
+  state !== undefined && ("reason" in state || state.resources.some(({ name }) => name === "cloud_provider"));
 
 function asTrouble(error: unknown): readonly Trouble[] {
   if (error instanceof UnfitCredential) return [{ text: error.text, remedy: error.remedy }];
@@ -81,27 +94,37 @@ async function witnessIn(cloud: OpenStack) {
   return { cloud, port: port ?? {} };
 }
 
+/** A server demands a client certificate with an alert of TLS, or with a status; 496 is that of nginx. */
+const wantsCertificate = ({ status, text }: LoginError): boolean =>
+  status === undefined
+    ? /alert (certificate required|bad certificate|handshake failure)/.test(text)
+    : [400, 401, 403, 496].includes(status);
+
 /** Logs in as the pods would: without the CAs of this machine, and without its client certificate. */
 async function withoutTrust({ config }: CheckContext, { credentials }: OpenStack): Promise<readonly Trouble[]> {
-  if (!credentials.url.startsWith("https:")) return [];
+  // Pods use no proxy, and one that inspects TLS hides the certificate that they would see.
+  if (!credentials.url.startsWith("https:") || hasProxy(credentials.url)) return [];
   const cacert = credentials.cacert ?? [...rootCertificates, bundleOf(config.talos.trustedCAs)].join("\n");
   const tries = [
     {
       changes: { cacert },
+      isNo: isUntrusted,
       text: "pods do not have the CAs of this machine",
       remedy: "set cacert in clouds.yaml or OS_CACERT to the file with the certificate of the cloud's CA",
     },
     {
       changes: { cacert, cert: undefined, key: undefined },
+      isNo: wantsCertificate,
       text: "pods do not get the client certificate of this login",
       remedy: "ask the cloud's operator for endpoints that need none, or remove cloudProvider",
     },
   ].slice(0, credentials.cert === undefined ? 1 : 2);
-  for (const { changes, text, remedy } of tries) {
+  for (const { changes, isNo, text, remedy } of tries) {
     try {
       await OpenStack.login({ ...credentials, ...changes });
     } catch (error) {
-      if (!(error instanceof LoginError) || (error.status ?? 0) >= 500) throw error;
+      if (!(error instanceof LoginError)) throw error;
+      if (!isNo(error)) throw new Error(`the login that tries the TLS settings of pods has failed: ${error.text}`);
       return [{ text: `${text}, and cannot log in: ${error.text}`, remedy }];
     }
   }

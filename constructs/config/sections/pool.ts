@@ -219,6 +219,8 @@ export function resolvePool<W extends WrittenPool>(
     /** `control-plane`, or the key of the pool in the file. */
     name: pool,
     machineType,
+    /** Zones as written, including those that have no node yet. */
+    zones,
     /** Undefined for the image of the cluster. */
     image: context.imageOf(image, pool),
     /** Patches for this pool only. */
