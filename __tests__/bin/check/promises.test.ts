@@ -137,6 +137,19 @@ describe("StorageClasses of the cluster file", () => {
     expect(JSON.stringify(cluster.created)).toContain('"claimName":"check-1"');
   });
 
+  test.each([
+    ["are tried by pods that tolerate the taints of pools", { volumes: {} }, true],
+    ["are the only ones for that, since another driver may not run on tainted nodes", {}, false],
+  ])("%s", async (_, cloudProvider, tolerates) => {
+    const metadata = { name: "cinder", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
+    cluster.answers.push(["get storageclasses", JSON.stringify({ items: [{ metadata }] })]);
+    const taints = [{ key: "gpu", value: "a100", effect: "NoSchedule" as const }];
+    const workers = { gpu: { count: 1, flavor: "m1.large", taints } };
+    expect(await said({ cloudProvider, workers })).toMatch(/^well +volumes/m);
+    const found = JSON.stringify(cluster.created).match(/"tolerations":\[\{"key":"gpu","operator":"Exists"\}\]/g) ?? [];
+    expect(found).toHaveLength(tolerates ? 2 : 0);
+  });
+
   test("that give no volume have the log of Cinder CSI as the advice", async () => {
     cluster.answers.push(["get pod write", JSON.stringify({ metadata: { name: "write" }, spec: {}, status: {} })]);
     expect(await said({ cloudProvider: { volumes: {} } })).toContain("kubectl -n cinder-csi logs -l app=controller");

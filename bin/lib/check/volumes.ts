@@ -1,4 +1,5 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import { allPools } from "../../../constructs/config/nodes";
 import { type Answer, known, unknown } from "../../../steps/answer";
 import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
 import { some } from "../cli/format";
@@ -22,14 +23,14 @@ const OF_CINDER =
  */
 export async function checkVolumes(
   namespace: TestNamespace,
-  { cloudProvider }: ResolvedClusterConfig,
+  config: ResolvedClusterConfig,
   image: string,
   end: number,
 ): Promise<CheckResult> {
   const classes = await namespace.list<KubernetesObject>("storageclasses");
   if (!classes.known) return told("volumes", "unknown", classes.reason);
   const isDefault = ({ metadata }: KubernetesObject) => metadata.annotations?.[DEFAULT] === "true";
-  const promised = cloudProvider.volumes?.classes ?? [];
+  const promised = config.cloudProvider.volumes?.classes ?? [];
   const troubles = promised.flatMap(({ name, default: shouldBeDefault }) => {
     const found = classes.value.find(({ metadata }) => metadata.name === name);
     const what = `the StorageClass ${name} of cloudProvider.volumes`;
@@ -48,8 +49,11 @@ export async function checkVolumes(
     return told("volumes", "note", names === "" ? none : text);
   }
   const names = [storage, ...promised.map(({ name }) => name).filter((name) => name !== storage)];
+  // Only tainted nodes may be able to use a class. Cinder CSI runs on all nodes, which another driver may not do.
+  const taints = own === undefined ? [] : allPools(config).flatMap((pool) => pool.taints);
+  const tolerations = [...new Set(taints.map(({ key }) => key))].map((key) => ({ key, operator: "Exists" }));
   const tried = await Promise.all(
-    names.map((name, i) => tryClass(namespace, image, name, i === 0 ? "" : `-${i}`, end)),
+    names.map((name, i) => tryClass(namespace, { image, tolerations }, name, i === 0 ? "" : `-${i}`, end)),
   );
   const remedy = own === undefined ? REMEDY : OF_CINDER;
   const failed = tried.flatMap((one) => (one.known ? [] : [{ text: one.reason, remedy }]));
@@ -57,10 +61,16 @@ export async function checkVolumes(
   return told("volumes", "well", tried.flatMap((one) => (one.known ? [one.value] : [])).join("; "));
 }
 
+/** What the pods of all classes have in common. */
+interface Pods {
+  readonly image: string;
+  readonly tolerations: readonly object[];
+}
+
 /** Says where a volume of a class was written and read; `suffix` is that of the names of its claim and its pods. */
 async function tryClass(
   namespace: TestNamespace,
-  image: string,
+  pods: Pods,
   storage: string,
   suffix: string,
   end: number,
@@ -75,7 +85,7 @@ async function tryClass(
     { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: claim }, spec },
   ]);
   const run = (name: string, script: string, except?: string) =>
-    nodeOf(namespace, { image, claim, name: `${name}${suffix}`, script }, end, except);
+    nodeOf(namespace, { ...pods, claim, name: `${name}${suffix}`, script }, end, except);
   const written = claimed.known ? await run("write", 'echo "$ANSWER" >/data/check') : claimed;
   if (!written.known) return unknown(`${storage}: no pod can write to a new volume: ${written.reason}`);
   const read = await run("read", 'busybox grep -x "$ANSWER" /data/check', written.value);
@@ -87,7 +97,7 @@ async function tryClass(
 /** Runs a pod with the volume to its end, if possible not on the node `except`; returns its node. */
 async function nodeOf(
   namespace: TestNamespace,
-  { image, claim, name, script }: Readonly<Record<"image" | "claim" | "name" | "script", string>>,
+  { image, tolerations, claim, name, script }: Pods & Readonly<Record<"claim" | "name" | "script", string>>,
   end: number,
   except?: string,
 ): Promise<Answer<string>> {
@@ -96,6 +106,7 @@ async function nodeOf(
   const spec = {
     ...podSpec(namespace, image, script, { persistentVolumeClaim: { claimName: claim } }),
     ...(except === undefined ? {} : { affinity: { nodeAffinity } }),
+    tolerations,
     restartPolicy: "Never",
   };
   const added = await namespace.add([{ apiVersion: "v1", kind: "Pod", metadata: { name }, spec }]);
