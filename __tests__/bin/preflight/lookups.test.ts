@@ -1,4 +1,6 @@
+import { synthesized } from "../../../bin/lib/tofu/synthesized";
 import type { ClusterFile } from "../../../constructs/config/cluster";
+import { fileWith } from "../../support/synth";
 import { attention, useGround } from "./support";
 
 const ground = useGround();
@@ -6,6 +8,19 @@ const { check } = ground;
 const pool = (changes: object): Partial<ClusterFile> => ({
   workers: { db: { count: 1, flavor: "m1.large", ...changes } },
 });
+
+/** Stores the state of a cluster that was applied with this file. */
+function applied(changes: Partial<ClusterFile>, status?: string): void {
+  const resources = Object.entries(synthesized(fileWith(ground.file(changes))).resource ?? {}).flatMap(([type, all]) =>
+    Object.entries(all).map(([name, attributes]) => ({
+      mode: "managed",
+      type,
+      name,
+      instances: [{ attributes, status }],
+    })),
+  );
+  ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
+}
 
 describe("flavors", () => {
   const UUID = "3d6a0000-0000-4000-8000-000000000000";
@@ -32,6 +47,15 @@ describe("flavors", () => {
     expect(await check("flavors", pool({ flavor: "big" }))).toEqual(attention("2 flavors have the name big", "UUID"));
     expect(await check("flavors", pool({ flavor: UUID }))).toMatchObject({ status: "well" });
   });
+
+  test.each(["big", "77"])("%s is a problem only for a pool that gets a new server", async (flavor) => {
+    offer([UUID, "big"], ["9", "big"]);
+    const status = async (changes: object) => (await check("flavors", pool({ flavor, ...changes })))?.status;
+    const replace = { all: 1 };
+    applied(pool({ flavor, replace }));
+    expect([await status({ replace }), await status({})]).toEqual(["well", "well"]);
+    expect([await status({ count: 2 }), await status({ replace: { all: 2 } })]).toEqual(["attention", "attention"]);
+  });
 });
 
 describe("images", () => {
@@ -57,6 +81,14 @@ describe("images", () => {
   test("a queued namesake counts for a server, which looks up images of any status", async () => {
     ground.cloud.answers.set("/image/v2/images", { images: [DEBIAN, { ...DEBIAN, id: "i2", status: "queued" }] });
     expect(await check("images")).toEqual(attention("2 images have the name debian-12: i1, i2 (queued)", "use the ID"));
+  });
+
+  test("a namesake does no harm to a server that exists, unless that is tainted", async () => {
+    ground.cloud.answers.set("/image/v2/images", { images: [DEBIAN, { ...DEBIAN, id: "i2", status: "deactivated" }] });
+    applied({});
+    expect(await check("images")).toMatchObject({ status: "well" });
+    applied({}, "tainted");
+    expect(await check("images")).toEqual(attention("2 images have the name debian-12"));
   });
 
   test("image.name means the newest active one", async () => {

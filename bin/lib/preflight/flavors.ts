@@ -3,6 +3,7 @@ import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
 import { type Flavor, flavorsOf } from "../openstack/lists";
 import type { CloudCheck } from "./check";
+import { newServers } from "./new-servers";
 import { distinct, type WantedServer } from "./wanted";
 
 /** Flavors that the provider finds for a text: the stack gives it a UUID as an ID, and everything else as a name. */
@@ -36,13 +37,19 @@ const leastDiskOf = (server: WantedServer): number => {
 const fits = (server: WantedServer) => (flavor: Flavor) =>
   flavor.ram >= leastMemoryOf(server) && flavor.disk >= leastDiskOf(server);
 
-function troublesOf(server: WantedServer, flavors: readonly Flavor[], hasVolumes: boolean): readonly Trouble[] {
+/** @param isLookedUp - false for a pool whose servers all exist, and keep their flavor */
+function troublesOf(
+  server: WantedServer,
+  flavors: readonly Flavor[],
+  hasVolumes: boolean,
+  isLookedUp: boolean,
+): readonly Trouble[] {
   const { flavor: name, place } = server;
-  const [flavor, namesake] = flavorsCalled(name, flavors);
+  const meant = flavors.find((one) => one.id === name || one.name === name);
+  const [flavor, namesake] = isLookedUp ? flavorsCalled(name, flavors) : [flavorCalled(name, flavors) ?? meant];
   const others = some(flavors.filter(fits(server)).map((one) => one.name)) || "the cloud has none at the moment";
   const another = `set ${place}.flavor to one that fits: ${others}`;
   if (flavor === undefined) {
-    const meant = flavors.find((one) => one.id === name || one.name === name);
     if (meant === undefined) return [{ text: `${place}: the cloud has no flavor ${name}`, remedy: another }];
     const [is, value] =
       meant.id === name ? ["the ID of a flavor, not its name", meant.name] : ["the name of a flavor", meant.id];
@@ -79,11 +86,15 @@ function troublesOf(server: WantedServer, flavors: readonly Flavor[], hasVolumes
 /** Checks that the flavors exist, and are large enough. */
 export const flavorsCheck: CloudCheck = {
   name: "flavors",
-  ask: async ({ servers }, cloud) => {
+  ask: async (context, cloud) => {
+    const { servers } = context;
     const flavors = await flavorsOf(cloud);
     // Servers of a pool have the same size.
     const pools = new Map(servers.map((server) => [server.place, server]));
-    const troubles = [...pools.values()].flatMap((server) => troublesOf(server, flavors, cloud.has("volumev3")));
+    const growing = new Set(newServers(context).map(({ place }) => place));
+    const troubles = [...pools.values()].flatMap((server) =>
+      troublesOf(server, flavors, cloud.has("volumev3"), growing.has(server.place)),
+    );
     return verdict(troubles, distinct(servers.map(({ flavor }) => flavor)).join(", "));
   },
 };

@@ -5,8 +5,9 @@ import { type Flavor, flavorsOf } from "../openstack/lists";
 import { filtered } from "../openstack/resources/kind";
 import type { CheckContext, CloudCheck } from "./check";
 import { flavorCalled } from "./flavors";
+import { newServers } from "./new-servers";
 import { exceeded } from "./quota-use";
-import { distinct, literal, ofType, serversOf, type WantedServer } from "./wanted";
+import { distinct, literal, ofType, type WantedServer } from "./wanted";
 
 interface Image {
   readonly id: string;
@@ -32,8 +33,9 @@ interface NamedImage {
 
 const IMAGE = "openstack_images_image_v2";
 
-function namedImages({ stack, servers, missing }: CheckContext): readonly NamedImage[] {
-  const made = serversOf(missing);
+function namedImages(context: CheckContext): readonly NamedImage[] {
+  const { stack, servers } = context;
+  const made = newServers(context);
   const bootedFrom = (reference: string) => made.filter((one) => JSON.stringify(one.body).includes(reference));
   const lookedUp = Object.entries(stack.data?.[IMAGE] ?? {}).map(([address, body]) => ({
     name: literal(body["name"]),
@@ -127,7 +129,8 @@ async function troubleOf(
       },
     ];
   }
-  if (newest || images.length === 1) return tooSmall(image, servers, flavors);
+  // An existing server does not look its image up again.
+  if (newest || images.length === 1 || servers.length === 0) return tooSmall(image, servers, flavors);
   const ids = some(images.map((one) => (isActive(one) ? one.id : `${one.id} (${one.status})`)));
   const remedy = "use the ID of an active one, or delete or rename the others";
   return [{ text: `${images.length} images have the name ${name ?? ""}: ${ids}`, remedy }];
