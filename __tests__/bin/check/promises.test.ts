@@ -137,7 +137,7 @@ describe("StorageClasses of the cluster file", () => {
     expect(JSON.stringify(cluster.created)).toContain('"claimName":"check-1"');
   });
 
-  test.each([
+  test.each<[string, ClusterFile["cloudProvider"], boolean]>([
     ["are tried by pods that tolerate the taints of pools", { volumes: {} }, true],
     ["are the only ones for that, since another driver may not run on tainted nodes", {}, false],
   ])("%s", async (_, cloudProvider, tolerates) => {

@@ -220,9 +220,9 @@ const external = kind(
       description:
         "Your own load balancer, which forwards the ports by TCP. The apply prints the backends and waits for it.",
     }),
-    addresses: z.array(ipAddress).min(1).meta({ description: "Addresses for clients, at least one of IPv4." }),
+    addresses: z.array(ipAddress).min(1).meta({ description: "Addresses for clients, at least one of them IPv4." }),
     nodeAddress: ipv4.optional().meta({
-      description: "Address for the nodes. Default: the first IPv4 one of addresses.",
+      description: "Address for the nodes. Default: the first IPv4 address in addresses.",
     }),
     sources: z.array(cidr).min(1).meta({
       description: "Networks from which the load balancer connects to the nodes.",
