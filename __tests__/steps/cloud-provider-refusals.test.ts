@@ -149,7 +149,11 @@ describe("the credential of an earlier apply", () => {
   test("is kept despite newer rights if it has reader and passes the tests", async () => {
     stub.roles = [MEMBER, { id: "r2", name: "reader" }];
     stub.grants.set("c1", { roles: stub.roles });
-    expect([(await apply({ volumes, rights: 2 })).failure, inSecret(), inKeystone()]).toEqual([undefined, "c1", ["c1"]]);
+    expect([(await apply({ volumes, rights: 2 })).failure, inSecret(), inKeystone()]).toEqual([
+      undefined,
+      "c1",
+      ["c1"],
+    ]);
   });
 
   test("is kept without reader if it works, and the login cannot create another one", async () => {

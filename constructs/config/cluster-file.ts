@@ -805,12 +805,12 @@ export type LoadBalancerSection = {
 } | {
   /** Your own load balancer, which forwards the ports by TCP. The apply prints the backends and waits for it. */
   readonly kind: "external";
-  /** Addresses for clients, at least one of IPv4. */
+  /** Addresses for clients, at least one of them IPv4. */
   readonly addresses: readonly string[];
   /**
    * Address for the nodes.
    *
-   * @default - the first IPv4 one of addresses
+   * @default - the first IPv4 address in addresses
    */
   readonly nodeAddress?: string;
   /** Networks from which the load balancer connects to the nodes. */

@@ -68,7 +68,8 @@ async function refuseNew(
 ): Promise<void> {
   const installed = useless.length === 0 ? [] : await installedClasses(cluster, objects);
   for (const { name, zone = "", text, remedy } of useless) {
-    if (!installed.includes(name) && !possible.includes(zone)) throw new Failure(`${text}: ${remedy}, then apply again`);
+    if (!installed.includes(name) && !possible.includes(zone))
+      throw new Failure(`${text}: ${remedy}, then apply again`);
     say(`warning: ${text}: ${remedy}`);
   }
 }
@@ -96,6 +97,7 @@ export async function volumeTopology(
     remedy: `set cloudProvider.volumes.classes.${name}.zone to one of ${ofCinder.join(", ")}`,
   }));
   await refuseNew(cluster, objects, lacking);
+  if (isPaired) return { topology: true, ignoresVolumeZone: true };
   const classes = all.filter(({ zone = "" }) => ofCinder.includes(zone));
   const names = new Set(nodes.map(({ name }) => name));
   const servers = (await cloud.list<Server>("compute", "/servers/detail", "servers")).filter(({ name }) =>

@@ -166,7 +166,8 @@ describe("names in the section", () => {
   test("may be an ID of a subnet, which it takes if two have one name", async () => {
     const subnets = ["s1", "s2"].map((id) => ({ id, name: "wide", network_id: "public" }));
     ground.cloud.answers.set("/network/v2.0/subnets", { subnets });
-    const of = (floatingSubnet: string) => check("Kubernetes", { cloudProvider: { loadBalancers: { floatingSubnet } } });
+    const of = (floatingSubnet: string) =>
+      check("Kubernetes", { cloudProvider: { loadBalancers: { floatingSubnet } } });
     expect(await of("wide")).toEqual(attention("several subnets of public are called wide", "s1, s2"));
     expect(await of("s2")).toEqual(well("can create load balancers"));
   });

@@ -124,7 +124,8 @@ export async function uselessClasses(cloud: OpenStack, config: ResolvedClusterCo
   const classes = (config.cloudProvider.volumes?.classes ?? []).filter(({ zone }) => zone !== undefined);
   const ofPools = poolZones(config);
   // Where Nova chooses the zone, the judgement is left to the apply.
-  if (classes.length === 0 || classes.some(({ nodeZones }) => nodeZones !== undefined) || ofPools.includes("")) return [];
+  if (classes.length === 0 || classes.some(({ nodeZones }) => nodeZones !== undefined) || ofPools.includes(""))
+    return [];
   const ofNodes = distinct(allNodes(config).map(({ zone = "" }) => withoutHost(zone)));
   const stranded = strandedClasses(classes, ofNodes, ofPools, await zonesOf(cloud, "volumev3"));
   return stranded.map(({ text, remedy }) => ({ text, remedy }));
