@@ -16,7 +16,7 @@ export interface Refusal {
   readonly remedy: string;
 }
 
-/** Fails for patches that talosctl refuses, before the apply creates anything. */
+/** Fails for patches that talosctl refuses. */
 export async function checkPatches(samples: Samples): Promise<void> {
   const absent = samples.secretPatches.find((path) => !existsSync(path));
   // A machine without the secret files can still apply a change that renders no config.

@@ -15,18 +15,26 @@ test("a cluster without patches has no check of them", () => {
   ).toEqual([]);
 });
 
-test("everything in OpenStack, and every machine config, waits for the check of the patches", () => {
-  const check = `null_resource.${nameOf(json, "null_resource", "_patches_")}`;
+test("everything in OpenStack, and every machine config, waits for the secrets, which run the first check", () => {
+  expect(only(json, "null_resource", "talos_secrets")["provisioner"]).toMatchObject([
+    { "local-exec": { command: "make-secrets" } },
+    { "local-exec": { command: "check-patches" } },
+  ]);
   const waiting = Object.entries(json.resource ?? {}).flatMap(([type, bodies]) =>
     Object.entries(bodies).filter(([name]) => type.startsWith("openstack_") || name.includes("_configs_")),
   );
   expect(waiting.length).toBeGreaterThan(20);
-  for (const [, body] of waiting) expect(body["depends_on"]).toContain(check);
+  for (const [, body] of waiting) expect(body["depends_on"]).toContain("null_resource.talos_secrets");
 });
 
-test("the check waits for nothing, and runs again for another patch", () => {
+test("nothing waits for the check that runs again, which OpenTofu would put behind the deletions of its apply", () => {
+  expect(JSON.stringify(json)).not.toContain(`null_resource.${nameOf(json, "null_resource", "_patches_")}`);
+  expect(only(stackWith("2"), "null_resource", "talos_secrets")).toEqual(only(json, "null_resource", "talos_secrets"));
+});
+
+test("the check waits for the secrets only, and runs again for another patch", () => {
   const check = only(json, "null_resource", "_patches_");
-  expect(check["depends_on"]).toBeUndefined();
+  expect(check["depends_on"]).toEqual(["null_resource.talos_secrets"]);
   expect(json.locals?.[Object.keys(json.locals).find((name) => name.includes("_patches_input")) ?? ""]).not.toMatch(
     /openstack_\w+_v\d/,
   );
