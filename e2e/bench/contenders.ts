@@ -32,8 +32,8 @@ interface Synthesized {
 
 /** Null resources that come after the servers: they wait for machines, or for the state to be stored; all others that wait depend on them. */
 const WAITING = [/^a_records$/, /^apply_haproxy_config$/, /^cluster_checkpoint_/] as const;
-/** Null resources that come before the servers; the hand-written module has as many. */
-const BEFORE_THE_SERVERS = /^(talos_secrets|cluster_image_schematic_.*|cluster_configs_.*_\d+_[0-9A-F]{8})$/;
+/** Null resources that do not wait for the servers; the hand-written module has as many, but no check of patches. */
+const BEFORE_THE_SERVERS = /^(talos_secrets|cluster_(image_schematic|patches)_.*|cluster_configs_.*_\d+_[0-9A-F]{8})$/;
 
 /** This program, synthesized and initialized. */
 export async function thisProgram(project: LabProject, file: LargeCluster): Promise<Contender> {

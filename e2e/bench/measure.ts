@@ -55,8 +55,9 @@ export async function takeTurn(project: LabProject, result: Result): Promise<voi
 function resourcesAdded({ name }: Contender, applied: string): number {
   const added = /Resources: (\d+) added, 0 changed, 0 destroyed/.exec(applied)?.[1];
   assert(added !== undefined, `${name}: the apply does not end with what it added:\n${applied}`);
-  // What the program remembers is in the state alone; the module remembers nothing.
-  return Number(added) - Array.from(applied.matchAll(/^terraform_data\..*: Creation complete/gm)).length;
+  // The module remembers nothing in the state, and does not check patches.
+  const extra = /^(terraform_data\.|null_resource\.cluster_patches_).*: Creation complete/gm;
+  return Number(added) - Array.from(applied.matchAll(extra)).length;
 }
 
 /** Nothing but what the apply left out is still to be made. */
