@@ -1,9 +1,10 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withOwnDisk } from "../constructs/machine/own-patches";
 import type { PlacedPatches, Sample, Samples } from "../constructs/machine/samples";
 import { orFail } from "./answer";
+import { scratchIn } from "./files";
 import { generation, type MachineConfigInput, patchTexts, validation } from "./machine-config";
 import { Failure, say } from "./operator";
 import { pinnedByName } from "./pinned-manifest";
@@ -35,7 +36,7 @@ export async function checkPatches(samples: Samples): Promise<void> {
  * @throws Failure if talosctl gives no verdict.
  */
 export async function refusalsOf(samples: Samples): Promise<readonly Refusal[]> {
-  const directory = mkdtempSync(join(tmpdir(), "talos-patches-"));
+  const directory = scratchIn(tmpdir(), "talos-patches");
   try {
     const secrets = join(directory, "secrets.yaml");
     const args = ["gen", "secrets", "--talos-version", samples.contract, "--output-file", secrets];

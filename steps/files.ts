@@ -8,6 +8,7 @@ import {
   existsSync,
   fsyncSync,
   mkdirSync,
+  mkdtempSync,
   openSync,
   readdirSync,
   renameSync,
@@ -49,6 +50,13 @@ function removeLeft(directory: string, beginning: string): void {
     const isLeft = isOfHere ? startOf(Number(pid)) !== start : Date.now() - statSync(path).mtimeMs > DAY;
     if (isLeft) rmSync(path, { recursive: true, force: true });
   }
+}
+
+/** New directory with mode 0700 in one that all users share. The caller removes it; after a kill, the next call does. */
+export function scratchIn(shared: string, name: string): string {
+  const beginning = `${name}.${process.getuid?.() ?? 0}.`;
+  removeLeft(shared, beginning);
+  return mkdtempSync(join(shared, `${beginning}${OWN}.`));
 }
 
 let work: string | undefined;

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { patchesCheck } from "../../bin/lib/preflight/patches";
 import type { CheckContext } from "../../bin/lib/preflight/check";
@@ -36,6 +36,16 @@ test("one node stands for all with the same patches, and its secrets are thrown 
     expect.stringContaining("of demo-control-plane-0, demo-general-0, demo-general-1\n"),
   ]);
   expect(existsSync(dirname(operator.calls[0]?.split(" ").at(-1) ?? "."))).toBe(false);
+});
+
+test("the configs that a killed check has left are removed by the next one", async () => {
+  await run({ global: label("good") });
+  const own = dirname(operator.calls[0]?.split(" ").at(-1) ?? ".");
+  // The same process ID, with another start time.
+  const killed = own.replace(/\.\w+\.\w+$/, ".0.killed");
+  mkdirSync(killed);
+  await run({ global: label("good") });
+  expect(existsSync(killed)).toBe(false);
 });
 
 test("each refused patch is named once, by its file and line", async () => {
