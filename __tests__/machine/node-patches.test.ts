@@ -7,16 +7,18 @@ type Pool = NonNullable<ClusterFile["workers"]>[string];
 
 /** The patches of a pool's node, without its name's. */
 function own(changes: Partial<Pool>, index = 0, rest: Partial<ClusterFile> = {}) {
-  const [general] = config({ workers: { general: pool(changes) }, ...rest }).workers;
+  const cluster = config({ workers: { general: pool(changes) }, ...rest });
+  const [general] = cluster.workers;
   const node = general?.nodes[index];
   if (general === undefined || node === undefined) throw new Error("no node");
-  return nodePatches(general, node).slice(1);
+  return nodePatches(cluster, general, node).slice(1);
 }
 
 test("a node is called like its server, by the document that does not conflict with gen config's own", () => {
-  const [general] = config({ workers: { general: pool() } }).workers;
+  const cluster = config({ workers: { general: pool() } });
+  const [general] = cluster.workers;
   const [, second] = general?.nodes ?? [];
-  expect(general && second && nodePatches(general, second)[0]).toEqual({
+  expect(general && second && nodePatches(cluster, general, second)[0]).toEqual({
     apiVersion: "v1alpha1",
     kind: "HostnameConfig",
     hostname: "demo-general-1",
@@ -54,15 +56,16 @@ test("patches come in the order pool, node", () => {
 });
 
 test("control planes take what workers take, and labels that a worker may not give itself", () => {
-  const { controlPlane } = config({
+  const cluster = config({
     controlPlane: {
       flavor: "m1.large",
       labels: { "node-role.kubernetes.io/infra": "" },
       taints: [{ key: "example.org/infra", effect: "NoSchedule" }],
     },
   });
+  const { controlPlane } = cluster;
   const [node] = controlPlane.nodes;
-  expect(node && nodePatches(controlPlane, node).slice(1)).toEqual([
+  expect(node && nodePatches(cluster, controlPlane, node).slice(1)).toEqual([
     {
       machine: {
         nodeLabels: { "node-role.kubernetes.io/infra": "" },
@@ -70,4 +73,37 @@ test("control planes take what workers take, and labels that a worker may not gi
       },
     },
   ]);
+});
+
+describe("the taints of a KubeNodeConfig", () => {
+  const document = (taints: object) => ({ apiVersion: "v1alpha1", kind: "KubeNodeConfig", taints: { ...taints } });
+  const registered = (...registerWithTaints: object[]) => ({ machine: { kubelet: { extraConfig: { registerWithTaints } } } });
+  const gone = { $patch: "delete" };
+
+  test("override and delete by key, in the order role, pool's key, pool, node", () => {
+    const patches = {
+      global: [document({ a: "global:NoSchedule", b: "global:NoSchedule", c: "NoSchedule", d: "global:NoExecute" })],
+      worker: [document({ d: "NoSchedule" })],
+      nodes: { "demo-general-1": [document({ a: "node:NoExecute", b: gone, d: gone })] },
+    };
+    const general = { taints: [{ key: "a", effect: "NoSchedule" as const }], patches: [document({ c: gone })] };
+    expect(own(general, 0, { patches })).toEqual([
+      registered(
+        { key: "b", value: "global", effect: "NoSchedule" },
+        { key: "d", effect: "NoSchedule" },
+        { key: "a", effect: "NoSchedule" },
+      ),
+    ]);
+    expect(own(general, 1, { patches })).toEqual([registered({ key: "a", value: "node", effect: "NoExecute" })]);
+  });
+
+  test("can all be deleted for a pool", () => {
+    const patches = { global: [document({ a: "NoSchedule" })] };
+    expect(own({ patches: [document(gone)] }, 0, { patches })).toEqual([]);
+  });
+
+  test("leave out a key that a patch gives to the kubelet", () => {
+    const patches = { worker: [registered({ key: "a", effect: "NoSchedule" }), document({ a: "NoSchedule" })] };
+    expect(own({}, 0, { patches })).toEqual([]);
+  });
 });

@@ -10,7 +10,7 @@ type Mapping = Readonly<Record<string, Json>>;
 /** The patches that a pool's first node gets, the role's and its own, in order. */
 export function patchesOf(config: ResolvedClusterConfig, pool: ResolvedPool): Json[] {
   const [node] = pool.nodes;
-  return [...rolePatches(config, pool.machineType), ...(node === undefined ? [] : nodePatches(pool, node))];
+  return [...rolePatches(config, pool.machineType), ...(node === undefined ? [] : nodePatches(config, pool, node))];
 }
 
 /** Where keys stand in patches, as dotted paths, without the lists' contents. */

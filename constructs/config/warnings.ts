@@ -7,6 +7,7 @@ import { consoleWarnings } from "./rules/extensions";
 import { etcdCaWarnings } from "./rules/machine-config";
 import { gateWarnings, imageWarnings, initializationWarnings, rangeWarnings } from "./rules/patch-kubernetes";
 import { secretWarnings } from "./rules/patch-secrets";
+import { roleWarnings } from "./rules/patch-taints";
 import { accessOfPods } from "./rules/patch-values";
 import { nobodyProxies } from "./rules/patches";
 import { replacedSettings, withoutEtcdDisk } from "./rules/said-twice";
@@ -24,6 +25,7 @@ export const configWarnings = (config: ResolvedClusterConfig): string[] => [
   ...replacedSettings(config),
   ...withoutEtcdDisk(config),
   ...initializationWarnings(config),
+  ...roleWarnings(config),
   ...accessOfPods(config),
   ...nobodyProxies(config),
   ...secretWarnings(config),

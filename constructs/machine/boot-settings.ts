@@ -21,7 +21,7 @@ export function bootSettings(config: RoleSections, pool: ResolvedPool, node: Res
   const passwords = isNewerThan(RESTARTS_CONTAINERD, config.talos.version)
     ? config.registries.flatMap(({ host, credentialsFile }) => (credentialsFile ? [[host, credentialsFile]] : []))
     : [];
-  const settings = [...rolePatches(config, pool.machineType), ...nodePatches(pool, node)].flatMap(settingsOf);
+  const settings = [...rolePatches(config, pool.machineType), ...nodePatches(config, pool, node)].flatMap(settingsOf);
   return settings.length + passwords.length === 0 ? "" : fingerprint(JSON.stringify([settings, passwords])).slice(0, 8);
 }
 

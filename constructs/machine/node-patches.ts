@@ -1,6 +1,8 @@
 import type { Json } from "../config/json";
 import type { ResolvedPool } from "../config/nodes";
 import type { ResolvedPatch } from "../config/reader/patches";
+import type { Patched } from "../config/rules/patch-order";
+import { type NodeTaint, taintsOf } from "../config/rules/patch-taints";
 import type { ResolvedNode } from "../config/sections/pool";
 
 /** The documents that Talos gets for patches, in order. */
@@ -8,8 +10,9 @@ export const documentsOf = (patches: readonly ResolvedPatch[]): Json[] =>
   patches.flatMap(({ documents, fitted }) => fitted?.flat() ?? documents);
 
 /** Patches of a node after those of its role: its name, the labels, annotations and taints of its pool, and its own. */
-export function nodePatches(pool: ResolvedPool, node: ResolvedNode): Json[] {
-  return [hostname(node), ...nodeMetadata(pool), ...documentsOf(pool.patches), ...documentsOf(node.patches)];
+export function nodePatches(config: Patched, pool: ResolvedPool, node: ResolvedNode): Json[] {
+  const metadata = nodeMetadata(pool, taintsOf(config, pool, node));
+  return [hostname(node), ...metadata, ...documentsOf(pool.patches), ...documentsOf(node.patches)];
 }
 
 /**
@@ -24,11 +27,16 @@ const hostname = (node: ResolvedNode): Json => ({
   auto: "off",
 });
 
-function nodeMetadata(pool: ResolvedPool): Json[] {
+function nodeMetadata(pool: ResolvedPool, taints: readonly NodeTaint[]): Json[] {
+  // Control planes may change their taints while they run.
+  const live = taints.filter(({ isPatched = false }) => isPatched && pool.machineType === "controlplane");
+  const nodeTaints = Object.fromEntries(live.map(({ key, value, effect }) => [key, value === "" ? effect : `${value}:${effect}`]));
+  const registerWithTaints = taints.filter((one) => !live.includes(one)).map(taint);
   const machine: Record<string, Json> = {
     ...(Object.keys(pool.labels).length > 0 ? { nodeLabels: { ...pool.labels } } : {}),
     ...(Object.keys(pool.annotations).length > 0 ? { nodeAnnotations: { ...pool.annotations } } : {}),
-    ...(pool.taints.length > 0 ? { kubelet: { extraConfig: { registerWithTaints: pool.taints.map(taint) } } } : {}),
+    ...(live.length > 0 ? { nodeTaints } : {}),
+    ...(registerWithTaints.length > 0 ? { kubelet: { extraConfig: { registerWithTaints } } } : {}),
   };
   return Object.keys(machine).length > 0 ? [{ machine }] : [];
 }
@@ -38,7 +46,7 @@ function nodeMetadata(pool: ResolvedPool): Json[] {
  * worker to change its taints, and Talos sends them with labels and annotations in one update, which is then refused
  * completely. https://github.com/siderolabs/talos/issues/6750
  */
-const taint = ({ key, value, effect }: ResolvedPool["taints"][number]): Json => ({
+const taint = ({ key, value, effect }: NodeTaint): Json => ({
   key,
   ...(value === "" ? {} : { value }),
   effect,

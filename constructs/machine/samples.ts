@@ -73,7 +73,7 @@ export function samplesOf(config: ResolvedClusterConfig, format = AS_IT_IS): Sam
     },
     nodes: patchedNodes(config).map(({ pool, node }) => {
       const { machineType } = pool;
-      const own = nodePatches(pool, node);
+      const own = nodePatches(config, pool, node);
       return {
         node: node.name,
         machineType,

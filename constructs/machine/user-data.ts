@@ -57,7 +57,7 @@ function tooLarge(config: MachineSections, pool: ResolvedPool): string | undefin
 /** Estimated size, since the secrets of a config do not exist yet. */
 function largestUserData(config: MachineSections, pool: ResolvedPool): number {
   const role = rolePatches(config, pool.machineType);
-  const sizes = distinctNodes(pool).map((node) => compressed(lines([...role, ...nodePatches(pool, node)])));
+  const sizes = distinctNodes(pool).map((node) => compressed(lines([...role, ...nodePatches(config, pool, node)])));
   return BARE_CONFIG_BYTES[pool.machineType] + Math.max(...sizes);
 }
 

@@ -106,7 +106,7 @@ export class MachineConfigs extends Construct {
               return made === undefined ? undefined : what(made);
             },
           });
-        const patches = nodePatches(pool, node);
+        const patches = nodePatches(config, pool, node);
         const address = later((made) => made.address);
         const machineConfig = new MachineConfig(namespace, String(node.index), {
           ...common,

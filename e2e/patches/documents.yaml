@@ -33,6 +33,19 @@ a taint of workers:
         extraConfig:
           registerWithTaints:
             [{ key: example.org/use, value: batch, effect: NoSchedule }, { key: example.org/spot, effect: NoExecute }]
+a taint of all nodes, which workers override:
+  global: { kind: KubeNodeConfig, taints: { example.org/use: "all:NoSchedule", example.org/spot: NoExecute } }
+  worker: { kind: KubeNodeConfig, taints: { example.org/use: "web:NoSchedule", example.org/spot: { $patch: delete } } }
+  control plane has: { machine: { nodeTaints: { example.org/use: "all:NoSchedule", example.org/spot: NoExecute } } }
+  control plane lacks: registerWithTaints
+  worker has:
+    machine:
+      kubelet: { extraConfig: { registerWithTaints: [{ key: example.org/use, value: web, effect: NoSchedule }] } }
+  worker lacks: nodeTaints
+a taint of control planes with a space in its value:
+  controlPlane: { kind: KubeNodeConfig, taints: { example.org/use: "a b:NoSchedule" } }
+  refused: a key and value as for a label; correct example.org/use
+  then: {}
 a taint of workers with an unknown effect:
   worker: { kind: KubeNodeConfig, taints: { example.org/use: "batch:Never" } }
   refused: each taint must be EFFECT or VALUE:EFFECT

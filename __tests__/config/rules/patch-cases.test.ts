@@ -61,3 +61,16 @@ test("a patch that would take the disk from etcd's volume gets a warning", () =>
   const controlPlane = { kind: "VolumeConfig", name: "ETCD", provisioning: { maxSize: "10GiB" } };
   expect(configWarnings(configOf({ file, controlPlane }))).toContainEqual(expect.stringContaining("keeps etcd off"));
 });
+
+test("a KubeNodeConfig that would take the label or the taint from control planes gets a warning", () => {
+  const role = "node-role.kubernetes.io/control-plane";
+  const deletion = { machine: { nodeLabels: { $patch: "delete" } } };
+  const warnings = (...controlPlane: Record<string, unknown>[]) =>
+    configWarnings(configOf({ controlPlane })).filter((text) => text.includes(role));
+  const plain = { kind: "KubeNodeConfig", labels: { a: "b" } };
+  const labelled = { ...plain, labels: { [role]: "" } };
+  expect(warnings(deletion, plain)).toEqual([expect.stringMatching(/^patches\.controlPlane\[1]: .* labels and taints;/)]);
+  expect(warnings(deletion, labelled)).toEqual([expect.stringContaining("from their taints;")]);
+  expect(warnings(deletion, { ...labelled, taints: { [role]: "NoSchedule" } })).toEqual([]);
+  expect(warnings(plain)).toEqual([]);
+});

@@ -49,7 +49,7 @@ function wantedNode(
   address: string,
 ): WantedNode {
   const { machineType } = pool;
-  const [ofRole, ofNode] = [rolePatches(config, machineType), nodePatches(pool, node)];
+  const [ofRole, ofNode] = [rolePatches(config, machineType), nodePatches(config, pool, node)];
   return {
     ...talosRelease(config, imageOf(pool, config)),
     ...stored.endpoint,

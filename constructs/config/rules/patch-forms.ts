@@ -4,6 +4,7 @@
  * Talos refuses both forms together, and machine configs have the keys, since they use the version contract of 1.13. See
  * `V1Alpha1ConflictValidate` and v1alpha1_k8s_bridge.go in https://github.com/siderolabs/talos/tree/v1.14.1/pkg/machinery/config/types
  */
+import { isLabelValue, isQualifiedName } from "../kubernetes-names";
 import { changed, isMapping, type KeyPath, valueAt } from "../reader/key-path";
 
 /** Content of a document. */
@@ -13,7 +14,7 @@ export type Content = Readonly<Record<string, unknown>>;
 type Setting = readonly [place: string | KeyPath, value: unknown];
 
 /** A key's place in the main document; or its settings there; or why the main document cannot say it. */
-type Move = string | ((value: unknown, isForWorkers: boolean) => readonly Setting[] | { readonly refused: string });
+type Move = string | ((value: unknown, isForControlPlanes: boolean) => readonly Setting[] | { readonly refused: string });
 
 interface Form {
   /** Key of the main document that Talos refuses the document with. */
@@ -55,30 +56,34 @@ const lacking =
 
 const NO_KEY = "has no equivalent in the machine configs of this program, which have the form of Talos 1.13; remove it";
 const POD = ["image", "extraArgs", "env", "resources"];
-const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
+/** Key of the label and the taint of control planes. */
+export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 const CNI = "cluster.network.cni";
 const API_ACCESS = "machine.features.kubernetesTalosAPIAccess";
 
-/** Workers may not change their taints, so they register with them, as with those of their pool. */
-const taints: Move = (value, isForWorkers) => {
-  if (!isMapping(value) || isDeletion(value)) return [["cluster.allowSchedulingOnControlPlanes", true]];
-  const own = Object.entries(value).filter(([key]) => key !== CONTROL_PLANE);
-  const registered = own.map(([key, taint]) => {
-    const [effect, ...text] = String(taint).split(":").reverse();
-    return { key, ...(text.join("") === "" ? {} : { value: text.reverse().join(":") }), effect };
-  });
-  const isRegistered = isForWorkers && own.length > 0;
-  if (isRegistered && !registered.every(({ effect = "" }) => /^(NoExecute|(Prefer)?NoSchedule)$/.test(effect))) {
-    return { refused: "each taint must be EFFECT or VALUE:EFFECT, with NoSchedule, PreferNoSchedule or NoExecute" };
+/** Entries of a document's `taints`, without that of control planes, which follows from a key of the main document. */
+export const taintsIn = (taints: unknown): readonly { readonly key: string; readonly text: unknown }[] =>
+  Object.entries(isMapping(taints) && !isDeletion(taints) ? taints : {})
+    .filter(([key]) => key !== CONTROL_PLANE)
+    .map(([key, text]) => ({ key, text }));
+
+/** Parts of a taint that is written as EFFECT or VALUE:EFFECT. */
+export function taintOf(text: unknown): { readonly value: string; readonly effect: string } {
+  const [effect = "", ...value] = String(text).split(":").reverse();
+  return { value: value.reverse().join(":"), effect };
+}
+
+/** The other taints are merged for each node: see `taintsOf`. */
+const taints: Move = (written, isForControlPlanes) => {
+  for (const { key, text } of taintsIn(written).filter((one) => !isDeletion(one.text))) {
+    const { value, effect } = taintOf(text);
+    if (isQualifiedName(key) && isLabelValue(value) && /^(NoExecute|(Prefer)?NoSchedule)$/.test(effect)) continue;
+    return {
+      refused: `each taint must be EFFECT or VALUE:EFFECT, with NoSchedule, PreferNoSchedule or NoExecute, and a key and value as for a label; correct ${key}`,
+    };
   }
-  return [
-    ...(CONTROL_PLANE in value
-      ? [["cluster.allowSchedulingOnControlPlanes", isDeletion(value[CONTROL_PLANE])] as const]
-      : []),
-    ...(isRegistered
-      ? [["machine.kubelet.extraConfig.registerWithTaints", registered] as const]
-      : own.map(([key, taint]): Setting => [["machine", "nodeTaints", key], taint])),
-  ];
+  const own = isDeletion(written) ? written : valueAt(written, [CONTROL_PLANE]);
+  return isForControlPlanes && own !== undefined ? [["cluster.allowSchedulingOnControlPlanes", isDeletion(own)]] : [];
 };
 
 const staticPod = (name: string, more: Form["keys"] = {}): Form => ({
@@ -248,7 +253,7 @@ const pathOf = (place: string | KeyPath): KeyPath => (typeof place === "string" 
 export const isPrefix = (path: KeyPath, of: KeyPath): boolean => path.every((key, i) => key === of[i]);
 
 /** A document in terms of the main one; undefined if Talos accepts it beside that. */
-export function translate(content: Content, isForWorkers: boolean): Translation | undefined {
+export function translate(content: Content, isForControlPlanes: boolean): Translation | undefined {
   const { kind, apiVersion, ...body } = content;
   const form = FORMS.get(kind);
   const isResolver = kind === "ResolverConfig";
@@ -263,7 +268,7 @@ export function translate(content: Content, isForWorkers: boolean): Translation 
     if (value === null) return;
     if (typeof how === "string") moved.push([from, how, value]);
     else if (how !== undefined) {
-      const result = how(value, isForWorkers);
+      const result = how(value, isForControlPlanes);
       if ("refused" in result) refused.push([from, result.refused]);
       else moved.push(...result.map((setting) => [from, ...setting] as const));
     } else if (isResolver) rest[name] = value;

@@ -53,7 +53,7 @@ export const reach =
     patch.documents.flatMap((content, index) => {
       if (!isMapping(content)) return [];
       const written = { patch, index, content, isMain: content["kind"] === undefined, machineTypes, node };
-      const translation = translate(content, machineTypes.includes("worker"));
+      const translation = translate(content, machineTypes.includes("controlplane"));
       return translation === undefined
         ? [written]
         : [written, { ...written, content: translation.main, isMain: true, translation }];
