@@ -155,13 +155,44 @@ a webhook as an authorizer:
   control plane has:
     { cluster: { apiServer: { authorizationConfig: [{ name: gate, type: Webhook, webhook: { timeout: 3s } }] } } }
 OpenID Connect as a document:
-  controlPlane:
-    {
-      kind: KubeAuthenticationConfig,
-      configuration: { jwt: [{ issuer: { url: "https://id.example.org", audiences: [demo] } }] },
-    }
-  refused: use kubernetes.oidc
-  then: { file: { kubernetes: { version: v1.37.3, oidc: { issuerUrl: "https://id.example.org", clientId: demo } } } }
+  controlPlane: &jwt
+    kind: KubeAuthenticationConfig
+    configuration: { jwt: [{ issuer: { url: "https://id.example.org", audiences: [demo] } }] }
+  control plane has:
+    - *jwt
+    - cluster:
+        apiServer:
+          extraArgs:
+            authentication-config: &file /system/config/kubernetes/kube-apiserver/authentication-config.yaml
+            anonymous-auth: "false"
+that document with its argument:
+  controlPlane: [*jwt, &argument { cluster: { apiServer: { extraArgs: { authentication-config: *file } } } }]
+  control plane has: [*jwt, *argument]
+  control plane lacks: anonymous-auth
+that document with another file as the argument:
+  controlPlane: [*jwt, { cluster: { apiServer: { extraArgs: { authentication-config: /var/auth.yaml } } } }]
+  refused: has no effect unless cluster.apiServer.extraArgs.authentication-config is /system/
+  then: { controlPlane: [*jwt, *argument] }
+that document with an argument of OpenID Connect:
+  controlPlane: [*jwt, { kind: KubeAPIServerConfig, extraArgs: { oidc-client-id: demo } }]
+  refused: both this and cluster.apiServer.extraArgs.oidc-client-id
+  then: { controlPlane: *jwt }
+that document, deleted by a later patch:
+  controlPlane: [*jwt, { kind: KubeAuthenticationConfig, $patch: delete }]
+  control plane lacks: authentication-config
+anonymous requests for the health of the API server:
+  controlPlane: &anonymous
+    kind: KubeAuthenticationConfig
+    configuration: { anonymous: { enabled: true, conditions: [{ path: /livez }] } }
+  control plane has: [*anonymous, &flagless { cluster: { apiServer: { extraArgs: { anonymous-auth: [] } } } }]
+anonymous requests that a later document takes back:
+  controlPlane: [*anonymous, *jwt]
+  control plane has: { cluster: { apiServer: { extraArgs: { anonymous-auth: "false" } } } }
+  control plane lacks: "anonymous:"
+anonymous requests beside Talos' argument against them:
+  controlPlane: [*anonymous, *argument]
+  refused: set cluster.apiServer.extraArgs.anonymous-auth to []
+  then: { controlPlane: [*anonymous, *argument, *flagless] }
 a credential provider:
   worker:
     {
@@ -222,6 +253,13 @@ the networks of the file, with another domain and smaller ranges:
           controllerManager: { extraArgs: { node-cidr-mask-size-ipv4: "25" } },
         },
     }
+the default size of the nodes' ranges:
+  global: { kind: KubeNetworkConfig, nodeCIDRMaskSizeIPv4: 0, nodeCIDRMaskSizeIPv6: 0 }
+  control plane lacks: node-cidr-mask-size
+ranges of nodes that are larger than the network of pods:
+  global: { kind: KubeNetworkConfig, nodeCIDRMaskSizeIPv4: 8 }
+  refused: "nodeCIDRMaskSizeIPv4: must be from 19 to 32 for 5 nodes"
+  then: { global: { kind: KubeNetworkConfig, nodeCIDRMaskSizeIPv4: 19 } }
 another network of pods:
   global: { kind: KubeNetworkConfig, podSubnets: [172.24.0.0/16] }
   refused: "[0].podSubnets: follows from kubernetes.podCidr"
@@ -241,8 +279,11 @@ access of pods to the Talos API:
         { features: { kubernetesTalosAPIAccess: { enabled: true, allowedKubernetesNamespaces: [kube-system, ops] } } },
     }
 another issuer of service accounts:
-  controlPlane: { kind: KubeServiceAccountConfig, issuer: { issuerURL: "https://keys.example.org" } }
-  control plane has: { cluster: { apiServer: { extraArgs: { service-account-issuer: "https://keys.example.org" } } } }
+  controlPlane: &issuer { kind: KubeServiceAccountConfig, issuer: { issuerURL: &keys "https://keys.example.org" } }
+  control plane has: { cluster: { apiServer: { extraArgs: { service-account-issuer: *keys, api-audiences: *keys } } } }
+another issuer after audiences as an argument:
+  controlPlane: [{ kind: KubeAPIServerConfig, extraArgs: { api-audiences: [vault] } }, *issuer]
+  control plane has: { cluster: { apiServer: { extraArgs: { service-account-issuer: *keys, api-audiences: [vault] } } } }
 more audiences of service accounts:
   controlPlane: { kind: KubeServiceAccountConfig, accepted: { audiences: [vault] } }
   refused: api-audiences in extraArgs of KubeAPIServerConfig

@@ -1,4 +1,4 @@
-import { FORMS } from "../../../constructs/config/rules/patch-forms";
+import { AUTHENTICATION_FILE, FORMS } from "../../../constructs/config/rules/patch-forms";
 import { configWarnings } from "../../../constructs/config/warnings";
 import { documentsOf } from "../../../constructs/machine/node-patches";
 import { configOf, PATCH_CASES, problemsOf } from "../../support/patch-cases";
@@ -73,4 +73,12 @@ test("a KubeNodeConfig that would take the label or the taint from control plane
   expect(warnings(deletion, labelled)).toEqual([expect.stringContaining("from their taints;")]);
   expect(warnings(deletion, { ...labelled, taints: { [role]: "NoSchedule" } })).toEqual([]);
   expect(warnings(plain)).toEqual([]);
+});
+
+test("a document for authentication reaches Talos unchanged where a patch names its file", () => {
+  const controlPlane = [
+    { apiVersion: "v1alpha1", kind: "KubeAuthenticationConfig", configuration: { jwt: [] } },
+    { cluster: { apiServer: { extraArgs: { "authentication-config": AUTHENTICATION_FILE } } } },
+  ];
+  expect(JSON.stringify(documentsOf(configOf({ controlPlane }).patches.controlPlane))).toBe(JSON.stringify(controlPlane));
 });

@@ -206,7 +206,7 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   KubeAdmissionControlConfig: "patch-form",
   KubeAggregatorCAConfig: "patch-form",
   KubeAuditPolicyConfig: "patch-form",
-  KubeAuthenticationConfig: "patch-form",
+  KubeAuthenticationConfig: "patch-authentication",
   KubeAuthorizerConfig: "patch-form",
   KubeClusterConfig: "patch-form",
   KubeControllerManagerConfig: "patch-form",

@@ -1,9 +1,9 @@
 /** Patches as Talos' manual prints them, made to fit the machine configs of this program. */
 import type { ResolvedClusterConfig } from "../cluster";
 import type { Json } from "../json";
-import { changed, isMapping, valueAt } from "../reader/key-path";
+import { changed, isMapping, type KeyPath, valueAt } from "../reader/key-path";
 import type { ResolvedPatch } from "../reader/patches";
-import { type Content, isDeletion } from "./patch-forms";
+import { API_ARGUMENTS, type Content, isDeletion } from "./patch-forms";
 import { deletes, documentsByNode, lastAt, type Patched } from "./patch-order";
 import { type PatchDocument, patchDocuments } from "./patches";
 
@@ -14,18 +14,65 @@ export const EXEMPT = ["configuration", "exemptions", "namespaces"];
 
 const CNI = ["cluster", "network", "cni"];
 
-/** True if patches delete the key that a document replaces on all of its nodes, so that Talos takes it as it is written. */
-export function standsAlone({ patch, translation }: PatchDocument, config: Patched): boolean {
-  if (translation === undefined) return true;
-  const nodes = documentsByNode(config).filter((documents) => documents.some((one) => one.patch === patch));
-  return nodes.every((documents) => {
-    const last = lastAt(
-      documents.filter((one) => one.translation === undefined),
-      translation.replaces,
-    );
-    return last !== undefined && deletes(last, translation.replaces);
-  });
+const AUTHENTICATION = "KubeAuthenticationConfig";
+
+/** Kind of a document as it is written. */
+export const kindOf = ({ patch, index }: PatchDocument): unknown => valueAt(patch.documents[index], ["kind"]);
+
+const nodesWith = ({ patch }: PatchDocument, config: Patched) =>
+  documentsByNode(config).filter((documents) => documents.some((one) => one.patch === patch));
+
+/** False for a translation whose arguments of the API server follow from other keys. */
+const namesArguments = (document: PatchDocument): boolean =>
+  document.translation === undefined || kindOf(document) === "KubeAPIServerConfig";
+
+/** The last of a node's documents that names an argument of the API server itself, or deletes it. */
+export const lastToName = (documents: readonly PatchDocument[], name: string): PatchDocument | undefined => {
+  const path = [...API_ARGUMENTS, name];
+  return documents
+    .filter((one) => one.isMain && namesArguments(one))
+    .filter((one) => valueAt(one.content, path) !== undefined || deletes(one, path))
+    .at(-1);
+};
+
+/** True if patches name an argument on all control planes of a document. */
+const isNamed = (name: string, { patch }: PatchDocument, config: Patched): boolean => {
+  const nodes = documentsByNode(config, "controlplane").filter((all) => all.some((one) => one.patch === patch));
+  return nodes.length > 0 && nodes.every((documents) => lastToName(documents, name) !== undefined);
+};
+
+/** True if a node's patches leave a key of the main document deleted. */
+export function isDeleted(documents: readonly PatchDocument[], path: KeyPath): boolean {
+  const last = lastAt(
+    documents.filter((one) => one.translation === undefined),
+    path,
+  );
+  return last !== undefined && deletes(last, path);
 }
+
+/**
+ * True if Talos takes a document as it is written: patches delete the key that it replaces on all of its nodes, or name the file
+ * of authentication themselves.
+ */
+export function standsAlone(document: PatchDocument, config: Patched): boolean {
+  const { translation } = document;
+  if (translation === undefined) return true;
+  if (kindOf(document) === AUTHENTICATION && isNamed("authentication-config", document, config)) return true;
+  return nodesWith(document, config).every((documents) => isDeleted(documents, translation.replaces));
+}
+
+/** As in Talos, extraArgs win over the arguments that follow from other keys, in any order. */
+const withoutNamed = (document: PatchDocument, config: Patched): Content =>
+  Object.keys(Object(valueAt(document.content, API_ARGUMENTS)) as object)
+    .filter((name) => !namesArguments(document) && isNamed(name, document, config))
+    .reduce((content, name) => changed(content, [...API_ARGUMENTS, name], () => undefined) as Content, document.content);
+
+/** True for the deletion of a document that a config of Talos 1.14 would have, and that no patch adds. */
+const deletesNothing = (document: PatchDocument, config: Patched): boolean =>
+  kindOf(document) === AUTHENTICATION &&
+  nodesWith(document, config)
+    .flat()
+    .every(({ content }) => content["kind"] !== AUTHENTICATION || isDeletion(content));
 
 const pluginsIn = (content: Content): readonly unknown[] => [valueAt(content, ADMISSION)].flat();
 const isPodSecurity = (plugin: unknown): boolean => valueAt(plugin, ["name"]) === "PodSecurity";
@@ -61,13 +108,14 @@ export function fittedPatches(
   const fitted = new Map<ResolvedPatch, (readonly Json[])[]>();
   const exemptsKubeSystem = documentsByNode(config, "controlplane").every(keepsPodSecurity);
   for (const document of patchDocuments(config).filter(({ isMain }) => isMain)) {
-    const { patch, index, content, translation, machineTypes } = document;
+    const { patch, index, translation, machineTypes } = document;
     if (translation !== undefined && standsAlone(document, config)) continue;
+    const content = withoutNamed(document, config);
     const once = exemptsKubeSystem && machineTypes.includes("controlplane") ? withoutKubeSystem(content) : content;
     const main = config.cni.kind === "flannel" ? withFlannelsName(once) : once;
     if (translation === undefined && main === content) continue;
     const documents = fitted.get(patch) ?? patch.documents.map((written) => [written]);
-    const parts = [main, ...(translation?.rest ?? [])] as readonly Json[];
+    const parts = (deletesNothing(document, config) ? [] : [main, ...(translation?.rest ?? [])]) as readonly Json[];
     documents[index] = parts.filter((part) => JSON.stringify(part) !== "{}");
     fitted.set(patch, documents);
   }

@@ -27,6 +27,8 @@ interface Form {
   readonly deleted?: Setting;
   /** True if workers ignore it. */
   readonly isForControlPlanes?: boolean;
+  /** True if Talos also gets the document itself. */
+  readonly stays?: boolean;
 }
 
 const DELETE = { $patch: "delete" };
@@ -44,15 +46,11 @@ const opposite =
   (place: string): Move =>
   (value) => [[place, isDeletion(value) ? false : !isTrue(value)]];
 
-const argument =
-  (component: string, name: string): Move =>
-  (value) => [[`cluster.${component}.extraArgs.${name}`, typeof value === "number" ? String(value) : value]];
-
 /** A key that the main document lacks; its default, or an empty mapping, needs none. */
 const lacking =
-  (advice: string, usual?: unknown): Move =>
+  (advice: string, ...usual: readonly unknown[]): Move =>
   (value) =>
-    value === usual || isDeletion(value) || JSON.stringify(value) === "{}" ? [] : { refused: advice };
+    usual.includes(value) || isDeletion(value) || JSON.stringify(value) === "{}" ? [] : { refused: advice };
 
 const NO_KEY = "has no equivalent in the machine configs of this program, which have the form of Talos 1.13; remove it";
 const POD = ["image", "extraArgs", "env", "resources"];
@@ -60,6 +58,14 @@ const POD = ["image", "extraArgs", "env", "resources"];
 export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 const CNI = "cluster.network.cni";
 const API_ACCESS = "machine.features.kubernetesTalosAPIAccess";
+/** Arguments of the API server in the main document. */
+export const API_ARGUMENTS: KeyPath = ["cluster", "apiServer", "extraArgs"];
+/** File in which the API server finds a KubeAuthenticationConfig. */
+export const AUTHENTICATION_FILE = "/system/config/kubernetes/kube-apiserver/authentication-config.yaml";
+
+/** True for a configuration of authentication that the API server refuses beside --anonymous-auth. */
+export const setsAnonymous = (configuration: unknown): boolean =>
+  isMapping(valueAt(configuration, ["anonymous"])) && !isDeletion(valueAt(configuration, ["anonymous"]));
 
 /** Entries of a document's `taints`, without that of control planes, which follows from a key of the main document. */
 export const taintsIn = (taints: unknown): readonly { readonly key: string; readonly text: unknown }[] =>
@@ -129,13 +135,16 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
     KubeAdmissionControlConfig: { replaces: "cluster.apiServer.admissionControl", isForControlPlanes: true },
     KubeAggregatorCAConfig: whole("cluster.aggregatorCA", "issuingCA"),
     KubeAuditPolicyConfig: whole("cluster.apiServer.auditPolicy", "configuration"),
-    // Talos gives its file to the API server only with a KubeAPIServerConfig.
+    // Talos writes its file, but sets these arguments only with a KubeAPIServerConfig; an empty list removes an argument.
     KubeAuthenticationConfig: {
       replaces: "cluster.apiServer",
       keys: {
-        configuration: lacking("would never reach the API server; remove the document, and use kubernetes.oidc"),
+        configuration: (value) => [[[...API_ARGUMENTS, "anonymous-auth"], setsAnonymous(value) ? [] : "false"]],
       },
-      deleted: [[], {}],
+      present: [[...API_ARGUMENTS, "authentication-config"], AUTHENTICATION_FILE],
+      deleted: [API_ARGUMENTS, { "authentication-config": DELETE, "anonymous-auth": DELETE }],
+      isForControlPlanes: true,
+      stays: true,
     },
     KubeAuthorizerConfig: { replaces: "cluster.apiServer.authorizationConfig", isForControlPlanes: true },
     KubeClusterConfig: {
@@ -163,8 +172,10 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
       replaces: "cluster.network",
       keys: {
         ...below("cluster.network", "dnsDomain", "podSubnets", "serviceSubnets"),
-        nodeCIDRMaskSizeIPv4: argument("controllerManager", "node-cidr-mask-size-ipv4"),
-        nodeCIDRMaskSizeIPv6: lacking("has no effect, since pods have IPv4 only; remove it", 64),
+        // 0 is Talos' default.
+        nodeCIDRMaskSizeIPv4: (size) =>
+          size === 0 ? [] : [["cluster.controllerManager.extraArgs.node-cidr-mask-size-ipv4", String(size)]],
+        nodeCIDRMaskSizeIPv6: lacking("has no effect, since pods have IPv4 only; remove it", 64, 0),
       },
     },
     KubeNodeConfig: {
@@ -198,7 +209,8 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
       replaces: "cluster.serviceAccount",
       keys: {
         "issuer.privateKey": "cluster.serviceAccount",
-        "issuer.issuerURL": argument("apiServer", "service-account-issuer"),
+        "issuer.issuerURL": (url) =>
+          ["service-account-issuer", "api-audiences"].map((name): Setting => [[...API_ARGUMENTS, name], url]),
         accepted: lacking(
           "has no equivalent here; remove it, and list service-account-issuer or api-audiences in extraArgs of KubeAPIServerConfig",
         ),
@@ -258,7 +270,7 @@ export function translate(content: Content, isForControlPlanes: boolean): Transl
   const form = FORMS.get(kind);
   const isResolver = kind === "ResolverConfig";
   if (form === undefined || (isResolver && !isMapping(body["hostDNS"]))) return undefined;
-  const { keys, replaces, present, deleted = [replaces, DELETE] } = form;
+  const { keys, replaces, present, stays = false, deleted = [replaces, DELETE] } = form;
   const moved: (readonly [from: KeyPath, ...Setting])[] = [];
   const refused: (readonly [KeyPath, string])[] = [];
   const rest: Record<string, unknown> = {};
@@ -285,7 +297,7 @@ export function translate(content: Content, isForControlPlanes: boolean): Transl
   return {
     replaces: pathOf(replaces),
     main: moved.reduce<unknown>((main, [, to, value]) => changed(main, pathOf(to), () => value), {}) as Content,
-    rest: Object.keys(rest).length === 0 ? [] : [{ apiVersion, kind, ...rest }],
+    rest: stays ? [content] : Object.keys(rest).length === 0 ? [] : [{ apiVersion, kind, ...rest }],
     refused,
     asWritten: (path) => {
       const [from = [], to = []] = moved.find(([, place]) => isPrefix(pathOf(place), path)) ?? [];

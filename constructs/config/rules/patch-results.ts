@@ -1,9 +1,11 @@
 /** Rules about what a node ends up with, where talosctl accepts a config that does not work, or a patch without an effect. */
 import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
+import { prefixOf } from "../ip";
+import { nodeCount } from "../nodes";
 import { type KeyPath, valueAt } from "../reader/key-path";
 import { parseForeign } from "../reader/yaml";
-import { ADMISSION, EXEMPT, keepsPodSecurity, standsAlone } from "./patch-fitting";
-import { FORMS } from "./patch-forms";
+import { ADMISSION, EXEMPT, isDeleted, keepsPodSecurity, kindOf, lastToName, standsAlone } from "./patch-fitting";
+import { API_ARGUMENTS, AUTHENTICATION_FILE, FORMS, isDeletion, setsAnonymous } from "./patch-forms";
 import {
   documentsByNode,
   type Item,
@@ -14,7 +16,7 @@ import {
   type PatchedNode,
   patchedNodes,
 } from "./patch-order";
-import { at, PATCH_SECTIONS, type PatchDocument, patchRule, type PatchSection } from "./patches";
+import { at, PATCH_SECTIONS, type PatchDocument, patchRule, type PatchSection, setAt } from "./patches";
 import { type Rule, rule, type Violation } from "./rule";
 
 /** Rule about the merged patches of each node. */
@@ -35,13 +37,60 @@ const patchForm = patchRule("patch-form", function* (document, config) {
   const inPatch = { patch, document: index };
   // The first one is enough for a document that has to go.
   for (const [path, message] of translation.refused.slice(0, 1)) yield { path, message, inPatch };
-  if (
-    !machineTypes.includes("controlplane") &&
-    FORMS.get(valueAt(patch.documents[index], ["kind"]))?.isForControlPlanes
-  ) {
+  if (!machineTypes.includes("controlplane") && FORMS.get(kindOf(document))?.isForControlPlanes) {
     yield { path: ["kind"], message: "has no effect on workers; move it to patches.controlPlane", inPatch };
   }
 });
+
+/** Talos validates the size in its document only, not as an argument. */
+const patchNodeRange = nodeRule(
+  "patch-node-range",
+  function* ({ pool, documents }, config) {
+    const path = ["cluster", "controllerManager", "extraArgs", "node-cidr-mask-size-ipv4"];
+    const document = lastAt(documents, path);
+    if (pool.machineType === "worker" || document === undefined || kindOf(document) !== "KubeNetworkConfig") return;
+    const [{ podCidr }, nodes, size] = [config.kubernetes, nodeCount(config), Number(lastValue(documents, path))];
+    const [least, most] = [prefixOf(podCidr) + Math.ceil(Math.log2(nodes)), Math.min(32, prefixOf(podCidr) + 16)];
+    if (size < least || size > most) {
+      const message = `must be from ${least} to ${most} for ${nodes} nodes in ${podCidr} of kubernetes.podCidr; got ${size}; correct or remove it`;
+      yield at(document, path, message);
+    }
+  },
+  ["kubernetes"],
+);
+
+/** The API server does not start with both a file and arguments for the same thing. */
+const patchAuthentication = nodeRule(
+  "patch-authentication",
+  function* ({ pool, documents }, config) {
+    const [document] = ofKind(documents, "KubeAuthenticationConfig");
+    if (pool.machineType === "worker" || document === undefined || isDeleted(documents, ["cluster", "apiServer"])) return;
+    const isFitted = documents.some(
+      (one) => one.patch === document.patch && one.index === document.index && !standsAlone(one, config),
+    );
+    /** Text of an argument that a patch names; empty if that removes it from the API server. */
+    const named = (name: string): string | undefined => {
+      const last = lastToName(documents, name);
+      const value = valueAt(last?.content, [...API_ARGUMENTS, name]);
+      return value === undefined || isDeletion(value) ? undefined : [value].flat().join(",");
+    };
+    const place = API_ARGUMENTS.join(".");
+    const oidc = documents
+      .flatMap((one) => Object.keys(Object(setAt(one, API_ARGUMENTS)) as object))
+      .find((name) => name.startsWith("oidc-") && (named(name) ?? "") !== "");
+    if (!isFitted && named("authentication-config") !== AUTHENTICATION_FILE) {
+      const message = `has no effect unless ${place}.authentication-config is ${AUTHENTICATION_FILE}; set that, or remove the document`;
+      yield at(document, ["kind"], message);
+    } else if (config.kubernetes.oidc !== undefined || oidc !== undefined) {
+      const other = oidc === undefined ? "kubernetes.oidc" : `${place}.${oidc}`;
+      yield at(document, ["kind"], `the API server does not start with both this and ${other}; keep one of them`);
+    } else if (setsAnonymous(document.content["configuration"]) && (named("anonymous-auth") ?? (isFitted ? "" : "false")) !== "") {
+      const message = `the API server does not start with both this and --anonymous-auth; remove it, or set ${place}.anonymous-auth to []`;
+      yield at(document, ["configuration", "anonymous"], message);
+    }
+  },
+  ["kubernetes"],
+);
 
 const patchNoEffect = nodeRule(
   "patch-no-effect",
@@ -181,6 +230,8 @@ const patchManifest = nodeRule("patch-manifest", function* ({ pool, documents })
 /** Rules about the result of patches. */
 export const PATCH_RESULT_RULES: readonly Rule[] = [
   patchForm,
+  patchNodeRange,
+  patchAuthentication,
   patchNoEffect,
   patchFiles,
   patchDuplicates,

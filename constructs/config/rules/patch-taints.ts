@@ -2,7 +2,7 @@
 import type { ResolvedPool } from "../nodes";
 import { valueAt } from "../reader/key-path";
 import type { ResolvedNode } from "../sections/pool";
-import { standsAlone } from "./patch-fitting";
+import { kindOf, standsAlone } from "./patch-fitting";
 import { CONTROL_PLANE, isDeletion, taintOf, taintsIn } from "./patch-forms";
 import { deletes, itemsAt, lastAt, type Patched, patchedNodes } from "./patch-order";
 import type { PatchDocument } from "./patches";
@@ -19,8 +19,7 @@ export interface NodeTaint {
 const REGISTERED = ["machine", "kubelet", "extraConfig", "registerWithTaints"];
 const NODE_CONFIG = { kind: "KubeNodeConfig" };
 
-const isTranslated = ({ patch, index, translation }: PatchDocument): boolean =>
-  translation !== undefined && valueAt(patch.documents[index], ["kind"]) === NODE_CONFIG.kind;
+const isTranslated = (one: PatchDocument): boolean => one.translation !== undefined && kindOf(one) === NODE_CONFIG.kind;
 
 const overridden = (taints: readonly NodeTaint[], later: readonly Pick<NodeTaint, "key">[]): readonly NodeTaint[] =>
   taints.filter(({ key }) => !later.some((one) => one.key === key));
