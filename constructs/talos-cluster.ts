@@ -18,7 +18,6 @@ import { fromStack } from "./core/paths";
 import { Tags } from "./core/tags";
 import { ClusterDns } from "./dns";
 import { ClusterGuard } from "./guard";
-import { hasPatches } from "./machine/samples";
 import { Cloud } from "./openstack/cloud";
 import { SecurityGroups } from "./openstack/firewall/groups";
 import { firewallInputs } from "./openstack/firewall/inputs";
@@ -300,7 +299,7 @@ export class TalosCluster extends Construct {
         timeoutSeconds: config.timeouts.nodesReady,
         dependsOn: [rollout.done],
       });
-    if (hasPatches(config)) new PatchCheck(this, "patches", config, secrets);
+    PatchCheck.addTo(this, "patches", config, secrets);
     this.known = {
       ...dns.known,
       ...served.known,

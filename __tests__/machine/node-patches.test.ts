@@ -77,8 +77,11 @@ test("control planes take what workers take, and labels that a worker may not gi
 
 describe("the taints of a KubeNodeConfig", () => {
   const document = (taints: object) => ({ apiVersion: "v1alpha1", kind: "KubeNodeConfig", taints: { ...taints } });
-  const registered = (...registerWithTaints: object[]) => ({ machine: { kubelet: { extraConfig: { registerWithTaints } } } });
+  const registered = (...registerWithTaints: object[]) => ({
+    machine: { kubelet: { extraConfig: { registerWithTaints } } },
+  });
   const gone = { $patch: "delete" };
+  const talos = { version: "v1.14.1" };
 
   test("override and delete by key, in the order role, pool's key, pool, node", () => {
     const patches = {
@@ -87,23 +90,23 @@ describe("the taints of a KubeNodeConfig", () => {
       nodes: { "demo-general-1": [document({ a: "node:NoExecute", b: gone, d: gone })] },
     };
     const general = { taints: [{ key: "a", effect: "NoSchedule" as const }], patches: [document({ c: gone })] };
-    expect(own(general, 0, { patches })).toEqual([
+    expect(own(general, 0, { talos, patches })).toEqual([
       registered(
         { key: "b", value: "global", effect: "NoSchedule" },
         { key: "d", effect: "NoSchedule" },
         { key: "a", effect: "NoSchedule" },
       ),
     ]);
-    expect(own(general, 1, { patches })).toEqual([registered({ key: "a", value: "node", effect: "NoExecute" })]);
+    expect(own(general, 1, { talos, patches })).toEqual([registered({ key: "a", value: "node", effect: "NoExecute" })]);
   });
 
   test("can all be deleted for a pool", () => {
     const patches = { global: [document({ a: "NoSchedule" })] };
-    expect(own({ patches: [document(gone)] }, 0, { patches })).toEqual([]);
+    expect(own({ patches: [document(gone)] }, 0, { talos, patches })).toEqual([]);
   });
 
   test("leave out a key that a patch gives to the kubelet", () => {
     const patches = { worker: [registered({ key: "a", effect: "NoSchedule" }), document({ a: "NoSchedule" })] };
-    expect(own({}, 0, { patches })).toEqual([]);
+    expect(own({}, 0, { talos, patches })).toEqual([]);
   });
 });

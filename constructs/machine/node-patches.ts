@@ -30,7 +30,9 @@ const hostname = (node: ResolvedNode): Json => ({
 function nodeMetadata(pool: ResolvedPool, taints: readonly NodeTaint[]): Json[] {
   // Control planes may change their taints while they run.
   const live = taints.filter(({ isPatched = false }) => isPatched && pool.machineType === "controlplane");
-  const nodeTaints = Object.fromEntries(live.map(({ key, value, effect }) => [key, value === "" ? effect : `${value}:${effect}`]));
+  const nodeTaints = Object.fromEntries(
+    live.map(({ key, value, effect }) => [key, value === "" ? effect : `${value}:${effect}`]),
+  );
   const registerWithTaints = taints.filter((one) => !live.includes(one)).map(taint);
   const machine: Record<string, Json> = {
     ...(Object.keys(pool.labels).length > 0 ? { nodeLabels: { ...pool.labels } } : {}),

@@ -5,7 +5,7 @@ import type { ResolvedClusterConfig } from "../config/cluster";
 import { escapeTemplate, renderJson } from "../core/escape";
 import { fromStack } from "../core/paths";
 import { step } from "../core/step";
-import { samplesOf } from "../machine/samples";
+import { hasPatches, samplesOf } from "../machine/samples";
 import { fingerprint } from "../machine/sha256";
 import type { TalosSecrets } from "./talos-secrets";
 
@@ -16,7 +16,12 @@ import type { TalosSecrets } from "./talos-secrets";
  * so every old server would have to go before the first new one. Only the secrets, which are made once, hold resources back.
  */
 export class PatchCheck extends Construct {
-  public constructor(cluster: Construct, id: string, config: ResolvedClusterConfig, { done }: TalosSecrets) {
+  /** Adds the check to a cluster that has patches. */
+  public static addTo(cluster: Construct, id: string, config: ResolvedClusterConfig, secrets: TalosSecrets): void {
+    if (hasPatches(config)) new PatchCheck(cluster, id, config, secrets);
+  }
+
+  private constructor(cluster: Construct, id: string, config: ResolvedClusterConfig, { done }: TalosSecrets) {
     super(cluster, id);
     const path = (file: string) => escapeTemplate(fromStack(this, file));
     const samples = samplesOf(config, { line: renderJson, place: escapeTemplate, path });
@@ -30,7 +35,8 @@ export class PatchCheck extends Construct {
     done.provisioners = [...(done.provisioners ?? []), check];
     Aspects.of(cluster).add({
       visit(node) {
-        if (!TerraformResource.isTerraformResource(node) || !node.terraformResourceType.startsWith("openstack_")) return;
+        if (!TerraformResource.isTerraformResource(node) || !node.terraformResourceType.startsWith("openstack_"))
+          return;
         node.dependsOn = [...new Set([...(node.dependsOn ?? []), `null_resource.${done.friendlyUniqueId}`])];
       },
     });

@@ -283,7 +283,8 @@ another issuer of service accounts:
   control plane has: { cluster: { apiServer: { extraArgs: { service-account-issuer: *keys, api-audiences: *keys } } } }
 another issuer after audiences as an argument:
   controlPlane: [{ kind: KubeAPIServerConfig, extraArgs: { api-audiences: [vault] } }, *issuer]
-  control plane has: { cluster: { apiServer: { extraArgs: { service-account-issuer: *keys, api-audiences: [vault] } } } }
+  control plane has:
+    { cluster: { apiServer: { extraArgs: { service-account-issuer: *keys, api-audiences: [vault] } } } }
 more audiences of service accounts:
   controlPlane: { kind: KubeServiceAccountConfig, accepted: { audiences: [vault] } }
   refused: api-audiences in extraArgs of KubeAPIServerConfig

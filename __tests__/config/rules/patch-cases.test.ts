@@ -69,7 +69,9 @@ test("a KubeNodeConfig that would take the label or the taint from control plane
     configWarnings(configOf({ controlPlane })).filter((text) => text.includes(role));
   const plain = { kind: "KubeNodeConfig", labels: { a: "b" } };
   const labelled = { ...plain, labels: { [role]: "" } };
-  expect(warnings(deletion, plain)).toEqual([expect.stringMatching(/^patches\.controlPlane\[1]: .* labels and taints;/)]);
+  expect(warnings(deletion, plain)).toEqual([
+    expect.stringMatching(/^patches\.controlPlane\[1]: .* labels and taints;/),
+  ]);
   expect(warnings(deletion, labelled)).toEqual([expect.stringContaining("from their taints;")]);
   expect(warnings(deletion, { ...labelled, taints: { [role]: "NoSchedule" } })).toEqual([]);
   expect(warnings(plain)).toEqual([]);
@@ -80,5 +82,7 @@ test("a document for authentication reaches Talos unchanged where a patch names 
     { apiVersion: "v1alpha1", kind: "KubeAuthenticationConfig", configuration: { jwt: [] } },
     { cluster: { apiServer: { extraArgs: { "authentication-config": AUTHENTICATION_FILE } } } },
   ];
-  expect(JSON.stringify(documentsOf(configOf({ controlPlane }).patches.controlPlane))).toBe(JSON.stringify(controlPlane));
+  expect(JSON.stringify(documentsOf(configOf({ controlPlane }).patches.controlPlane))).toBe(
+    JSON.stringify(controlPlane),
+  );
 });

@@ -65,7 +65,10 @@ export function standsAlone(document: PatchDocument, config: Patched): boolean {
 const withoutNamed = (document: PatchDocument, config: Patched): Content =>
   Object.keys(Object(valueAt(document.content, API_ARGUMENTS)) as object)
     .filter((name) => !namesArguments(document) && isNamed(name, document, config))
-    .reduce((content, name) => changed(content, [...API_ARGUMENTS, name], () => undefined) as Content, document.content);
+    .reduce(
+      (content, name) => changed(content, [...API_ARGUMENTS, name], () => undefined) as Content,
+      document.content,
+    );
 
 /** True for the deletion of a document that a config of Talos 1.14 would have, and that no patch adds. */
 const deletesNothing = (document: PatchDocument, config: Patched): boolean =>

@@ -14,7 +14,8 @@ export type Content = Readonly<Record<string, unknown>>;
 type Setting = readonly [place: string | KeyPath, value: unknown];
 
 /** A key's place in the main document; or its settings there; or why the main document cannot say it. */
-type Move = string | ((value: unknown, isForControlPlanes: boolean) => readonly Setting[] | { readonly refused: string });
+type Move =
+  string | ((value: unknown, isForControlPlanes: boolean) => readonly Setting[] | { readonly refused: string });
 
 interface Form {
   /** Key of the main document that Talos refuses the document with. */

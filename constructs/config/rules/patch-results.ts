@@ -64,7 +64,8 @@ const patchAuthentication = nodeRule(
   "patch-authentication",
   function* ({ pool, documents }, config) {
     const [document] = ofKind(documents, "KubeAuthenticationConfig");
-    if (pool.machineType === "worker" || document === undefined || isDeleted(documents, ["cluster", "apiServer"])) return;
+    if (pool.machineType === "worker" || document === undefined || isDeleted(documents, ["cluster", "apiServer"]))
+      return;
     const isFitted = documents.some(
       (one) => one.patch === document.patch && one.index === document.index && !standsAlone(one, config),
     );
@@ -84,7 +85,10 @@ const patchAuthentication = nodeRule(
     } else if (config.kubernetes.oidc !== undefined || oidc !== undefined) {
       const other = oidc === undefined ? "kubernetes.oidc" : `${place}.${oidc}`;
       yield at(document, ["kind"], `the API server does not start with both this and ${other}; keep one of them`);
-    } else if (setsAnonymous(document.content["configuration"]) && (named("anonymous-auth") ?? (isFitted ? "" : "false")) !== "") {
+    } else if (
+      setsAnonymous(document.content["configuration"]) &&
+      (named("anonymous-auth") ?? (isFitted ? "" : "false")) !== ""
+    ) {
       const message = `the API server does not start with both this and --anonymous-auth; remove it, or set ${place}.anonymous-auth to []`;
       yield at(document, ["configuration", "anonymous"], message);
     }

@@ -28,7 +28,9 @@ function withDocument(taints: readonly NodeTaint[], { patch, index }: PatchDocum
   const content = patch.documents[index] as PatchDocument["content"];
   if (deletes({ content }, ["taints"])) return [];
   const written = taintsIn(content["taints"]);
-  const added = written.flatMap(({ key, text }) => (isDeletion(text) ? [] : { key, ...taintOf(text), isPatched: true }));
+  const added = written.flatMap(({ key, text }) =>
+    isDeletion(text) ? [] : { key, ...taintOf(text), isPatched: true },
+  );
   return [...overridden(taints, written), ...added];
 }
 
@@ -50,8 +52,11 @@ export function taintsOf(config: Patched, pool: ResolvedPool, node: ResolvedNode
 export function roleWarnings(config: Patched): readonly string[] {
   const warnings = patchedNodes(config).flatMap(({ pool, documents }) => {
     const alone = documents.filter((one) => isTranslated(one) && standsAlone(one, config)).at(-1);
-    if (alone === undefined || pool.machineType === "worker" || isDeletion(alone.patch.documents[alone.index])) return [];
-    const lacking = ["labels", "taints"].filter((key) => lastAt(documents, [key, CONTROL_PLANE], NODE_CONFIG) === undefined);
+    if (alone === undefined || pool.machineType === "worker" || isDeletion(alone.patch.documents[alone.index]))
+      return [];
+    const lacking = ["labels", "taints"].filter(
+      (key) => lastAt(documents, [key, CONTROL_PLANE], NODE_CONFIG) === undefined,
+    );
     return lacking.length === 0
       ? []
       : `${alone.patch.source}: since a patch deletes machine.nodeLabels, this KubeNodeConfig replaces Talos' own settings, and control planes lose ${CONTROL_PLANE} from their ${lacking.join(" and ")}; add it there, or delete single labels instead`;
