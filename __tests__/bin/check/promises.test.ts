@@ -81,7 +81,7 @@ describe("a Service that does not answer this machine", () => {
 
   test.each([
     ["attention", "its node port", { ...OVN, ...rule(31000) }],
-    ["note", "another port", { ...OVN, ...rule(31001) }],
+    ["note", "another port", { ...OVN, ...rule(9000) }],
     ["note", "its node port by UDP", { ...OVN, ...rule(31000, "udp") }],
     ["attention", "port 80, for a controller of the operator", rule(80)],
     ["note", "another port, for a controller of the operator", rule(9000)],

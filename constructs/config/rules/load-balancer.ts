@@ -1,7 +1,5 @@
 /** Rules about the load balancer, its network, and ports 80 and 443. */
-import { allPools } from "../nodes";
 import { didYouMean } from "../reader/nearest";
-import type { ResolvedAccess } from "../sections/access";
 import { isShared } from "../sections/load-balancer";
 import { isUuid } from "../texts";
 import { type Rule, rule } from "./rule";
@@ -133,18 +131,11 @@ const addressesWithoutName = rule({
   },
 });
 
-/** True if a rule admits others than the nodes to a node port. Protocol 0 means all, and 132 is SCTP. */
-const opensNodePort = ({ protocol, port, endPort = port, from }: ResolvedAccess["rules"][number]): boolean =>
-  from !== undefined &&
-  (port === undefined ? protocol === 0 || protocol === 132 : port <= 32767 && (endPort ?? port) >= 30000);
-
 const cloudProviderClients = rule({
   id: "cloud-provider-clients",
-  needs: ["cloudProvider", "network", "access", "controlPlane", "workers"],
-  *check({ cloudProvider: { loadBalancers }, access: { nodePorts, rules }, ...pools }) {
-    if (loadBalancers === undefined || nodePorts.length > 0 || rules.some(opensNodePort)) return;
-    // Groups of the operator's own may admit them instead; such a file has always been valid if it has a rule.
-    if (rules.length > 0 && allPools(pools).some(({ securityGroups }) => securityGroups.length > 0)) return;
+  needs: ["cloudProvider", "network", "access"],
+  *check({ cloudProvider: { loadBalancers }, access: { nodePorts, rules } }) {
+    if (loadBalancers === undefined || nodePorts.length + rules.length > 0) return;
     const path = ["cloudProvider", "loadBalancers"];
     if (loadBalancers.provider === "ovn") {
       yield {
