@@ -47,7 +47,9 @@ function secrets(): readonly string[] {
 }
 
 const directory = mkdtempSync(join(tmpdir(), "secrets-"));
-afterAll(() => { rmSync(directory, { recursive: true }); });
+afterAll(() => {
+  rmSync(directory, { recursive: true });
+});
 
 function write(name: string, text: string): string {
   writeFileSync(join(directory, name), text);

@@ -77,7 +77,7 @@ test("control planes take what workers take, and labels that a worker may not gi
 
 describe("the taints of a KubeNodeConfig", () => {
   const document = (taints: object) => ({ apiVersion: "v1alpha1", kind: "KubeNodeConfig", taints: { ...taints } });
-  const registered = (...registerWithTaints: object[]) => ({
+  const registered = (...registerWithTaints: Record<string, string>[]) => ({
     machine: { kubelet: { extraConfig: { registerWithTaints } } },
   });
   const gone = { $patch: "delete" };

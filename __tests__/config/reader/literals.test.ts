@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { loadText } from "../../../constructs/load";
 
 const directory = mkdtempSync(join(tmpdir(), "literals-"));
-afterAll(() => { rmSync(directory, { recursive: true }); });
+afterAll(() => {
+  rmSync(directory, { recursive: true });
+});
 
 const load = (more: string, pool = "") =>
   loadText(

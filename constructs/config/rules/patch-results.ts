@@ -73,7 +73,7 @@ const patchAuthentication = nodeRule(
     const named = (name: string): string | undefined => {
       const last = lastToName(documents, name);
       const value = valueAt(last?.content, [...API_ARGUMENTS, name]);
-      return value === undefined || isDeletion(value) ? undefined : [value].flat().join(",");
+      return value === undefined || isDeletion(value) ? undefined : [value].flat().map(String).join(",");
     };
     const place = API_ARGUMENTS.join(".");
     const oidc = documents
