@@ -93,7 +93,11 @@ export async function drain(cluster: Cluster, node: ClusterNode, seconds: number
   const { name } = node;
   const before = await listed(`the Node ${name}`, () => cluster.kubernetes.node(name));
   orFail(
-    await waitFor(60, `${name} to be cordoned`, () => cordon(cluster, node)),
+    await waitFor(60, `${name} to be cordoned`, async () => {
+      // The apply that has taken the lock over would not undo this cordon.
+      await lock?.check(node);
+      return await cordon(cluster, node);
+    }),
     (reason) => `${name} cannot be cordoned: ${reason}. Apply again`,
   );
   say(`${name} is cordoned, its pods move to other nodes`);

@@ -1,5 +1,6 @@
 import { Cluster } from "../../../steps/cluster/cluster";
 import { drain, movePods, uncordon } from "../../../steps/cluster/drain";
+import { Failure } from "../../../steps/operator";
 import { FakeCluster, ILL, WELL } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 
@@ -14,7 +15,7 @@ afterEach(() => {
 });
 
 /** Does something with one node of the cluster. */
-const run = (what: typeof movePods | typeof uncordon, name = "w-0") =>
+const run = (what: (...args: Parameters<typeof movePods>) => Promise<unknown>, name = "w-0") =>
   fake.operator.run(async () => {
     const cluster = await Cluster.open(fake.input);
     const node = cluster.nodes.find((one) => one.name === name);
@@ -28,6 +29,12 @@ test("a node is cordoned, and its pods are evicted", async () => {
   expect(drains()).toEqual(["drain w-0 --ignore-daemonsets --delete-emptydir-data --timeout=20s"]);
   await run(uncordon);
   expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
+});
+
+test("an apply that has lost its lock does not cordon the node", async () => {
+  const lock = { check: () => Promise.reject(new Failure("another apply took the lock over")) };
+  const { failure } = await run((cluster, node, seconds) => drain(cluster, node, seconds, lock));
+  expect([failure, fake.changes]).toEqual(["another apply took the lock over", []]);
 });
 
 test("the pods of a node that stays not Ready are not waited for", async () => {
