@@ -120,6 +120,7 @@ export async function drain(cluster: Cluster, node: ClusterNode, seconds: number
   });
   // An earlier apply may have left it cordoned for a reason, such as a volume that is not mounted.
   if (!moved.known && before.spec.unschedulable !== true) {
+    await lock?.check(node);
     await waitFor(60, `${name} to take pods again`, () => uncordon(cluster, node));
   }
   orFail(

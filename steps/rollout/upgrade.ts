@@ -164,8 +164,10 @@ export async function upgradeTalos(rollout: Rollout, change: NodeChange, install
     say(`${name} installs Talos ${version}: at most 900s`);
     const done = await install(cluster, node, { installer, isRepeated }, boot);
     // A node takes no pods if it may be about to reboot, or lacks a volume.
-    if (!done.known && !rebootsItself && (await areMounted(cluster, node, volumesOf(wanted))).known)
+    if (!done.known && !rebootsItself && (await areMounted(cluster, node, volumesOf(wanted))).known) {
+      await rollout.lock.check(node);
       await uncordon(cluster, node);
+    }
     orFail(
       done,
       (reason) =>

@@ -37,6 +37,20 @@ test("an apply that has lost its lock does not cordon the node", async () => {
   expect([failure, fake.changes]).toEqual(["another apply took the lock over", []]);
 });
 
+test("an apply that loses its lock during a failed drain does not uncordon the node", async () => {
+  let isLost = false;
+  fake.answers.push([
+    " drain ",
+    () => {
+      isLost = true;
+      return refusal("timed out");
+    },
+  ]);
+  const lock = { check: () => (isLost ? Promise.reject(new Failure("the lock is lost")) : Promise.resolve()) };
+  const { failure } = await run((cluster, node) => drain(cluster, node, 0, lock));
+  expect([failure, fake.node("w-0").unschedulable]).toEqual(["the lock is lost", true]);
+});
+
 test("the pods of a node that stays not Ready are not waited for", async () => {
   fake.workloads.deploy(0, [fake.node("w-0")]);
   Object.assign(fake.node("w-0"), { ready: ["Unknown"], services: { kubelet: ILL } });
