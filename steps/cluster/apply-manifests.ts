@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Check, isNo, no, unknown, YES } from "../answer";
 import { say } from "../operator";
 import { clock, waitFor } from "../wait";
+import { withoutValues } from "./api-errors";
 import { type AppliedManifests, lastApplied } from "./applied-manifests";
 import type { Cluster } from "./cluster";
 import { isOfTalos, isTalos, type ManagedObject, reassigned } from "./field-managers";
@@ -126,15 +127,16 @@ async function besideEdits(cluster: Cluster, object: Manifest, last: unknown, re
 
 /** An error of kubectl as a refusal or as no answer, with advice, and without values, which may be secrets. */
 function outcomeOf({ kind, metadata: { name, namespace } }: Manifest, error: string): Check {
-  const reason = error
-    .replace(/Invalid value: .*: /g, "")
-    .replace(/\s+/g, " ")
-    .slice(0, 300);
+  const line = error.replace(/\s+/g, " ");
   const [, webhook] = /failed calling webhook ("[^"]*")/.exec(error) ?? [];
   if (webhook !== undefined) {
-    return unknown(`${reason}. Repair the admission webhook ${webhook}, or remove its configuration, then apply again`);
+    return unknown(
+      `${line.slice(0, 300)}. Repair the admission webhook ${webhook}, or remove its configuration, then apply again`,
+    );
   }
-  if (!isRefused(error)) return unknown(`${reason}. Resolve that, then apply again`);
+  if (!isRefused(error)) return unknown(`${line.slice(0, 300)}. Resolve that, then apply again`);
+  const [, prefix = "", rest = ""] = /^(?:(Error from server[^:]*|error): )?(.*)/.exec(line) ?? [];
+  const reason = withoutValues(prefix, rest, "'kubectl apply --server-side --dry-run=server' with the manifest");
   const where = namespace === undefined ? "" : ` --namespace ${namespace}`;
   return error.includes("immutable")
     ? no(`${reason}. Delete it with 'kubectl delete ${kind} ${name}${where}', then apply again`)

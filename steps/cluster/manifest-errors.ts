@@ -1,5 +1,6 @@
 import { placeOfUrl } from "../../constructs/config/place-of-url";
 import { type Answer, known } from "../answer";
+import { withoutValues } from "./api-errors";
 import type { Cluster } from "./cluster";
 import type { ClusterNode } from "./nodes";
 
@@ -40,27 +41,6 @@ export async function manifestErrors(
 /** An object waits for its CRD or its webhook, which may come later; a group without a dot has no CRDs. */
 const COMES_LATER = /^error creating mapping for object [^/]*\.|failed calling webhook/;
 
-/**
- * What is shown of a refusal of Kubernetes: the groups of these patterns, which hold names of objects and fields. Any other text may
- * quote a value, and the log does not say whether the object is from a secret manifest.
- */
-const WITHOUT_VALUES = [
-  /^(namespaces "[^"]*" not found|no matches for kind "\w*" in version "[^"]*")/,
-  /^(admission webhook "[^"]*" denied the request|\S+ "[^"]*" is forbidden)/,
-  /^\S+ "[^"]*" is invalid: \[?([\w./[\]-]+: (?:\w+ value|Forbidden|Not found|Too \w+))/,
-  /^(?:failed to create typed patch object \(.*?\): )?(\.[\w./[\]-]+: (?:expected \w+|field not declared))/,
-  /^\w+ in version "\w+" cannot be handled as a \w+: json: (cannot unmarshal \w+ ).*?(into Go struct field \S+ of type \S+)$/,
-];
-
-function withoutValues(text: string): string {
-  const [object = "", ...rest] = text.split(": ");
-  // Paths name the items of a list by their values.
-  const refusal = rest.join(": ").replace(/\[\w+=[^\]]*\]/g, "[]");
-  const shown = WITHOUT_VALUES.flatMap((pattern) => pattern.exec(refusal)?.slice(1) ?? []).join("");
-  if (shown === refusal) return text;
-  return `${object}${shown === "" ? "" : `: ${shown}`} ('talosctl logs controller-runtime' says more)`;
-}
-
 function errorIn(text: string, isCurrent: boolean): readonly ManifestError[] {
   const [, url, why = ""] = /^error downloading "(.*?)": (.*)/.exec(text) ?? [];
   if (url !== undefined) {
@@ -71,7 +51,9 @@ function errorIn(text: string, isCurrent: boolean): readonly ManifestError[] {
   const [, unread] = /^error updating manifests: ((?:(?!, key: )[^'"`{[]|'(?:.|Kind|apiVersion)')*)/.exec(text) ?? [];
   if (unread !== undefined) return [{ reason: unread.replace(/( in|:)? *$/, ""), isOfObject: false, isCurrent }];
   if (!text.startsWith("error creating ") || COMES_LATER.test(text)) return [];
-  return [{ reason: withoutValues(text), isOfObject: true, isCurrent }];
+  const [object = "", ...rest] = text.split(": ");
+  const reason = withoutValues(object, rest.join(": "), "'talosctl logs controller-runtime'");
+  return [{ reason, isOfObject: true, isCurrent }];
 }
 
 /** Why a control plane lacks a manifest, and what to do. */

@@ -181,7 +181,7 @@ export interface Edited {
 
 /** Messages that mean a refused object; any other failure may pass. */
 const REFUSED =
-  /conflicts? with|is invalid|no matches for kind|denied the request|not declared in schema|error decoding|\((NotFound|Invalid|Forbidden|BadRequest|MethodNotAllowed)\)/;
+  /conflicts? with|is invalid|no matches for kind|denied the request|typed patch object|not declared in schema|error decoding|\((NotFound|Invalid|Forbidden|BadRequest|MethodNotAllowed)\)/;
 
 /** Whether an error of kubectl means that Kubernetes refuses an object, and not that it does not answer. */
 export const isRefused = (error: string): boolean => REFUSED.test(error);

@@ -245,6 +245,31 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
     expect([(await roll()).failure, running()[0]]).toEqual([undefined, "example.org/metrics:v0.9.1"]);
   });
 
+  test.each([
+    [
+      'The Pod "db" is invalid: spec.a: Unsupported value: "hunter2": supported values: "b"',
+      "spec.a: Unsupported value",
+    ],
+    ['The Pod "db" is invalid: \n* spec.a: Duplicate value: "hunter2"\n* spec.b: Too long', "spec.a: Duplicate value"],
+    [
+      "Error from server: failed to create typed patch object (a/db; /v1, Kind=Secret): .stringData.a: expected string, got &value.valueUnstructured{Value:hunter2}",
+      ".stringData.a: expected string",
+    ],
+    [
+      'Error from server (Forbidden): admission webhook "gate" denied the request: hunter2 is weak',
+      'admission webhook "gate" denied the request',
+    ],
+    ["Error from server (BadRequest): hunter2 is no quantity", "(BadRequest)"],
+  ])("without the value, which may be secret: %s", async (answer, kept) => {
+    cluster.refusals["metrics"] = ({ kind }) => (kind === "Deployment" ? answer : undefined);
+    ship("v0.9.1");
+    const { failure = "", said } = await roll();
+    expect(failure).toContain(
+      `${kept} ('kubectl apply --server-side --dry-run=server' with the manifest says more). Correct`,
+    );
+    expect(failure + said).not.toContain("hunter2");
+  });
+
   test("a new URL that no control plane can fetch fails, and one that has stopped to answer does not", async () => {
     const url = "https://ci:token@example.org/v2.yaml?key=secret";
     cluster.urls = [url];
