@@ -87,7 +87,7 @@ const settings = () => {
 };
 
 test("the cloud controller gets a credential of its own, the nodes' subnet and the external network", async () => {
-  cloud.answers.set("/network/v2.0/networks", { networks: [{ id: "n1" }] });
+  cloud.answers.set("/network/v2.0/networks", { networks: [{ id: "n1", "router:external": true }] });
   const { failure, said } = await run({ loadBalancers: LOAD_BALANCERS });
   expect(failure).toBeUndefined();
   expect(said).toMatch(/^made the application credential demo\/cloud-controller-north-[0-9a-f]{8}\n$/);
@@ -185,7 +185,7 @@ describe("Services of a running cluster", () => {
     ...{ status: { loadBalancer: ip === undefined ? {} : { ingress: [{ ip }] } } },
   });
   beforeEach(() => {
-    cloud.answers.set("/network/v2.0/networks", { networks: [{ id: "n1" }] });
+    cloud.answers.set("/network/v2.0/networks", { networks: [{ id: "n1", "router:external": true }] });
   });
 
   test("keep the address of another program until the operator lets it change", async () => {

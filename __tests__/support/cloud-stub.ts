@@ -113,6 +113,10 @@ const reply = (status: number, text = "", headers: StubResponse["headers"] = {})
   text,
 });
 
+const external = (answer: unknown) => ({
+  networks: (answer as { networks: Record<string, unknown>[] }).networks.filter((one) => one["router:external"]),
+});
+
 /** A cloud, an S3 store and an Image Factory: on one port of loopback once it is started, and through `respond` at any time. */
 export class CloudStub extends LoopbackServer {
   /** Until it is started, an address of loopback at which nothing can listen. */
@@ -171,7 +175,8 @@ export class CloudStub extends LoopbackServer {
     if (typeof given === "number") return reply(given, '{"error": {"message": "as the test wants it"}}', this.headers);
     if (path === "/identity/v3/auth/tokens") return this.login(body);
     if (path.startsWith("/s3/")) return this.keep(method, target, headers, body);
-    const found = given ?? WELL[path];
+    const all = given ?? WELL[path];
+    const found = typeof answer !== "function" && /router(:|%3A)external=true/i.test(target) ? external(all) : all;
     if (method === "POST" && path.endsWith("/application_credentials")) this.grant(body, found);
     return reply(found === undefined ? 404 : 200, JSON.stringify(found ?? { message: "nothing is here" }));
   }

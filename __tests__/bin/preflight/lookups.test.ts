@@ -132,3 +132,17 @@ test("Neutron decides whether the case of a name counts", async () => {
   }));
   expect(await check("networks", file)).toEqual(attention("cannot see any external network Public", "public"));
 });
+
+test("an external network is found where a policy hides the field router:external", async () => {
+  // As Neutron 21 answers a member under enforce_new_defaults.
+  const [outside, inside] = [
+    { id: "n1", name: "public", project_id: "admin" },
+    { id: "n2", name: "nodes", project_id: "p1" },
+  ];
+  ground.cloud.answers.set("/network/v2.0/networks", (url: string) => ({
+    networks: url.includes("external=true") ? [outside] : [outside, inside],
+  }));
+  const file = (externalNetwork: string) => ({ network: { create: { externalNetwork } } });
+  expect(await check("networks", file("public"))).toMatchObject({ status: "well" });
+  expect(await check("networks", file("nodes"))).toEqual(attention("any external network nodes", "use one of public"));
+});

@@ -27,8 +27,14 @@ export interface Network {
 }
 
 /** All networks that the project can see. */
-export const networksOf = (cloud: OpenStack): Promise<readonly Network[]> =>
-  cloud.list<Network>("network", "/v2.0/networks", "networks");
+export async function networksOf(cloud: OpenStack): Promise<readonly Network[]> {
+  const list = (query = "") => cloud.list<Network>("network", `/v2.0/networks${query}`, "networks");
+  const networks = await list();
+  if (networks.every((one) => one["router:external"] !== undefined)) return networks;
+  // Under the new default policies, Zed shows this field to a network's owner alone, but lets everybody filter by it.
+  const external = new Set((await list("?router:external=true")).map(({ id }) => id));
+  return networks.map((one) => ({ "router:external": external.has(one.id), ...one }));
+}
 
 interface Zone {
   readonly zoneName: string;

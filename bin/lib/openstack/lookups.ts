@@ -24,5 +24,7 @@ export async function lookUp(type: string, wanted: JsonObject, cloud: Pick<Cloud
   const rows = await neutron(cloud, list, Object.fromEntries(asked));
   // Most of Neutron's databases ignore the case, so only Neutron knows whether Public finds public.
   const lower = (value: unknown) => String(value).toLowerCase();
-  return rows.filter((row) => asked.every(([filter, value]) => lower(row[filter]) === lower(value)));
+  // A policy may hide whether a network is external, though Neutron has filtered by it.
+  const shown = (row: Row, filter: string) => row[filter] ?? (filter === "router:external" || undefined);
+  return rows.filter((row) => asked.every(([filter, value]) => lower(shown(row, filter)) === lower(value)));
 }
