@@ -34,7 +34,8 @@ async function rendered(patched: Patched): Promise<readonly string[]> {
   const configs: string[] = [];
   for (const node of samples.nodes) {
     await renderMachineConfig({
-      ...{ ...samples, ...node, secrets, output, sans: node.endpoint, maxBytes: 65_535, secretPatches: "" },
+      ...{ ...samples, ...node, secrets, output, sans: node.endpoint, maxBytes: 65_535 },
+      secretPatches: samples.secretPatches.join("\n"),
       ...{ rolePatches: samples.roles[node.machineType].lines, nodePatches: node.patches.lines },
       registryCredentials: registryCredentials(config, (path) => path),
     });
@@ -105,4 +106,19 @@ test("every mistake in a file of patches is named by its own line, and one in a 
 test("talosctl finds nothing in patches that complete each other, or a volume of the file", async () => {
   const cases = PATCH_CASES.filter(([title]) => /later patch completes|a volume of the file/.test(title));
   expect(await Promise.all(cases.map(([, patched]) => refusals(patched)))).toEqual([[], []]);
+});
+
+test("a secret patch encrypts a volume of the file with a passphrase, and the volume keeps its disk", async () => {
+  const encryption = { provider: "luks2", keys: [{ slot: 0, static: { passphrase: "0123: yes" } }] };
+  const patch = { apiVersion: "v1alpha1", kind: "UserVolumeConfig", name: "data", encryption };
+  writeFileSync(join(directory, "passphrase.yaml"), JSON.stringify(patch));
+  const pool = { count: 1, flavor: "m1.large", volumes: [{ name: "data", sizeGiB: 10, filesystem: "xfs" }] };
+  const file = { controlPlane: pool, workers: { general: pool }, patches: { secret: ["passphrase.yaml"] } };
+  const configs = await rendered({ file });
+  const provisioning = { diskSelector: { match: expect.stringContaining("disk.serial") as unknown } };
+  expect(configs.map((config) => documentsIn(config)["UserVolumeConfig data"])).toMatchObject([
+    { encryption, provisioning },
+    { encryption, provisioning },
+  ]);
+  expect(await refusals({ file })).toEqual([]);
 });

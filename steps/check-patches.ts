@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { withOwnDisk } from "../constructs/machine/own-patches";
+import { withOwnDisks } from "../constructs/machine/own-patches";
 import type { PlacedPatches, Sample, Samples } from "../constructs/machine/samples";
 import { orFail } from "./answer";
 import { scratchIn } from "./files";
@@ -77,11 +77,11 @@ interface Part {
   readonly place: string | undefined;
 }
 
-const partsOf = ({ lines, places }: PlacedPatches, sample: Sample): readonly Part[] =>
+const partsOf = ({ lines, places }: PlacedPatches): readonly Part[] =>
   lines
     .split("\n")
     .filter((text) => text !== "")
-    .map((text, i, all) => ({ text: withOwnDisk(text, sample), place: places[i - (all.length - places.length)] }));
+    .map((text, i, all) => ({ text, place: places[i - (all.length - places.length)] }));
 
 /** Reasons of talosctl for a node, each with the place of the patch that brings it about. */
 async function mistakesOf(samples: Samples, sample: Sample, secrets: string, directory: string) {
@@ -91,8 +91,8 @@ async function mistakesOf(samples: Samples, sample: Sample, secrets: string, dir
   };
   let parts: readonly Part[] = [
     ...(await patchTexts(input, { pin: pinnedByName })).map((text) => ({ text, place: undefined })),
-    ...partsOf(samples.roles[sample.machineType], sample),
-    ...partsOf(sample.patches, sample),
+    ...partsOf(samples.roles[sample.machineType]),
+    ...partsOf(sample.patches),
     ...samples.secretPatches.map((secretFile) => ({ secretFile, place: secretFile })),
   ];
   const mistakes: (readonly [place: string, reason: string])[] = [];
@@ -141,7 +141,7 @@ async function verdictOn(input: MachineConfigInput, parts: readonly Part[], dire
   const made = await run(generation(input, texts, secretFiles, directory));
   if (made.status !== 0)
     return { isRendered: false, reasons: [oneLine(made.stderr.replace(/^generating PKI.*\n/, ""))] };
-  const { status, stderr } = await run(validation(made.stdout, directory));
+  const { status, stderr } = await run(validation(withOwnDisks(made.stdout, input), directory));
   // Items of lists within lists: "* v1alpha1.Config: 2 errors occurred:", then "* …" for each.
   const items = stderr.split(/^\s*\* /m).filter((item) => !/errors? occurred:\s*$/.test(item));
   return { isRendered: true, reasons: status === 0 ? [] : (items.length > 0 ? items : [stderr]).map(oneLine) };

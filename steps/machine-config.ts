@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Json } from "../constructs/config/json";
-import { type NodeFacts, ownPatches, rowsOf, withEncryptedEtcd, withOwnDisk } from "../constructs/machine/own-patches";
+import { type NodeFacts, ownPatches, rowsOf, withEncryptedEtcd, withOwnDisks } from "../constructs/machine/own-patches";
 import { orFail } from "./answer";
 import { needSecrets } from "./cluster/secrets";
 import { keep, workBeside } from "./files";
@@ -79,7 +79,7 @@ export async function render(input: MachineConfigInput, options: RenderOptions =
       ? `${cannot}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
       : `${cannot}: ${reason}; check the patches of this node`;
   });
-  return withEncryptedEtcd(config, input);
+  return withEncryptedEtcd(withOwnDisks(config, input), input);
 }
 
 /** All patches of a node but the secret ones, in order, as JSON. */
@@ -93,10 +93,7 @@ export async function patchTexts(
     ...[...ownPatches(input, input.kubernetesVersion), ...passwords(input), ...pinned].map((patch) =>
       JSON.stringify(patch),
     ),
-    ...`${input.rolePatches}\n${input.nodePatches}`
-      .split("\n")
-      .filter((line) => line !== "")
-      .map((line) => withOwnDisk(line, input)),
+    ...`${input.rolePatches}\n${input.nodePatches}`.split("\n").filter((line) => line !== ""),
     ...patches.map((patch) => JSON.stringify(patch)),
   ];
 }

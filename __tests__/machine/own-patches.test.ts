@@ -1,4 +1,5 @@
-import { type NodeFacts, ownPatches, withOwnDisk } from "../../constructs/machine/own-patches";
+import { parseAllDocuments, stringify } from "yaml";
+import { type NodeFacts, ownPatches, withOwnDisks } from "../../constructs/machine/own-patches";
 
 const FACTS: NodeFacts = {
   ...{ machineType: "worker", endpoint: "demo.example.org", endpointAddresses: "", blocksMetadata: false },
@@ -111,24 +112,29 @@ test("images of Kubernetes have the version that is rendered, whatever registry 
   ]);
 });
 
-describe("a patch for a data volume", () => {
-  const facts = { volumes: "data xfs 0123" } as Parameters<typeof withOwnDisk>[1];
-  const patched = (more: object) => JSON.stringify({ kind: "UserVolumeConfig", name: "data", ...more });
+describe("a data volume that a patch has changed", () => {
+  const facts = { ...FACTS, volumes: "data xfs 0123" };
+  const rendered = (more: object) =>
+    `version: v1alpha1\n---\n${stringify({ kind: "UserVolumeConfig", name: "data", ...more })}`;
 
-  test("keeps the disk and the size, which Talos' merge would drop", () => {
-    expect(JSON.parse(withOwnDisk(patched({ provisioning: { maxSize: "1GiB" } }), facts))).toMatchObject({
-      provisioning: {
-        diskSelector: { match: expect.stringContaining("0123") as unknown },
-        minSize: "100MiB",
-        maxSize: "1GiB",
+  test("gets back the disk and the size, which Talos' merge has dropped", () => {
+    const config = withOwnDisks(rendered({ provisioning: { maxSize: "1GiB" } }), facts);
+    expect(parseAllDocuments(config).map((document): unknown => document.toJS())).toMatchObject([
+      { version: "v1alpha1" },
+      {
+        provisioning: {
+          diskSelector: { match: expect.stringContaining("0123") as unknown },
+          minSize: "100MiB",
+          maxSize: "1GiB",
+        },
       },
-    });
+    ]);
   });
 
-  test.each([{ provisioning: { diskSelector: { match: "true" } } }, { name: "other" }, { $patch: "delete" }])(
+  test.each([{ provisioning: { diskSelector: { match: "true" } } }, { name: "other" }, { kind: "RawVolumeConfig" }])(
     "is unchanged with %j",
     (more) => {
-      expect(withOwnDisk(patched(more), facts)).toBe(patched(more));
+      expect(withOwnDisks(rendered(more), facts)).toBe(rendered(more));
     },
   );
 });

@@ -1,6 +1,6 @@
 import { parse, stringify } from "yaml";
 import type { Json } from "../config/json";
-import { isMapping, valueAt } from "../config/reader/key-path";
+import { valueAt } from "../config/reader/key-path";
 
 /**
  * Facts about a node that the apply adds to the patches of the cluster file. Texts with several lines are tables, with
@@ -108,10 +108,7 @@ export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
     const isPlain = kind === "VolumeConfig" && name === "ETCD" && encryption === undefined;
     return isPlain ? `${text.trimEnd()}\n${stringify({ encryption: BY_NODE_ID })}` : text;
   };
-  return config
-    .split(/^(?=---$)/m)
-    .map(encrypt)
-    .join("");
+  return mapDocuments(config, encrypt);
 }
 
 /**
@@ -143,17 +140,27 @@ function dataVolume(name: string, filesystem: string, id: string): Json {
   };
 }
 
-/** A patch for a data volume, with the disk and size that it leaves out: Talos' merge would replace both with nothing. */
-export function withOwnDisk(line: string, { volumes }: NodeFacts): string {
-  if (!line.includes('"UserVolumeConfig"')) return line;
-  const patch = JSON.parse(line) as Readonly<Record<string, Json>>;
-  const [name, filesystem = "", id = ""] = rowsOf(volumes).find(([one]) => one === patch["name"]) ?? [];
-  const written = patch["provisioning"] ?? {};
-  if (name === undefined || patch["kind"] !== "UserVolumeConfig" || line.includes('"$patch"')) return line;
-  if (!isMapping(written) || "diskSelector" in written) return line;
-  const own = valueAt(dataVolume(name, filesystem, id), ["provisioning"]) as object;
-  return JSON.stringify({ ...patch, provisioning: { ...own, ...written } });
+/**
+ * A rendered config in which each data volume has its disk and size again. Talos' merge replaces both with nothing if a patch
+ * for the volume leaves them out.
+ */
+export function withOwnDisks(config: string, { volumes }: NodeFacts): string {
+  if (volumes === "") return config;
+  return mapDocuments(config, (text) => {
+    const document = (parse(text) ?? {}) as { kind?: string; name?: string; provisioning?: object };
+    const { kind, provisioning = {} } = document;
+    const [name, filesystem = "", id = ""] = rowsOf(volumes).find(([one]) => one === document.name) ?? [];
+    if (name === undefined || kind !== "UserVolumeConfig" || "diskSelector" in provisioning) return text;
+    const own = valueAt(dataVolume(name, filesystem, id), ["provisioning"]) as object;
+    return `---\n${stringify({ ...document, provisioning: { ...own, ...provisioning } })}`;
+  });
 }
+
+const mapDocuments = (config: string, change: (text: string) => string): string =>
+  config
+    .split(/^(?=---$)/m)
+    .map(change)
+    .join("");
 
 /** The volume uses the complete disk, which Talos partitions only if it is empty. */
 const onDisk = (match: string): Json => ({ diskSelector: { match }, minSize: "100MiB", grow: true });
