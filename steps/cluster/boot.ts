@@ -5,6 +5,9 @@ import type { ClusterNode } from "./nodes";
 import { inWords, type Service } from "./talos";
 import { adviseReplace } from "./versions";
 
+/** Beginning of the reason of `hasBooted` for a boot that waits. */
+export const STILL_BOOTING = "Talos is still booting";
+
 /** A service without a health check has the health "?" for good. */
 const holdsUpBoot = ({ state, health }: Service): boolean =>
   state === "Running" ? health === "Fail" : !["Finished", "Skipped"].includes(state);
@@ -25,7 +28,7 @@ export async function hasBooted({ talos }: Cluster, { address }: ClusterNode): P
   const waiting = services.known
     ? [...services.value].flatMap(([name, service]) => (holdsUpBoot(service) ? inWords(name, address, service) : []))
     : [`its services cannot be listed: ${services.reason}`];
-  return no(["Talos is still booting", ...waiting].join("; "));
+  return no([STILL_BOOTING, ...waiting].join("; "));
 }
 
 /** What ends a boot that waits, by the reason of `hasBooted`; empty if no extension is the cause. */

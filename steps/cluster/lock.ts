@@ -2,7 +2,7 @@ import { type Answer, type Check, isNo, known, orFail, unknown, type Yes, YES } 
 import { applyName, needOpentofu } from "../guard";
 import { Failure, say } from "../operator";
 import { clock, waitFor } from "../wait";
-import { hasBooted } from "./boot";
+import { hasBooted, STILL_BOOTING } from "./boot";
 import type { Cluster } from "./cluster";
 import { uncordon } from "./drain";
 import { databaseOn } from "./etcd-database";
@@ -135,10 +135,13 @@ export class Lock {
       (broken ??= isHealthy(this.#cluster, node, { ...before, excused: excused.value }).then(isNo));
 
     const left: { readonly entry: ChangedNode; readonly reason: string }[] = [];
+    const serving: ChangedNode[] = [];
     for (const entry of counted.filter((one) => !inProgress.includes(one))) {
       const isFailure = entry.apply === applyName() && (entry.hasFailed || this.#failed.has(entry.node));
       const reason = isFailure ? "" : await this.#whyUnhealthy(entry);
-      if (reason !== undefined) left.push({ entry, reason });
+      // It still serves. If it blocked a node that was left as well, neither would get the config that it waits for.
+      if (before !== undefined && reason?.startsWith(STILL_BOOTING) === true) serving.push(entry);
+      else if (reason !== undefined) left.push({ entry, reason });
       else {
         const finished = await this.#finish(entry);
         return finished.known ? await this.#claim(node, { besides, conditions, ...expected }) : unanswered(finished);
@@ -160,7 +163,7 @@ export class Lock {
           `${name} is not touched: ${reason}. Repair that node, then apply again; to ignore it: ${DELETE_LEASE}`,
       };
     }
-    const locked = others.map((entry) => entry.node);
+    const locked = others.filter((entry) => !serving.includes(entry)).map((entry) => entry.node);
     for (const { holds, refusal } of conditions) {
       const check = await holds(locked, isBroken);
       if (!check.known) return { reason: check.reason, ...(inProgress.length > 0 ? {} : { refusal }) };

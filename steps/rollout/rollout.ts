@@ -89,10 +89,9 @@ export async function rollOut(input: RolloutInput): Promise<void> {
   }
   await rememberManifests(rollout);
   await needRecord(cluster);
-  // Unhealthy nodes come first, since they block the others; then those that an earlier apply has begun.
-  const broken = new Set<Work>();
-  for (const work of changes) if (await isBroken(cluster, work.node, found)) broken.add(work);
-  const urgency = (work: Work) => (broken.has(work) ? 2 : Number(left.has(work.node.name)));
+  const urgencies = new Map<Work, number>();
+  for (const work of changes) urgencies.set(work, await urgencyOf(cluster, work.node, found));
+  const urgency = (work: Work) => urgencies.get(work) ?? 0;
   const order = [...changes].sort((a, b) => urgency(b) - urgency(a));
   const changed: (readonly [ClusterNode, Expected])[] = [];
   for (const works of poolsOf(order)) {
@@ -152,14 +151,18 @@ async function readNodes(cluster: Cluster): Promise<Answer<Found>> {
   return known({ objects: objects.value, left, expected: new Map(changed.value.map((entry) => [entry.node, entry])) });
 }
 
-/** A node can be Ready without its API server, its pod network, its volumes or the end of its boot. */
-async function isBroken(cluster: Cluster, node: ClusterNode, { objects, expected }: Found): Promise<boolean> {
+/** Unhealthy nodes come first, since they block the others; then those whose boot waits, and those that an earlier apply has begun. */
+const URGENCY = { unhealthy: 3, booting: 2, begun: 1, none: 0 } as const;
+
+async function urgencyOf(cluster: Cluster, node: ClusterNode, { objects, expected, left }: Found): Promise<number> {
   const object = objects.get(node.name);
-  if (object === undefined || !isReady(object, cluster.podNetwork)) return true;
+  if (object === undefined || !isReady(object, cluster.podNetwork)) return URGENCY.unhealthy;
+  // A node can be Ready without its API server, its pod network, its volumes or the end of its boot.
   if (expected.has(node.name)) {
-    return isNo(await isHealthy(cluster, node, expected.get(node.name))) || isNo(await hasBooted(cluster, node));
-  }
-  return isControlPlane(node) && isNo(await isUp(cluster, node));
+    if (isNo(await isHealthy(cluster, node, expected.get(node.name)))) return URGENCY.unhealthy;
+    if (isNo(await hasBooted(cluster, node))) return URGENCY.booting;
+  } else if (isControlPlane(node) && isNo(await isUp(cluster, node))) return URGENCY.unhealthy;
+  return left.has(node.name) ? URGENCY.begun : URGENCY.none;
 }
 
 /** Waits for Kubernetes. If it is down, the only control plane, or those of FORCE_NODES, get their configs first: that may repair it. */

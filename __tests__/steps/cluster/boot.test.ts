@@ -1,5 +1,5 @@
 import { nodesReady } from "../../../steps/nodes-ready";
-import { CONFIG, FakeCluster, type FakeNode, UNCONFIGURED, WELL } from "../../support/fake-cluster";
+import { CONFIG, FakeCluster, type FakeNode, ILL, UNCONFIGURED, WELL } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { changedNodes, leaveChanged, noteTouched, runRollout, withBackup } from "../../support/rollout";
 import { type FakeService, TALOSCTL_VERSIONS } from "../../support/talosctl";
@@ -107,6 +107,28 @@ describe("an extension that is added to running nodes", () => {
     cluster.node("w-0").services["ext-tailscale"] = UNCONFIGURED;
     leaveChanged(cluster, "w-0");
     expect((await add(["w-1"])).failure).toMatch(/^w-1 is not touched: another apply has left w-0, .* ext-tailscale/);
+  });
+
+  describe("with two nodes that earlier applies have left", () => {
+    beforeEach(() => {
+      bootAllWithExtension();
+      leaveChanged(cluster, "w-0", "w-1");
+      cluster.rendered = SERVICE_CONFIG;
+    });
+
+    test("gives both their config, if both wait for it", async () => {
+      expect((await add()).failure).toBeUndefined();
+      expect(changedNodes(cluster)).toEqual([]);
+    });
+
+    test("begins with the one that is unhealthy, since the other one still serves", async () => {
+      cluster.node("w-1").services["kubelet"] = ILL;
+      const touched = noteTouched(cluster, (node) => {
+        startExtension(node);
+        node.services["kubelet"] = WELL;
+      });
+      expect([(await add()).failure, touched]).toEqual([undefined, ["w-1", "w-0", "w-2"]]);
+    });
   });
 
   test("goes on when the config is added, beginning with the node that waits", async () => {
