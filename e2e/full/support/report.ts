@@ -25,6 +25,7 @@ const CHAPTERS = {
   minors: "From one minor version to the next",
   "many-workers": "Many workers",
   departures: "Nodes that leave, and that get new servers",
+  "shipped-file": "The shipped file, beside a cluster of the same name",
   quorum: "A majority through late calls",
   "kills-and-rotation": "A majority through kills, and a rotation",
   backup: "Backup and restore",

@@ -1,0 +1,52 @@
+import { CLUSTER, shippedFile, TALOS_IMAGE } from "../lab/cluster";
+import { OPERATOR } from "../lab/project";
+import { useRunOf } from "../lab/run";
+import { type Inventory, inventory } from "../support/inventory";
+import { story } from "../support/story";
+import { applyWell } from "./support/apply";
+import { existingNetwork } from "./support/existing-network";
+import { makeService, placeOf } from "./support/made-by-kubernetes";
+import { report, secondsSince } from "./support/report";
+
+describe("the shipped file, beside another installer's cluster of the same name", () => {
+  const tale = story();
+  const { step, check } = tale;
+  const run = useRunOf(shippedFile, tale);
+  const rows: (string | number)[][] = [];
+  let before: Inventory;
+
+  step("the other cluster has a load balancer with a floating IP", async () => {
+    const { cloud } = run.project;
+    const { subnetId } = await existingNetwork(cloud, "namesake", OPERATOR);
+    await makeService(cloud, CLUSTER, { subnetId, isRouted: true }, "ingress");
+    before = await inventory(cloud);
+  });
+
+  step("one apply brings up the cluster", async () => {
+    await run.first.prepare(run.file);
+    rows.push(["the first apply", (await applyWell(run.project, run.first)).seconds]);
+  });
+
+  check("npm run check finds that it works", async () => {
+    const start = Date.now();
+    const text = await run.project.commands.run("npm", ["run", "--silent", "check"], { cwd: run.first.directory });
+    rows.push(["`npm run check`", secondsSince(start)]);
+    expect(text).toMatch(new RegExp(`^${CLUSTER} +works`, "m"));
+  });
+
+  step("a destroy deletes the load balancer of its own Service, and leaves the other one", async () => {
+    const { cloud } = run.project;
+    await makeService(cloud, CLUSTER, await placeOf(cloud, CLUSTER));
+    const start = Date.now();
+    const options = ["-input=false", "-auto-approve", "-var=protect=false", "-suppress-forget-errors"];
+    const text = await run.first.tofu("destroy", ...options);
+    rows.push(["the destroy", secondsSince(start)]);
+    expect(text).toContain(`kube_service_${CLUSTER}_default_ingress stays, since it is in another network`);
+    expect(await inventory(cloud)).toEqual({ ...before, images: [...(before["images"] ?? []), TALOS_IMAGE].sort() });
+  });
+
+  afterAll(() => {
+    if (!tale.passed()) return;
+    report("shipped-file", run.file, "`cluster.yaml` with the names of the lab's cloud.", { head: ["what", "s"], rows });
+  });
+});
