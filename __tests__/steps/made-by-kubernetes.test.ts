@@ -175,7 +175,9 @@ test("floating IPs of a person, and those that no load balancer has, stay", asyn
   cloud.add("floatingIps", address("kept", null, forService("demo")));
   const { said } = await run();
   expect(cloud.left).toEqual(["own", "kept"]);
-  expect(said).toContain("floating IP 198.51.100.4 stays: openstack floating ip delete kept\n");
+  expect(said).toContain(
+    "floating IP 198.51.100.4 stays; if no other cluster needs it: openstack floating ip delete kept\n",
+  );
   expect(said).not.toContain("delete own");
 });
 

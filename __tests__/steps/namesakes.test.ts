@@ -148,7 +148,9 @@ test("security groups stay if they are old, in use, of a load balancer that stay
   for (const cluster of ["demo2", "demo-2"]) group(cluster, AFTER, cluster);
   service("web", "theirs");
   cloud.addServer("theirs", "theirs", "theirs-subnet", "10.9.0.5", ["used-group"]);
-  expect((await destroy()).said).toContain("security group used stays, since it is in use\n");
+  const { said } = await destroy();
+  expect(said).toContain("security group used stays, since it is in use\n");
+  expect(said).toContain("security group web stays; if no other cluster needs it: openstack security group delete");
   expect(stub.requests.filter((one) => one.startsWith("DELETE"))).toEqual([
     "DELETE /network/v2.0/security-groups/own-group",
   ]);

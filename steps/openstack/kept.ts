@@ -33,6 +33,9 @@ export async function listKept(cloud: OpenStack, cluster: string, footprint: Foo
   }
 }
 
+/** A name alone does not show that the cluster owns a resource. */
+const IF_UNNEEDED = "; if no other cluster needs it";
+
 type Lister = (cloud: OpenStack, cluster: string, footprint: Footprint) => Promise<readonly string[]>;
 
 const keptBalancers: Lister = async (cloud, cluster, footprint) =>
@@ -43,7 +46,7 @@ const keptBalancers: Lister = async (cloud, cluster, footprint) =>
       if (isShared(one, cluster)) return `${stays}, since not only this cluster uses it: ${tags.join(" ")}`;
       const removal = `openstack loadbalancer delete --cascade ${id}`;
       if (doubt === undefined) return `${stays}: ${removal}`;
-      return `${stays}, since ${doubt}${one.isInForeignUse ? "" : `; if no other cluster needs it: ${removal}`}`;
+      return `${stays}, since ${doubt}${one.isInForeignUse ? "" : `${IF_UNNEEDED}: ${removal}`}`;
     },
   );
 
@@ -52,7 +55,7 @@ const keptGroups: Lister = async (cloud, cluster) => {
   const used = (groups.length === 0 ? [] : await ports(cloud)).flatMap(({ security_groups: ids = [] }) => ids);
   return groups.map(
     ({ id, name }) =>
-      `security group ${name} stays${used.includes(id) ? ", since it is in use" : `: openstack security group delete ${id}`}`,
+      `security group ${name} stays${used.includes(id) ? ", since it is in use" : `${IF_UNNEEDED}: openstack security group delete ${id}`}`,
   );
 };
 
@@ -61,7 +64,7 @@ const keptAddresses: Lister = async (cloud, cluster) =>
     .filter((one) => isAddressOf(one, cluster))
     .map(
       ({ id, floating_ip_address: address, port_id: port }) =>
-        `floating IP ${address} stays${port === null ? `: openstack floating ip delete ${id}` : `, since port ${port} has it`}`,
+        `floating IP ${address} stays${port === null ? `${IF_UNNEEDED}: openstack floating ip delete ${id}` : `, since port ${port} has it`}`,
     );
 
 const keptVolumes: Lister = async (cloud, cluster, { since }) => {
