@@ -119,7 +119,7 @@ describe("a data volume that a patch has changed", () => {
 
   test("gets back the disk and the size, which Talos' merge has dropped", () => {
     const config = withOwnDisks(rendered({ provisioning: { maxSize: "1GiB" } }), facts);
-    expect(parseAllDocuments(config).map((document): unknown => document.toJS())).toMatchObject([
+    expect(parseAllDocuments(config).map((document) => document.toJS() as unknown)).toMatchObject([
       { version: "v1alpha1" },
       {
         provisioning: {
