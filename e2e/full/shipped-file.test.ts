@@ -29,9 +29,7 @@ describe("the shipped file, beside another installer's cluster of the same name"
 
   check("npm run check finds that it works", async () => {
     const start = Date.now();
-    // For the first pod of a node Cilium compiles its programs, and here five nodes share two processors.
-    const args = ["run", "--silent", "check", "--", "--timeout=600"];
-    const text = await run.project.commands.run("npm", args, { cwd: run.first.directory });
+    const text = await run.project.commands.run("npm", ["run", "--silent", "check"], { cwd: run.first.directory });
     rows.push(["`npm run check`", secondsSince(start)]);
     expect(text).toMatch(new RegExp(`^${CLUSTER} +works`, "m"));
   });
