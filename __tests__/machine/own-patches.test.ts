@@ -131,6 +131,10 @@ describe("a data volume that a patch has changed", () => {
     ]);
   });
 
+  test("does not come back if the patch has deleted it", () => {
+    expect(withOwnDisks("version: v1alpha1\n", facts)).toBe("version: v1alpha1\n");
+  });
+
   test.each([{ provisioning: { diskSelector: { match: "true" } } }, { name: "other" }, { kind: "RawVolumeConfig" }])(
     "is unchanged with %j",
     (more) => {
