@@ -76,7 +76,7 @@ test.each<[about: string, words: string, answer: string | ReturnType<typeof refu
   ],
   [
     "an API that creates nothing",
-    "create -f -",
+    "apply --server-side",
     refusal('Error from server (InternalError): Internal error occurred: failed calling webhook "x.example.org"'),
     /^attention +Kubernetes API +Error from server .* failed calling webhook/m,
   ],
@@ -123,6 +123,16 @@ test.each<[about: string, words: string, answer: string | ReturnType<typeof refu
   expect(screen(await cluster.check())).toMatch(said);
   expect(cluster.isRemoved).toBe(cluster.created.length > 0);
 });
+
+test.each(["get nodes", "apply --server-side", "get storageclasses"])(
+  "one lost answer to kubectl %s does not fail the check",
+  async (words) => {
+    cluster.answers.push([words, refusal("error: unexpected error when reading response body. Please retry.")]);
+    void clock.sleep(1).then(() => cluster.answers.pop());
+    expect(await cluster.check()).toMatchObject({ status: "well" });
+    expect(callsWith(words).length).toBeGreaterThan(1);
+  },
+);
 
 test("a new kubelet gets the time until its certificate is approved", async () => {
   const refused = refusal(

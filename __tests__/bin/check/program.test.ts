@@ -32,7 +32,7 @@ test("npm run check removes its namespace when it is ended", async () => {
   const nodes = JSON.stringify({ items: [{ metadata: { name: "w-0" }, status }] });
   shell.stub(
     "kubectl",
-    `case "$*" in *"get nodes"*) echo '${nodes}' ;; *"create -f"*) kill -TERM "$PPID" ;; *"get namespace "*) ;; *) echo '{"items":[]}' ;; esac`,
+    `case "$*" in *"get nodes"*) echo '${nodes}' ;; *" apply "*) kill -TERM "$PPID" ;; *"get namespace "*) ;; *) echo '{"items":[]}' ;; esac`,
   );
   const ended = await check();
   const removals = shell.calls.filter((call) => / delete namespace talos-openstack-check-\w+ /.test(call));

@@ -61,7 +61,7 @@ export class UsedCluster {
 
   private kubectl(args: readonly string[], input: string): string | Partial<Ended> {
     const call = args.join(" ");
-    if (call.includes("create -f -")) {
+    if (call.includes("apply --server-side")) {
       const { items } = JSON.parse(input) as { readonly items: readonly KubernetesObject[] };
       this.created.push(...items);
       this.namespace = items.find(({ kind }) => kind === "Namespace")?.metadata.name ?? this.namespace;

@@ -5,7 +5,7 @@ import { clock } from "../../../steps/wait";
 import { some } from "../cli/format";
 import { attention, type CheckResult, checkTable, told, worst } from "../cluster/checks";
 import { checkLoadBalancers } from "./load-balancers";
-import { beforeSignals, TestNamespace, until } from "./namespace";
+import { beforeSignals, insist, TestNamespace, until } from "./namespace";
 import { checkNetwork } from "./network";
 import { nodeObjects, podsOnNodes } from "./pods";
 import type { Targets } from "./targets";
@@ -43,7 +43,7 @@ export async function checkCluster(
   kubernetes: Kubernetes,
   options: CheckOptions,
 ): Promise<ClusterCheck> {
-  const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
+  const nodes = await insist(() => kubernetes.list<KubernetesNode>(["nodes"]));
   const checks = nodes.known ? await useCluster(config, kubernetes, nodes.value, options) : [broken(nodes.reason)];
   return { format: 1, cluster: config.name, status: worst(checks), checks };
 }

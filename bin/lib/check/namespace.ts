@@ -33,12 +33,23 @@ export async function until<T>(end: number, ask: () => Promise<Answer<T>>): Prom
   }
 }
 
+/** Asks up to three times: one lost answer of a busy API server says nothing about the cluster. */
+export async function insist<T>(ask: () => Promise<Answer<T>>, isOver = () => false): Promise<Answer<T>> {
+  for (let tries = 1; ; tries++) {
+    const answer = await ask();
+    if (answer.known || tries === 3) return answer;
+    await clock.sleep(2);
+    if (isOver()) return answer;
+  }
+}
+
 /** A namespace with everything that one check creates. */
 export class TestNamespace {
   /** Unique. Pods answer with it, so that no other server can be taken for them. */
   public readonly name = `talos-openstack-check-${randomBytes(5).toString("hex")}`;
   readonly #kubernetes: Kubernetes;
   #created: Promise<Yes> | undefined;
+  #isRemoved = false;
 
   public constructor(kubernetes: Kubernetes) {
     this.#kubernetes = kubernetes;
@@ -52,7 +63,12 @@ export class TestNamespace {
 
   public add(items: readonly object[]): Promise<Yes> {
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-    return this.#kubernetes.do(["--namespace", this.name, "create", "-f", "-"], list);
+    // Unlike create, it can be repeated after a lost answer. Validation would download the schema of the whole API.
+    const apply = ["--namespace", this.name, "apply", "--server-side", "--validate=false", "-f", "-"];
+    return insist(
+      () => this.#kubernetes.do(apply, list),
+      () => this.#isRemoved,
+    );
   }
 
   public call(args: readonly string[]): Promise<Answer<string>> {
@@ -83,6 +99,7 @@ export class TestNamespace {
 
   /** Deletes the namespace, and waits up to `seconds` until everything in it is gone. */
   public async remove(seconds: number): Promise<Yes> {
+    this.#isRemoved = true;
     // Otherwise the namespace could be created after its deletion.
     await this.#created;
     return await this.#delete(this.name, seconds);

@@ -4,7 +4,7 @@ import { type Answer, known, unknown } from "../../../steps/answer";
 import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
 import { some } from "../cli/format";
 import { attention, type CheckResult, told } from "../cluster/checks";
-import { type TestNamespace, until } from "./namespace";
+import { insist, type TestNamespace, until } from "./namespace";
 import { podReason, podSpec, type TestPod } from "./pods";
 
 const DEFAULT = "storageclass.kubernetes.io/is-default-class";
@@ -27,7 +27,7 @@ export async function checkVolumes(
   image: string,
   end: number,
 ): Promise<CheckResult> {
-  const classes = await namespace.list<KubernetesObject>("storageclasses");
+  const classes = await insist(() => namespace.list<KubernetesObject>("storageclasses"));
   if (!classes.known) return told("volumes", "unknown", classes.reason);
   const isDefault = ({ metadata }: KubernetesObject) => metadata.annotations?.[DEFAULT] === "true";
   const promised = config.cloudProvider.volumes?.classes ?? [];
