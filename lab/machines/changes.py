@@ -19,7 +19,7 @@ STATES = {
     ),
 }
 # The APIs are asked now and then all the same.
-SECONDS = 15
+SECONDS = 60
 
 
 class Changes:

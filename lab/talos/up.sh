@@ -14,7 +14,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=build.sh
 . "$here/build.sh"
 
-install_packages debootstrap gcc libc6-dev libseccomp-dev pkg-config iproute2 util-linux procps curl python3 openssl
+install_packages debootstrap gcc libc6-dev libseccomp-dev pkg-config iproute2 util-linux procps curl python3 openssl zstd
 
 rm -rf "$EDITED"
 trap 'rm -rf "$EDITED"' EXIT
