@@ -21,8 +21,9 @@ def options(machine, hardware, drive):
         said += ["-drive", f"file={path},if=none,id=disk{index},format={kind},cache=unsafe,discard=unmap"]
         said += ["-device", f"virtio-blk-pci,drive=disk{index},serial={serial[:20]},bootindex={index}"]
     if hardware["config_drive"]:
-        said += ["-drive", f"file={config_drive(machine, drive)},if=none,id=config,format=raw,readonly=on"]
-        said += ["-device", "virtio-blk-pci,drive=config"]
+        said += ["-drive", f"file={config_drive(machine, drive)},if=none,id=config,format=raw,media=cdrom,readonly=on"]
+        # A CD-ROM, as Nova's. On SCSI, for which the initramfs has the modules.
+        said += ["-device", "virtio-scsi-pci,id=scsi", "-device", "scsi-cd,bus=scsi.0,drive=config"]
     for slot in range(SLOTS):
         said += ["-device", f"pcie-root-port,id=slot{slot},chassis={slot + 1},slot={slot + 1}"]
     machine.save(slots=[])

@@ -21,7 +21,7 @@ make_root() { # USERLAND KERNEL TALOS-SOURCES ROOT
   cp -a --reflink=auto "$userland" "$root"
   one_folder_of_programs "$root"
   program() { install -m 755 "$1" "$root/usr/bin/$2"; } # FILE NAME
-  for name in mkfs.xfs udevadm; do
+  for name in cryptsetup mkfs.xfs udevadm; do
     mv "$root/usr/bin/$name" "$root/usr/bin/$name.debian"
     program "$here/stand-ins/$name" "$name"
   done
@@ -77,6 +77,8 @@ files_of_talos() { # TALOS-SOURCES ROOT
   (cd "$root" && rm -rf etc/{resolv.conf,hosts,machine-id,hostname,fstab,os-release} etc/udev/rules.d {dev,run,tmp,var}/*)
   ln -s /usr/etc/udev/rules.d "$root/etc/udev/rules.d"
   for name in "${MOUNT_POINTS[@]}"; do : >"$root/etc/$name"; done
+  # Talos 1.14 does not start without it.
+  : >"$root/usr/lib/udev/hwdb.bin"
   [ -s "$root/etc/ssl/certs/ca-certificates.crt" ] || : >"$root/etc/ssl/certs/ca-certificates.crt"
   ln -sf ca-certificates.crt "$root/etc/ssl/certs/ca-certificates"
   printf 'NAME="Talos"\nID=talos\nVERSION_ID=%s\nPRETTY_NAME="Talos (%s)"\n' "$TALOS_VERSION" "$TALOS_VERSION" \

@@ -10,7 +10,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../lib/packages.sh"
 
 packages=ca-certificates,dmsetup,e2fsprogs,iproute2,iptables,nftables,kmod,procps,runc,xfsprogs,busybox-static,udev,lvm2
-packages+=,dosfstools,cryptsetup-bin,libseccomp2,kexec-tools
+packages+=,dosfstools,cryptsetup-bin,libseccomp2,kexec-tools,mdadm
 mirror=$(debian_mirror)
 folder=$CACHE/roots/talosvm-debian-$(printf '%s\n' "$packages" "$mirror" | sha256sum | cut -c 1-12)
 printf '%s\n' "$folder"

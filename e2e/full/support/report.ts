@@ -35,6 +35,7 @@ const CHAPTERS = {
   octavia: "Octavia, and no load balancer",
   "shared-address": "Control planes that share an address",
   disks: "Disks, zones and pools",
+  "virtual-machines": "A Talos that boots from its image",
   "left-by-kubernetes": "What Kubernetes has made in the cloud",
   surroundings: "What nodes need around them",
   doors: "Doors",

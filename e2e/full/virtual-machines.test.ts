@@ -1,0 +1,192 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ClusterFile } from "../../constructs/config/cluster";
+import { type Schematic, schematicId } from "../../constructs/machine/schematic";
+import { CLUSTER } from "../lab/cluster";
+import { useRun } from "../lab/run";
+import { inventory } from "../support/inventory";
+import * as neutron from "../support/neutron";
+import { type Server, servers } from "../support/nova";
+import { story } from "../support/story";
+import { waitUntil } from "../support/wait";
+import { applyWell } from "./support/apply";
+import { interrupted } from "./support/interrupt";
+import { report, secondsSince } from "./support/report";
+import { Console, EMULATED_SECONDS, offerVirtualImage } from "./support/virtual-machines";
+
+const [CONTROL_PLANE, WORKER] = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
+const FIRST: Schematic = { extensions: [], kernelArgs: [] };
+/** The lab takes only its ID. */
+const SECOND: Schematic = { extensions: ["siderolabs/gvisor"], kernelArgs: [] };
+const DATA = { name: "data", sizeGiB: 1, filesystem: "xfs", keep: false } as const;
+const BOOT = ["Linux version", "boot sequence: done"];
+const SLOW = { talosApi: EMULATED_SECONDS, kubernetesApi: EMULATED_SECONDS, nodesReady: EMULATED_SECONDS };
+
+/** Pod that writes a file to the data volume. */
+const WRITER = {
+  ...{ apiVersion: "v1", kind: "Pod", metadata: { name: "writer", namespace: "kube-system" } },
+  spec: {
+    ...{ nodeName: WORKER, hostNetwork: true, restartPolicy: "Never" },
+    volumes: [{ name: "data", hostPath: { path: "/var/mnt/data" } }],
+    containers: [
+      {
+        ...{ name: "writer", image: "docker.io/library/busybox:1" },
+        command: ["busybox", "sh", "-c", "echo kept >/data/file && busybox sync"],
+        volumeMounts: [{ name: "data", mountPath: "/data" }],
+      },
+    ],
+  },
+};
+
+const virtual = (schematic: Schematic) => ({ schematic, properties: { lab_machine: "talosvm" } });
+
+describe("a Talos that boots from its image, in a virtual machine", () => {
+  const tale = story();
+  const { step, check } = tale;
+  const run = useRun(tale);
+  const rows: (string | number)[][] = [];
+  /** Address of the virtual machine. */
+  let address: string;
+
+  const timed = (name: string, body: () => Promise<void>) => {
+    step(name, async () => {
+      const start = Date.now();
+      await body();
+      rows.push([name, secondsSince(start)]);
+    });
+  };
+  const talosctl = (...args: string[]) => run.first.client().talosctl("-n", address, ...args);
+  const field = async (kind: string, id: string, name: string) =>
+    (await talosctl("get", kind, id, "-o", `jsonpath={.spec.${name}}`)).trim();
+
+  timed("the lab makes disks and installers", async () => {
+    for (const schematic of [FIRST, SECOND]) await offerVirtualImage(run.images, schematic, run.file.talos.version);
+  });
+
+  describe("a control plane", () => {
+    const expectDisks = async () => {
+      for (const id of ["STATE", "EPHEMERAL"])
+        expect(await field("volumestatus", id, "encryptionProvider")).toBe("luks2");
+      const mounts = { ETCD: "/var/lib/etcd", "u-data": "/var/mnt/data" };
+      for (const [id, target] of Object.entries(mounts)) {
+        expect(await waitUntil(`${id} to be mounted`, 600, () => field("mountstatus", id, "target"))).toBe(target);
+        expect(await field("volumestatus", id, "location")).toMatch(/^\/dev\/vd[b-z]/);
+      }
+    };
+
+    // Its API server is too slow in emulation, and shows nothing that a container does not.
+    timed("an apply creates it, and bootstraps its etcd", async () => {
+      const { image, talos, controlPlane, timeouts } = run.file;
+      await run.first.prepare({
+        ...run.file,
+        image: { ...image, ...virtual(FIRST) },
+        talos: { ...talos, diskEncryption: true },
+        loadBalancer: { kind: "none" },
+        controlPlane: { ...controlPlane, count: 1, schedulable: true, etcdVolume: { sizeGiB: 2 }, volumes: [DATA] },
+        workers: {},
+        timeouts: { ...timeouts, ...SLOW },
+      });
+      await interrupted(run.project, run.first, /the Kubernetes API on https/, 0, "Ctrl-C", []);
+      address = neutron.addressOf((await neutron.ports(run.project.cloud)).get(CONTROL_PLANE));
+    });
+
+    check("it runs on the platform openstack, with the server's name", async () => {
+      expect(await field("platformmetadata", "platformmetadata", "platform")).toBe("openstack");
+      expect(await field("hostname", "hostname", "hostname")).toBe(CONTROL_PLANE);
+    });
+
+    check("its root disk is encrypted, and etcd and the data have their volumes", expectDisks);
+
+    timed("after a reboot it has the same disks, and etcd its data", async () => {
+      const members = () => waitUntil("etcd to answer", EMULATED_SECONDS, () => talosctl("etcd", "members"));
+      const before = await members();
+      await new Console(await serverOf(CONTROL_PLANE)).saysAfter(() => talosctl("reboot", "--wait=false"), ...BOOT);
+      await expectDisks();
+      expect(await members()).toBe(before);
+    });
+
+    step("a destroy leaves nothing", destroy);
+  });
+
+  describe("a worker, beside a control plane in a container", () => {
+    const fileWith = (schematic: Schematic, replace: Record<string, number> = {}): ClusterFile => ({
+      ...run.file,
+      loadBalancer: { kind: "none" },
+      controlPlane: { ...run.file.controlPlane, count: 1 },
+      workers: {
+        general: { ...run.file.workers.general, count: 1, image: virtual(schematic), volumes: [DATA], replace },
+      },
+      cni: { kind: "none" },
+      manifests: { metricsServer: false },
+      timeouts: { ...run.file.timeouts, ...SLOW },
+    });
+    const expectNode = async (schematic: Schematic) => {
+      expect(await talosctl("get", "extensions")).toContain(schematicId(schematic));
+      expect(await field("machinestatus", "machine", "stage")).toBe("running");
+      expect(await talosctl("read", "/var/mnt/data/file")).toBe("kept\n");
+    };
+
+    timed("an apply creates both, and a pod writes to the worker's volume", async () => {
+      await run.first.prepare(fileWith(FIRST));
+      await applyWell(run.project, run.first);
+      address = neutron.addressOf((await neutron.ports(run.project.cloud)).get(WORKER));
+      const manifest = join(run.project.directory, "writer.json");
+      writeFileSync(manifest, JSON.stringify(WRITER));
+      const client = run.first.client();
+      await client.kubectl("apply", "-f", manifest);
+      await client.wait(600, "--for=jsonpath={.status.phase}=Succeeded", "-n", "kube-system", "pod/writer");
+      await client.kubectl("delete", "-f", manifest);
+      await expectNode(FIRST);
+    });
+
+    timed("Talos' installer upgrades it to another schematic", async () => {
+      const server = await serverOf(WORKER);
+      await run.first.synth(fileWith(SECOND));
+      await new Console(server).saysAfter(() => applyWell(run.project, run.first), ...BOOT);
+      expect((await serverOf(WORKER)).id).toBe(server.id);
+      await expectNode(SECOND);
+    });
+
+    timed("a reset sends it back to its first machine config", async () => {
+      const wipe = ["--graceful=false", "--reboot", "--wait=false", "--system-labels-to-wipe=STATE,EPHEMERAL"];
+      const identity = () => field("identities.cluster.talos.dev", "local", "nodeId");
+      const before = await identity();
+      await new Console(await serverOf(WORKER)).saysAfter(() => talosctl("reset", ...wipe), ...BOOT);
+      expect(await identity()).not.toBe(before);
+    });
+
+    timed("a rollout takes it over again", async () => {
+      await applyWell(run.project, run.first, ["-replace=null_resource.rollout"]);
+      await expectNode(SECOND);
+    });
+
+    timed("it gets a new server, and keeps its data", async () => {
+      const before = await serverOf(WORKER);
+      await run.first.synth(fileWith(SECOND, { [WORKER]: 1 }));
+      await applyWell(run.project, run.first);
+      expect((await serverOf(WORKER)).id).not.toBe(before.id);
+      await expectNode(SECOND);
+    });
+
+    step("a destroy leaves nothing", destroy);
+  });
+
+  afterAll(() => {
+    if (!tale.passed()) return;
+    report("virtual-machines", run.file, "One virtual machine at a time, with one emulated processor.", {
+      head: ["what", "seconds"],
+      rows,
+    });
+  });
+
+  async function serverOf(name: string): Promise<Server> {
+    const server = (await servers(run.project.cloud)).get(name);
+    if (server === undefined) throw new Error(`${name} has no server`);
+    return server;
+  }
+
+  async function destroy(): Promise<void> {
+    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+    expect(await inventory(run.project.cloud)).toEqual(run.before);
+  }
+});
