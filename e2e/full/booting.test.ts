@@ -13,6 +13,13 @@ const NODE = `${CLUSTER}-control-plane-0`;
 const [SERVICE, CHANNEL] = ["qemu-guest-agent", "/dev/virtio-ports/org.qemu.guest_agent.0"];
 const NO_EXTENSIONS = { extensions: [], kernelArgs: [] };
 
+/** Documents of Talos 1.14, which the synth translates. */
+const DOCUMENTS = [
+  { kind: "KubeletConfig", config: { maxPods: 42 } },
+  { kind: "KubeNodeConfig", labels: { "example.org/rack": "r7" } },
+  { kind: "KubeAPIServerConfig", extraArgs: { "event-ttl": "2h" } },
+].map((document) => ({ apiVersion: "v1alpha1", ...document }));
+
 /** One node with the guest agent, in a cloud that does not give servers its channel. */
 function oneNode(project: LabProject, factoryUrl: string) {
   const base = clusterFile(project, factoryUrl);
@@ -22,6 +29,7 @@ function oneNode(project: LabProject, factoryUrl: string) {
     loadBalancer: { kind: "none" as const },
     controlPlane: { ...base.controlPlane, count: 1, schedulable: true },
     workers: {},
+    patches: { ...base.patches, controlPlane: DOCUMENTS },
     manifests: { metricsServer: false },
     // Long enough to become Ready; the boot is waited for as long again.
     timeouts: { ...base.timeouts, nodesReady: 120 },
@@ -53,6 +61,14 @@ describe("a node whose boot never ends, since an extension waits", () => {
 
   check("it names the node, the service, what that waits for, and the way out", () => {
     for (const part of [NODE, `ext-${SERVICE}`, CHANNEL, "extensions: []"]) expect(failure).toContain(part);
+  });
+
+  check("documents of Talos 1.14 have reached the kubelet, the Node and the API server", async () => {
+    const get = (path: string, ...what: string[]) =>
+      run.first.client().kubectl("get", ...what, "-o", `jsonpath=${path}`);
+    expect(await get("{.status.capacity.pods} {.metadata.labels.example\\.org/rack}", "node", NODE)).toBe("42 r7");
+    const pod = ["pod", `kube-apiserver-${NODE}`, "-n", "kube-system"];
+    expect(await get("{.spec.containers[0].command}", ...pod)).toContain("--event-ttl=2h");
   });
 
   check("npm run status needs attention for the same", async () => {
