@@ -52,9 +52,6 @@ mount -t proc proc "$root/run/proc"
 # go/runc-wrapper gives it to pods that ask for /sys/fs/cgroup: Cilium attaches eBPF programs to it.
 mkdir "$root/run/cgroup2"
 mount -t cgroup2 cgroup2 "$root/run/cgroup2"
-# For talos/clang-once.sh, in a folder that Cilium's agent mounts.
-mkdir -p "$CACHE/cilium-objects" "$root/run/cilium/lab-objects"
-mount --bind "$CACHE/cilium-objects" "$root/run/cilium/lab-objects"
 mkdir -p "$root/system/state"
 mount --bind "$node/var" "$root/var"
 mount --bind "$node/state" "$root/system/state"

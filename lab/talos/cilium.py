@@ -32,8 +32,8 @@ def images(root, programs, module, tag):
         "/cni-uninstall.sh": f"{module}/plugins/cilium-cni/cni-uninstall.sh",
         **sources(f"{module}/bpf", "/var/lib/cilium/bpf"),
     }
+    agent["/usr/bin/clang"] = agent.pop("/usr/bin/clang-19")
     here = os.path.dirname(os.path.abspath(__file__))
-    agent["/usr/bin/clang"] = f"{here}/clang-once.sh"
     envoy = {"/usr/bin/cilium-envoy-starter": f"{here}/envoy-stand-in.sh"}
     return {
         f"cilium/cilium:{tag}": (agent, True, "/usr/bin/cilium-dbg"),
