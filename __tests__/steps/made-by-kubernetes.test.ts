@@ -209,8 +209,8 @@ describe("volumes of claims", () => {
     const { said } = await run();
     expect(cloud.left).toEqual(["v1", "v2", "s1"]);
     expect(said).toBe(
-      "snapshot pvc-s1 (10 GiB) stays: openstack volume snapshot delete s1\n" +
-        "volume pvc-v1 (10 GiB, default/data) stays: openstack volume delete v1\n",
+      "snapshot pvc-s1 (10 GiB) stays; if no other cluster needs it: openstack volume snapshot delete s1\n" +
+        "volume pvc-v1 (10 GiB, default/data) stays; if no other cluster needs it: openstack volume delete v1\n",
     );
   });
 
@@ -238,7 +238,9 @@ describe("volumes of claims", () => {
     cloud.add("volumes", stored("v1", "demo"), () => 400);
     const { said, failure } = await run({ keepVolumes: false });
     expect(failure).toBeUndefined();
-    expect(said).toContain("volume pvc-v1 (10 GiB, default/data) stays: openstack volume delete v1\n");
+    expect(said).toContain(
+      "volume pvc-v1 (10 GiB, default/data) stays; if no other cluster needs it: openstack volume delete v1\n",
+    );
   });
 });
 
@@ -264,7 +266,7 @@ test("what the credentials may not do is not tried for long, and does not end th
 test("kept volumes are named although Octavia refuses the login", async () => {
   stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 403);
   cloud.add("volumes", stored("v1", "demo"));
-  expect((await run()).said).toContain("stays: openstack volume delete v1\n");
+  expect((await run()).said).toContain("stays; if no other cluster needs it: openstack volume delete v1\n");
 });
 
 test("an Octavia that fails ends the destroy only if the network has a load balancer", async () => {

@@ -213,7 +213,7 @@ describe("with keepPersistentVolumes: false", () => {
     stored("volumes", "earlier", { created_at: `${BEFORE}.000000` });
     stored("snapshots", "night", { volume_id: "earlier" });
     expect((await destroy()).said).toContain(
-      "volume earlier (1 GiB) stays, and is older than the cluster: openstack volume delete earlier\n",
+      "volume earlier (1 GiB) stays, and is older than the cluster; if no other cluster needs it: openstack volume delete earlier\n",
     );
     expect(kept()).toEqual(["earlier", "night"]);
   });

@@ -80,7 +80,9 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
 
   step("a destroy of the running cluster keeps its volume and its snapshot, and says how to delete them", async () => {
     const said = await destroy("the cluster runs");
-    expect(said).toMatch(/volume kept-volume \(1 GiB, default\/data\) stays: openstack volume delete /);
+    expect(said).toMatch(
+      /volume kept-volume \(1 GiB, default\/data\) stays; if no other cluster needs it: openstack volume delete /,
+    );
     expect(said).toContain(`kube_service_${CLUSTER}_default_ingress stays, since it is in another network`);
     // Without a load balancer, nothing tells whose floating IP and security group of a cluster "kubernetes" these are.
     await removeOfKubernetes();

@@ -75,7 +75,7 @@ const keptVolumes: Lister = async (cloud, cluster, { since }) => {
       return `, since ${disk === one ? "it" : "its volume"} is attached to ${where}`;
     }
     const isOld = since !== undefined && mayPredate(one, since);
-    return `${isOld ? ", and is older than the cluster" : ""}: openstack volume ${command} ${one.id}`;
+    return `${isOld ? ", and is older than the cluster" : ""}${IF_UNNEEDED}: openstack volume ${command} ${one.id}`;
   };
   const sourceOf = ({ volume_id: source }: Stored) => disks.find(({ id }) => id === source);
   return [
