@@ -19,10 +19,11 @@ export interface RollingWorkload extends KubernetesObject {
   };
 }
 
-/** Check that all pods of a Deployment or DaemonSet are the newest ones, and available. */
-export function isRolledOut({ metadata, spec, status = {} }: RollingWorkload): Check {
+/** Check that all pods of a Deployment or DaemonSet are the newest ones, and available, but for those of nodes that are `down`. */
+export function isRolledOut({ metadata, spec, status = {} }: RollingWorkload, down = 0): Check {
   if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0)) return no("Kubernetes has not seen the change");
-  const wanted = status.desiredNumberScheduled ?? spec?.replicas ?? 1;
+  const wanted =
+    status.desiredNumberScheduled === undefined ? (spec?.replicas ?? 1) : status.desiredNumberScheduled - down;
   const updated = status.updatedNumberScheduled ?? status.updatedReplicas ?? 0;
   const available = status.numberAvailable ?? status.availableReplicas ?? 0;
   if (updated < wanted) return no(`${updated} of ${wanted} pods are new`);

@@ -1,22 +1,14 @@
-import { type Answer, known, unknown, type Yes, YES } from "../answer";
+import { type Answer, type Check, known, no, unknown, type Yes, YES } from "../answer";
+import { say } from "../operator";
 import { lastLine } from "../program";
 import { isReady } from "./health";
-import type { Kubernetes, KubernetesNode, KubernetesObject, Pod } from "./kubernetes";
+import type { Kubernetes, KubernetesNode, Pod, Taint } from "./kubernetes";
+import { isRolledOut, type RollingWorkload } from "./rolled-out";
 
 /** Fields of a Deployment or DaemonSet that an apply reads. */
-interface Workload extends KubernetesObject {
+interface Workload extends RollingWorkload {
   readonly kind?: string;
-  readonly metadata: KubernetesObject["metadata"] & { readonly generation?: number };
   readonly spec: { readonly replicas?: number; readonly template: { readonly spec: Pick<Pod["spec"], "containers"> } };
-  readonly status?: {
-    readonly observedGeneration?: number;
-    readonly replicas?: number;
-    readonly updatedReplicas?: number;
-    readonly availableReplicas?: number;
-    readonly desiredNumberScheduled?: number;
-    readonly updatedNumberScheduled?: number;
-    readonly numberAvailable?: number;
-  };
 }
 
 /** Deployments and DaemonSets of all namespaces that run an image, by a part of its name. */
@@ -36,21 +28,32 @@ export async function areRolledOut(kubernetes: Kubernetes, namespace: string): P
   const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
   if (!nodes.known) return nodes;
   const down = nodes.value.filter((node) => !isReady(node, true)).length;
-  const late = all.value.find((one) => !isRolledOut(one, down));
+  const late = all.value.find((one) => !isRolledOut(one, down).known);
   if (late === undefined) return YES;
   const pods = await kubernetes.list<Pod>(["pods", "--namespace", namespace]);
   const said = pods.known ? pods.value.flatMap(troubleOf).at(0) : pods.reason;
   return unknown(`${late.metadata.name} is not ready${said === undefined ? "" : `: ${said}`}`);
 }
 
-function isRolledOut({ metadata, spec, status = {} }: Workload, down: number): boolean {
-  if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0)) return false;
-  if (status.desiredNumberScheduled !== undefined) {
-    const { desiredNumberScheduled, updatedNumberScheduled = 0, numberAvailable = 0 } = status;
-    return Math.min(updatedNumberScheduled, numberAvailable) >= desiredNumberScheduled - down;
+/** True for a taint that keeps CoreDNS away for good: it tolerates that of control planes, and those of a new node go by themselves. */
+const repelsDns = ({ key, effect }: Taint): boolean =>
+  effect !== "PreferNoSchedule" && !/^node(-role|\.cloudprovider)?\.(kubernetes|cilium)\.io\//.test(key);
+
+/** Check that a pod of CoreDNS is ready, if the cluster has it. A node is Ready before its pod network works, and even if it never does. */
+export async function runsDns(kubernetes: Kubernetes): Promise<Check> {
+  const inSystem = ["--namespace", "kube-system"];
+  const dns = await kubernetes.find<Workload>(["deployment", "coredns", ...inSystem]);
+  if (!dns.known) return dns;
+  if (dns.value === undefined || dns.value.spec.replicas === 0 || dns.value.status?.availableReplicas) return YES;
+  const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
+  if (!nodes.known) return nodes;
+  // A larger stack may add the tolerations after this step.
+  if (nodes.value.every(({ spec }) => spec.taints?.some(repelsDns))) {
+    say("warning: CoreDNS does not run, and every node has a taint; pods have no cluster DNS until it tolerates one");
+    return YES;
   }
-  const { replicas: wanted = 1 } = spec;
-  return [status.replicas, status.updatedReplicas, status.availableReplicas].every((count = 0) => count === wanted);
+  const pods = await kubernetes.list<Pod>(["pods", "--selector", "k8s-app=kube-dns", ...inSystem]);
+  return pods.known ? no(pods.value.flatMap(troubleOf).at(0) ?? "no pod of CoreDNS is ready") : pods;
 }
 
 /** Reason why a pod does not run: the end of its log, or what it waits for. */

@@ -208,6 +208,7 @@ async function finish(rollout: Rollout, change: NodeChange, isCanary: boolean): 
   await needVolumes(cluster, node, volumesOf(wanted), seconds);
   // Not earlier: an extension may wait for the new config. A node that only unmounts has not got that yet.
   if (!isUnmounting(wanted)) await needBooted(cluster, node, seconds);
+  await lock.check(node);
   orFail(
     await waitFor(60, `${name} to take pods again`, () => uncordon(cluster, node)),
     (reason) => `${name} cannot be uncordoned: ${reason}. Apply again`,

@@ -122,6 +122,47 @@ test.each([
   expect([(await upgrade("w-0")).failure, cluster.node("w-0").boots]).toEqual([undefined, 1]);
 });
 
+test("an apply that loses its lock while it waits for the end of a boot does not uncordon the node", async () => {
+  during("get machinestatus", () => {
+    if (cluster.node("w-0").boots > 0) putLease(cluster, {});
+  });
+  expect([(await upgrade("w-0")).failure, cluster.node("w-0").unschedulable]).toEqual([
+    expect.stringContaining("another apply took the lock over"),
+    true,
+  ]);
+});
+
+describe("a rollout on nodes that are all Ready", () => {
+  const dns = { kind: "Deployment", metadata: { name: "coredns" }, spec: { replicas: 2 } };
+  const waiting = { state: { waiting: { reason: "CrashLoopBackOff" } } };
+  const pod = { metadata: { name: "coredns-x" }, status: { containerStatuses: [waiting] } };
+  beforeEach(() => {
+    cluster.objects.push({ ...dns });
+    cluster.answers.push(["k8s-app=kube-dns", () => JSON.stringify({ items: [pod] })]);
+  });
+
+  test("fails with the reason if no pod of CoreDNS becomes ready", async () => {
+    expect((await runRollout(cluster)).failure).toMatch(/^cluster DNS does not run .*: coredns-x: CrashLoopBackOff/);
+  });
+
+  test("waits until a pod of CoreDNS is ready", async () => {
+    during("k8s-app=kube-dns", () => {
+      Object.assign(cluster.object("Deployment", "coredns") ?? {}, { status: { availableReplicas: 1 } });
+    });
+    const { failure, said } = await runRollout(cluster);
+    expect([failure, said]).toEqual([undefined, expect.stringContaining("cluster DNS: done after")]);
+  });
+
+  test("only warns if the operator's taints keep CoreDNS off every node", async () => {
+    const tainted = { spec: { taints: [{ key: "example.org/dedicated", effect: "NoSchedule" }] } };
+    during("get deployment coredns", () => {
+      cluster.answers.push(["get nodes -o", () => JSON.stringify({ items: [tainted] })]);
+    });
+    const { failure, said } = await runRollout(cluster);
+    expect([failure, said]).toEqual([undefined, expect.stringContaining("warning: CoreDNS does not run")]);
+  });
+});
+
 test("an apply of the old file takes back what a killed one has staged, also after the Lease was deleted", async () => {
   await runRollout(cluster);
   cluster.rendered = CHANGED;
