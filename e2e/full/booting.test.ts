@@ -1,3 +1,4 @@
+import type { Json } from "../../constructs/config/json";
 import { CLUSTER, clusterFile, imageOf } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import type { LabProject } from "../lab/project";
@@ -14,11 +15,11 @@ const [SERVICE, CHANNEL] = ["qemu-guest-agent", "/dev/virtio-ports/org.qemu.gues
 const NO_EXTENSIONS = { extensions: [], kernelArgs: [] };
 
 /** Documents of Talos 1.14, which the synth translates. */
-const DOCUMENTS = [
-  { kind: "KubeletConfig", config: { maxPods: 42 } },
-  { kind: "KubeNodeConfig", labels: { "example.org/rack": "r7" } },
-  { kind: "KubeAPIServerConfig", extraArgs: { "event-ttl": "2h" } },
-].map((document) => ({ apiVersion: "v1alpha1", ...document }));
+const DOCUMENTS: readonly Record<string, Json>[] = [
+  { apiVersion: "v1alpha1", kind: "KubeletConfig", config: { maxPods: 42 } },
+  { apiVersion: "v1alpha1", kind: "KubeNodeConfig", labels: { "example.org/rack": "r7" } },
+  { apiVersion: "v1alpha1", kind: "KubeAPIServerConfig", extraArgs: { "event-ttl": "2h" } },
+];
 
 /** One node with the guest agent, in a cloud that does not give servers its channel. */
 function oneNode(project: LabProject, factoryUrl: string) {
