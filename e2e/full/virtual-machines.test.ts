@@ -116,7 +116,9 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       workers: {
         general: { ...run.file.workers.general, count: 1, image: virtual(schematic), volumes: [DATA], replace },
       },
+      // Each pod costs the emulated processor minutes.
       cni: { kind: "none" },
+      patches: { ...run.file.patches, controlPlane: [{ cluster: { proxy: { disabled: true } } }] },
       manifests: { metricsServer: false },
       timeouts: { ...run.file.timeouts, ...SLOW },
     });
