@@ -46,6 +46,16 @@ export async function waitFor<T>(seconds: number, what: string, probe: () => Pro
   }
 }
 
+/** Asks up to three times, since a busy or new API server may not answer at first. */
+export async function insist<T>(ask: () => Promise<Answer<T>>, isOver = () => false): Promise<Answer<T>> {
+  for (let tries = 1; ; tries++) {
+    const answer = await ask();
+    if (answer.known || tries === 3) return answer;
+    await clock.sleep(SECONDS_BETWEEN_PROBES);
+    if (isOver()) return answer;
+  }
+}
+
 /** What the cluster lists; fails if it gives no answer within a minute. */
 export const listed = async <T>(what: string, ask: () => Promise<Answer<T>>): Promise<T> =>
   orFail(await waitFor(60, what, ask), (reason) => `${what} cannot be listed: ${reason}. Apply again`);

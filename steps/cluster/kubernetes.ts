@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { type Answer, known, unknown, type Yes, YES } from "../answer";
 import { ask, type Call, programs } from "../program";
-import { clock } from "../wait";
+import { clock, insist } from "../wait";
 
 /** Fields of a Kubernetes object that an apply reads. */
 export interface KubernetesObject {
@@ -88,8 +88,6 @@ export const reportsReady = ({ status }: { readonly status: Parameters<typeof co
 
 /** Minimum request timeout of kubectl in seconds. */
 const SHORTEST = 5;
-
-const TRIES = 3;
 
 /** Number of nodes that one call labels. */
 const AT_ONCE = 5;
@@ -184,12 +182,7 @@ export class Kubernetes {
     const change = Object.entries(annotations).flatMap(([key, value]) =>
       value === undefined ? [`${key}-`] : ["--overwrite", `${key}=${value}`],
     );
-    // A busy or new API server may not answer at first.
-    for (let tries = 1; ; tries++) {
-      const noted = await this.do(["annotate", "node", node, ...change]);
-      if (noted.known || tries === TRIES) return noted;
-      await clock.sleep(2);
-    }
+    return await insist(() => this.do(["annotate", "node", node, ...change]));
   }
 
   /** Labels the nodes that lack a label, a few in each call: kubectl sends a request for each of them. */

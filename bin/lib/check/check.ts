@@ -1,11 +1,11 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { Kubernetes, KubernetesNode } from "../../../steps/cluster/kubernetes";
 import { messageOf } from "../../../steps/operator";
-import { clock } from "../../../steps/wait";
+import { clock, insist } from "../../../steps/wait";
 import { some } from "../cli/format";
 import { attention, type CheckResult, checkTable, told, worst } from "../cluster/checks";
 import { checkLoadBalancers } from "./load-balancers";
-import { beforeSignals, insist, TestNamespace, until } from "./namespace";
+import { beforeSignals, TestNamespace, until } from "./namespace";
 import { checkNetwork } from "./network";
 import { nodeObjects, podsOnNodes } from "./pods";
 import type { Targets } from "./targets";

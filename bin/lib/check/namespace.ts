@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { constants } from "node:os";
 import { type Answer, known, unknown, type Yes, YES } from "../../../steps/answer";
 import type { Kubernetes, KubernetesObject } from "../../../steps/cluster/kubernetes";
-import { clock } from "../../../steps/wait";
+import { clock, insist } from "../../../steps/wait";
 
 const LABEL = "talos-openstack/check";
 
@@ -30,16 +30,6 @@ export async function until<T>(end: number, ask: () => Promise<Answer<T>>): Prom
     const answer = await ask();
     if (answer.known || clock.now() >= end) return answer;
     await clock.sleep(2);
-  }
-}
-
-/** Asks up to three times: one lost answer of a busy API server says nothing about the cluster. */
-export async function insist<T>(ask: () => Promise<Answer<T>>, isOver = () => false): Promise<Answer<T>> {
-  for (let tries = 1; ; tries++) {
-    const answer = await ask();
-    if (answer.known || tries === 3) return answer;
-    await clock.sleep(2);
-    if (isOver()) return answer;
   }
 }
 

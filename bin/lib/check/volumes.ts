@@ -2,9 +2,10 @@ import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { allPools } from "../../../constructs/config/nodes";
 import { type Answer, known, unknown } from "../../../steps/answer";
 import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
+import { insist } from "../../../steps/wait";
 import { some } from "../cli/format";
 import { attention, type CheckResult, told } from "../cluster/checks";
-import { insist, type TestNamespace, until } from "./namespace";
+import { type TestNamespace, until } from "./namespace";
 import { podReason, podSpec, type TestPod } from "./pods";
 
 const DEFAULT = "storageclass.kubernetes.io/is-default-class";
