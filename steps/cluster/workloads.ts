@@ -37,7 +37,9 @@ export async function areRolledOut(kubernetes: Kubernetes, namespace: string): P
 
 /** True for a taint that keeps CoreDNS away for good: it tolerates that of control planes, and those of a new node go by themselves. */
 const repelsDns = ({ key, effect }: Taint): boolean =>
-  effect !== "PreferNoSchedule" && !/^node(-role|\.cloudprovider)?\.(kubernetes|cilium)\.io\//.test(key);
+  effect !== "PreferNoSchedule" &&
+  key !== "node-role.kubernetes.io/control-plane" &&
+  !/^node\.(cloudprovider\.kubernetes|kubernetes|cilium)\.io\//.test(key);
 
 /** Check that a pod of CoreDNS is ready, if the cluster has it. A node is Ready before its pod network works, and even if it never does. */
 export async function runsDns(kubernetes: Kubernetes): Promise<Check> {

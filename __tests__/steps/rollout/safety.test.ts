@@ -153,14 +153,28 @@ describe("a rollout on nodes that are all Ready", () => {
     expect([failure, said]).toEqual([undefined, expect.stringContaining("cluster DNS: done after")]);
   });
 
-  test("only warns if the operator's taints keep CoreDNS off every node", async () => {
-    const tainted = { spec: { taints: [{ key: "example.org/dedicated", effect: "NoSchedule" }] } };
+  const runWithTaint = (key: string) => {
+    const tainted = { spec: { taints: [{ key, effect: "NoSchedule" }] } };
     during("get deployment coredns", () => {
       cluster.answers.push(["get nodes -o", () => JSON.stringify({ items: [tainted] })]);
     });
-    const { failure, said } = await runRollout(cluster);
-    expect([failure, said]).toEqual([undefined, expect.stringContaining("warning: CoreDNS does not run")]);
-  });
+    return runRollout(cluster);
+  };
+
+  test.each(["example.org/dedicated", "node-role.kubernetes.io/infra"])(
+    "only warns if the taint %s keeps CoreDNS off every node",
+    async (key) => {
+      const { failure, said } = await runWithTaint(key);
+      expect([failure, said]).toEqual([undefined, expect.stringContaining("warning: CoreDNS does not run")]);
+    },
+  );
+
+  test.each(["node-role.kubernetes.io/control-plane", "node.cilium.io/agent-not-ready"])(
+    "fails without CoreDNS although every node has the taint %s",
+    async (key) => {
+      expect((await runWithTaint(key)).failure).toMatch(/^cluster DNS does not run/);
+    },
+  );
 });
 
 test("an apply of the old file takes back what a killed one has staged, also after the Lease was deleted", async () => {
