@@ -31,15 +31,16 @@ disk() { # BOOT FOLDER
 
 # Under the names that Image Factory has for it.
 installer() { # BOOT FOLDER
-  local base image=openstack-installer/$schematic:$TALOS_VERSION
-  # The name alone says nothing: tests of containers put their stand-in under it.
+  local base tar image=openstack-installer/$schematic:$TALOS_VERSION
   base=$("$here/installer-base.sh")
-  if [ ! -e "$2/$schematic.tar" ]; then
+  tar=$2/$schematic-${base##*:}.tar
+  if [ ! -e "$tar" ]; then
     python3 "$here/imager.py" installer "$schematic" "$1" "$2/new" "$base"
-    mv "$2/new/installer-amd64.tar" "$2/$schematic.tar"
+    mv "$2/new/installer-amd64.tar" "$tar"
     rm -rf "$2/new"
   fi
-  "$BIN/crane" push --insecure "$2/$schematic.tar" "127.0.0.1:$P_REGISTRY/$image" >>"$LOG/talosvm.log" 2>&1 ||
+  # Each time: tests of containers put their stand-in under the same name.
+  "$BIN/crane" push --insecure "$tar" "127.0.0.1:$P_REGISTRY/$image" >>"$LOG/talosvm.log" 2>&1 ||
     die "the installer cannot be pushed to 127.0.0.1:$P_REGISTRY/$image; the log is $LOG/talosvm.log"
   printf '%s\n' "$image" >&3
 }
