@@ -54,8 +54,17 @@ edit_machined() { # MODULE
   edit_talos "$1" && edit_containerd "$1" || return 1
   case $1 in
     talos-1.13/*) edit_coredns_fork "$1" ;;
-    *) edit_rtnetlink "$1" ;;
+    *) edit_rtnetlink "$1" && edit_encryption "$1" ;;
   esac
+}
+
+# The emulated processor of a virtual machine needs longer to open an encrypted disk than Talos waits: 20 seconds for a key,
+# and a minute in all.
+edit_encryption() { # MODULE
+  local internal=$EDITED/$1/talos/internal
+  edit "$internal/pkg/encryption/encryption.go" 's/^const keyHandlerTimeout = .*/const keyHandlerTimeout = 5 * time.Minute/' &&
+    edit "$internal/app/machined/pkg/controllers/block/internal/volumes/encrypt.go" \
+      's/^const encryptionTimeout = .*/const encryptionTimeout = 10 * time.Minute/'
 }
 
 # Talos in container mode refuses reboot, upgrade and rollback, and a graceful reset forgets to drain and to leave etcd:
