@@ -141,6 +141,10 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
     cluster.nodesRead += found.length;
     return isList ? json({ items: found }) : found[0] === undefined ? "" : json(found[0]);
   }
+  if (args.some((word) => word.startsWith("k8s-app in (flannel,"))) {
+    const hosts = cluster.nodes.filter(({ agent, ready }) => agent !== undefined && ready !== undefined);
+    return json({ items: hosts.map(agentPod) });
+  }
   if (wanted === "pod" && args[args.indexOf("--namespace") + 1] === "kube-system") {
     const hosts = cluster.nodes.filter(({ machineType }) => machineType === "controlplane");
     const isServer = args.includes("k8s-app=kube-apiserver");

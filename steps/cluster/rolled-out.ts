@@ -31,3 +31,9 @@ export function isRolledOut({ metadata, spec, status = {} }: RollingWorkload, do
   if ((status.replicas ?? 0) > updated) return no("a new pod is not ready");
   return available < wanted ? no(`${available} of ${wanted} pods are ready`) : YES;
 }
+
+/** Label selector of a workload's pods. */
+export const selectorOf = ({ spec }: RollingWorkload): string =>
+  Object.entries(spec?.selector?.matchLabels ?? {})
+    .map(([key, value]) => `${key}=${value}`)
+    .join(",");

@@ -1,8 +1,7 @@
-import { type Answer, type Check, known, no, unknown, type Yes, YES } from "../answer";
-import { say } from "../operator";
+import { type Answer, known, unknown, type Yes, YES } from "../answer";
 import { lastLine } from "../program";
 import { isReady } from "./health";
-import type { Kubernetes, KubernetesNode, Pod, Taint } from "./kubernetes";
+import type { Kubernetes, KubernetesNode, Pod } from "./kubernetes";
 import { isRolledOut, type RollingWorkload } from "./rolled-out";
 
 /** Fields of a Deployment or DaemonSet that an apply reads. */
@@ -35,31 +34,8 @@ export async function areRolledOut(kubernetes: Kubernetes, namespace: string): P
   return unknown(`${late.metadata.name} is not ready${said === undefined ? "" : `: ${said}`}`);
 }
 
-/** True for a taint that keeps CoreDNS away for good: it tolerates that of control planes, and those of a new node go by themselves. */
-const repelsDns = ({ key, effect }: Taint): boolean =>
-  effect !== "PreferNoSchedule" &&
-  key !== "node-role.kubernetes.io/control-plane" &&
-  !/^node\.(cloudprovider\.kubernetes|kubernetes|cilium)\.io\//.test(key);
-
-/** Check that a pod of CoreDNS is ready, if the cluster has it. A node is Ready before its pod network works, and even if it never does. */
-export async function runsDns(kubernetes: Kubernetes): Promise<Check> {
-  const inSystem = ["--namespace", "kube-system"];
-  const dns = await kubernetes.find<Workload>(["deployment", "coredns", ...inSystem]);
-  if (!dns.known) return dns;
-  if (dns.value === undefined || dns.value.spec.replicas === 0 || dns.value.status?.availableReplicas) return YES;
-  const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
-  if (!nodes.known) return nodes;
-  // A larger stack may add the tolerations after this step.
-  if (nodes.value.every(({ spec }) => spec.taints?.some(repelsDns))) {
-    say("warning: CoreDNS does not run, and every node has a taint; pods have no cluster DNS until it tolerates one");
-    return YES;
-  }
-  const pods = await kubernetes.list<Pod>(["pods", "--selector", "k8s-app=kube-dns", ...inSystem]);
-  return pods.known ? no(pods.value.flatMap(troubleOf).at(0) ?? "no pod of CoreDNS is ready") : pods;
-}
-
 /** Reason why a pod does not run: the end of its log, or what it waits for. */
-const troubleOf = ({ metadata, status }: Pod): readonly string[] => [
+export const troubleOf = ({ metadata, status }: Pod): readonly string[] => [
   ...(status.conditions ?? []).flatMap(({ reason, message }) =>
     reason === "Unschedulable" && message !== undefined ? [message] : [],
   ),

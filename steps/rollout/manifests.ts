@@ -82,9 +82,9 @@ async function settled(cluster: Cluster, nodes: readonly ClusterNode[]): Promise
 
 /**
  * Applies the manifests that differ from those applied last, since Talos only creates objects. Tries all of them before it fails, and
- * leaves those that are gone from the cluster file to their new owners.
+ * leaves those that are gone from the cluster file to their new owners. Returns the names of the manifests.
  */
-export async function followManifests(rollout: Rollout): Promise<void> {
+export async function followManifests(rollout: Rollout): Promise<readonly string[]> {
   const { cluster } = rollout;
   const before = await needRecord(cluster);
   const now = orFail(
@@ -98,6 +98,7 @@ export async function followManifests(rollout: Rollout): Promise<void> {
       isNo(installs) ? notInstalled(reason) : `the log of ${node.name} cannot be read: ${reason}. Apply again`,
     );
   }
+  return now.names;
 }
 
 /** Seconds within which a new try of Talos has failed, if it fails. */

@@ -7,9 +7,9 @@ import type { KubernetesNode } from "../cluster/kubernetes";
 import { changedNodes } from "../cluster/lease";
 import { Lock } from "../cluster/lock";
 import { type ClusterNode, isControlPlane } from "../cluster/nodes";
-import { runsDns } from "../cluster/workloads";
 import { complain, Failure, messageOf, say } from "../operator";
 import { waitFor } from "../wait";
+import { needAddons } from "./addons";
 import { missingOf } from "./compare";
 import { checkKubernetes, upgradeKubernetes } from "./kubernetes";
 import { followManifests, needRecord, rememberManifests } from "./manifests";
@@ -67,7 +67,7 @@ interface Work extends NodeMark {
 /**
  * Applies the cluster file to running nodes. Compares all nodes first, and fails before any change if one of them cannot get its
  * settings. Then changes control planes one at a time, workers pool by pool, then Kubernetes, and
- * manifests last. In the end, cluster DNS must run.
+ * manifests last. In the end, the pod network and the add-ons must run.
  */
 export async function rollOut(input: RolloutInput): Promise<void> {
   const { seconds, drainSeconds, allowReboots, maxUnavailable, kubernetes } = input;
@@ -117,13 +117,8 @@ export async function rollOut(input: RolloutInput): Promise<void> {
   });
   await inParallel(changed, LOOKS, ([node, expected]) => needStillHealthy(rollout, node, expected));
   if (kubernetes !== "") await upgradeKubernetes(rollout, kubernetes, input.kubernetesImages);
-  await followManifests(rollout);
-  if (!cluster.podNetwork) return;
-  orFail(
-    await waitFor(seconds, "cluster DNS", () => runsDns(cluster.kubernetes)),
-    (reason) =>
-      `cluster DNS does not run after ${seconds}s: ${reason}. See 'kubectl -n kube-system describe pods -l k8s-app=kube-dns' and the pods of the pod network. Repair that, or revert the change, then apply again`,
-  );
+  const manifests = await followManifests(rollout);
+  if (cluster.podNetwork) await needAddons(rollout, manifests);
 }
 
 const workOf = ({ roles, patches = [], changes }: RolloutInput, { nodes }: Cluster): readonly Work[] =>

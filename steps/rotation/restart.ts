@@ -4,7 +4,7 @@ import { all, type Answer, type Check, no, orFail, YES } from "../answer";
 import type { Cluster } from "../cluster/cluster";
 import { areReady, servesApi } from "../cluster/health";
 import { conditionOf, type KubernetesObject, type Pod } from "../cluster/kubernetes";
-import { isRolledOut, type RollingWorkload } from "../cluster/rolled-out";
+import { isRolledOut, type RollingWorkload, selectorOf } from "../cluster/rolled-out";
 import { say } from "../operator";
 import { clock, waitFor } from "../wait";
 
@@ -106,11 +106,6 @@ async function isRunning({ kubernetes }: Cluster, one: Installed): Promise<boole
   say(`warning: no node takes the pods of ${inWords(one)}; they get the new CA when they start`);
   return false;
 }
-
-const selectorOf = ({ spec }: RollingWorkload): string =>
-  Object.entries(spec?.selector?.matchLabels ?? {})
-    .map(([key, value]) => `${key}=${value}`)
-    .join(",");
 
 /** Check that new pods of a namespace trust the new CA, and not the old one. */
 async function hasNewCa({ kubernetes }: Cluster, namespace: string, { old, now }: Certificates): Promise<Check> {

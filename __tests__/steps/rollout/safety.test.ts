@@ -132,51 +132,6 @@ test("an apply that loses its lock while it waits for the end of a boot does not
   ]);
 });
 
-describe("a rollout on nodes that are all Ready", () => {
-  const dns = { kind: "Deployment", metadata: { name: "coredns" }, spec: { replicas: 2 } };
-  const waiting = { state: { waiting: { reason: "CrashLoopBackOff" } } };
-  const pod = { metadata: { name: "coredns-x" }, status: { containerStatuses: [waiting] } };
-  beforeEach(() => {
-    cluster.objects.push({ ...dns });
-    cluster.answers.push(["k8s-app=kube-dns", () => JSON.stringify({ items: [pod] })]);
-  });
-
-  test("fails with the reason if no pod of CoreDNS becomes ready", async () => {
-    expect((await runRollout(cluster)).failure).toMatch(/^cluster DNS does not run .*: coredns-x: CrashLoopBackOff/);
-  });
-
-  test("waits until a pod of CoreDNS is ready", async () => {
-    during("k8s-app=kube-dns", () => {
-      Object.assign(cluster.object("Deployment", "coredns") ?? {}, { status: { availableReplicas: 1 } });
-    });
-    const { failure, said } = await runRollout(cluster);
-    expect([failure, said]).toEqual([undefined, expect.stringContaining("cluster DNS: done after")]);
-  });
-
-  const runWithTaint = (key: string) => {
-    const tainted = { spec: { taints: [{ key, effect: "NoSchedule" }] } };
-    during("get deployment coredns", () => {
-      cluster.answers.push(["get nodes -o", () => JSON.stringify({ items: [tainted] })]);
-    });
-    return runRollout(cluster);
-  };
-
-  test.each(["example.org/dedicated", "node-role.kubernetes.io/infra"])(
-    "only warns if the taint %s keeps CoreDNS off every node",
-    async (key) => {
-      const { failure, said } = await runWithTaint(key);
-      expect([failure, said]).toEqual([undefined, expect.stringContaining("warning: CoreDNS does not run")]);
-    },
-  );
-
-  test.each(["node-role.kubernetes.io/control-plane", "node.cilium.io/agent-not-ready"])(
-    "fails without CoreDNS although every node has the taint %s",
-    async (key) => {
-      expect((await runWithTaint(key)).failure).toMatch(/^cluster DNS does not run/);
-    },
-  );
-});
-
 test("an apply of the old file takes back what a killed one has staged, also after the Lease was deleted", async () => {
   await runRollout(cluster);
   cluster.rendered = CHANGED;
@@ -213,9 +168,10 @@ describe("a change that breaks nodes", () => {
     expect(rebooted()).toEqual(["w-0"]);
   });
 
-  test("is not assumed where a critical pod was crashing before", async () => {
+  test("is not assumed where the pod network was crashing before: all nodes are changed, and only then the apply fails", async () => {
     for (const name of WORKERS) cluster.node(name).agent = "crashes";
-    expect([(await upgrade(...WORKERS)).failure, rebooted()]).toEqual([undefined, WORKERS]);
+    const { failure } = await upgrade(...WORKERS);
+    expect([failure, rebooted()]).toEqual([expect.stringMatching(/^the pod network does not run/), WORKERS]);
   });
 
   test("is noticed on a worker whose pod network was still starting before the change", async () => {

@@ -1,0 +1,106 @@
+import { FakeCluster } from "../../support/fake-cluster";
+import { runRollout } from "../../support/rollout";
+
+const [APPROVER, METRICS] = ["kubelet-serving-cert-approver", "metrics-server"];
+const NAMES = ["coredns", APPROVER, METRICS];
+const AVAILABLE = { replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
+
+let cluster: FakeCluster;
+beforeEach(() => {
+  cluster = new FakeCluster();
+  for (const name of [APPROVER, METRICS]) cluster.manifests[`99-${name}`] = [];
+  const waiting = { state: { waiting: { reason: "CrashLoopBackOff" } } };
+  for (const name of NAMES) {
+    const spec = { replicas: 1, selector: { matchLabels: { app: name } } };
+    cluster.objects.push({ kind: "Deployment", metadata: { name }, spec, status: AVAILABLE });
+    const pod = { metadata: { name: `${name}-x` }, status: { containerStatuses: [waiting] } };
+    cluster.answers.push([`app=${name}`, () => JSON.stringify({ items: [pod] })]);
+  }
+});
+afterEach(() => {
+  cluster.operator.leave();
+});
+
+const setStatus = (name: string, status: object) => Object.assign(cluster.object("Deployment", name) ?? {}, { status });
+const during = (words: string, happen: () => void) => {
+  cluster.operator.before = (call) => {
+    if (call.includes(words)) happen();
+  };
+};
+
+describe("a rollout on Ready nodes that need no change", () => {
+  test("fails, and names the node, if a pod of the pod network crashes", async () => {
+    cluster.node("w-1").agent = "crashes";
+    expect((await runRollout(cluster)).failure).toMatch(/^the pod network does not run .*: on w-1, kube-flannel-w-1 /);
+  });
+
+  test("fails if the pod network crashes on a node that it does not compare", async () => {
+    cluster.node("w-1").agent = "crashes";
+    expect((await runRollout(cluster, { only: ["w-0"] })).failure).toMatch(/^the pod network does not run/);
+  });
+
+  test("fails if a crashing pod of the pod network is Ready at the first look", async () => {
+    cluster.node("w-1").agent = "runs";
+    during("k8s-app in (", () => {
+      cluster.later(1, () => (cluster.node("w-1").agent = "crashes"));
+    });
+    expect((await runRollout(cluster)).failure).toMatch(/^the pod network does not run/);
+  });
+
+  test("does not wait for the pod network of another node that is down", async () => {
+    Object.assign(cluster.node("w-1"), { agent: "runs", ready: ["Unknown"] });
+    expect((await runRollout(cluster, { only: ["w-0"] })).failure).toBeUndefined();
+  });
+
+  test.each(NAMES)("fails with the reason if no pod of %s becomes ready", async (name) => {
+    setStatus(name, {});
+    expect((await runRollout(cluster)).failure).toMatch(new RegExp(`^${name} does not run .*-x: CrashLoopBackOff`));
+  });
+
+  test.each(NAMES)("fails if only the outdated pod of %s is ready", async (name) => {
+    setStatus(name, { ...AVAILABLE, replicas: 2 });
+    expect((await runRollout(cluster)).failure).toMatch(new RegExp(`^${name} does not run`));
+  });
+
+  test.each(NAMES)("waits until a pod of %s is ready", async (name) => {
+    setStatus(name, {});
+    during(`app=${name}`, () => setStatus(name, AVAILABLE));
+    const { failure, said } = await runRollout(cluster);
+    expect([failure, said]).toEqual([undefined, expect.stringContaining(`${name}: done after`)]);
+  });
+
+  test.each([METRICS, APPROVER])("does not wait for metrics-server if %s is not in the manifests", async (name) => {
+    Reflect.deleteProperty(cluster.manifests, `99-${name}`);
+    setStatus(METRICS, {});
+    expect((await runRollout(cluster)).failure).toBeUndefined();
+  });
+
+  const runWithTaint = (name: string, key: string) => {
+    setStatus(name, {});
+    const tainted = { spec: { taints: [{ key, effect: "NoSchedule" }] } };
+    during(`get deployment ${name}`, () => {
+      cluster.answers.push(["get nodes -o", () => JSON.stringify({ items: [tainted] })]);
+    });
+    return runRollout(cluster);
+  };
+
+  test.each([
+    ["coredns", "example.org/dedicated"],
+    ["coredns", "node-role.kubernetes.io/infra"],
+    ["coredns", "node.kubernetes.io/unschedulable"],
+    [METRICS, "node-role.kubernetes.io/control-plane"],
+    [METRICS, "node.cloudprovider.kubernetes.io/uninitialized"],
+  ])("only warns if %s is kept off every node by the taint %s", async (name, key) => {
+    const { failure, said } = await runWithTaint(name, key);
+    expect([failure, said]).toEqual([undefined, expect.stringContaining(`warning: no pod of ${name} can start`)]);
+  });
+
+  test.each([
+    ["coredns", "node-role.kubernetes.io/control-plane"],
+    ["coredns", "node.cilium.io/agent-not-ready"],
+    [APPROVER, "node-role.kubernetes.io/control-plane"],
+    [METRICS, "node.kubernetes.io/not-ready"],
+  ])("fails without %s although every node has the taint %s", async (name, key) => {
+    expect((await runWithTaint(name, key)).failure).toMatch(new RegExp(`^${name} does not run`));
+  });
+});
