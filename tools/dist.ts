@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { transformSync } from "esbuild";
 import { command } from "../bin/lib/cli/command";
 import { stepsProgram } from "../constructs/core/steps-program";
@@ -9,13 +9,21 @@ const ROOT = join(__dirname, "..");
 const DIST = join(ROOT, "dist");
 const BINDINGS = join(ROOT, ".gen", "providers", "openstack");
 
-function compile(): void {
+function tsc(...args: readonly string[]): string {
   const compiler = require.resolve("typescript/bin/tsc");
-  const { status } = spawnSync(process.execPath, [compiler, "-p", "tsconfig.build.json"], {
-    cwd: ROOT,
-    stdio: "inherit",
-  });
-  if (status !== 0) throw new Error("tsc -p tsconfig.build.json failed: see above");
+  const { status, stdout, stderr } = spawnSync(process.execPath, [compiler, ...args], { cwd: ROOT, encoding: "utf8" });
+  if (status !== 0) throw new Error(`tsc ${args.join(" ")} failed:\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Only the declarations that the package's entry point leads to can be imported. */
+function removeUnreachableDeclarations(): void {
+  const listed = tsc("--listFilesOnly", "--module", "node16", join(DIST, "constructs", "index.d.ts"));
+  const reachable = new Set(listed.split("\n").map((file) => resolve(ROOT, file)));
+  for (const file of readdirSync(DIST, { recursive: true, encoding: "utf8" })) {
+    const path = join(DIST, file);
+    if (file.endsWith(".d.ts") && !reachable.has(path)) rmSync(path);
+  }
 }
 
 /** Editors take comments from the declarations; in the compiled code they would only make the package larger. */
@@ -50,7 +58,8 @@ void command(
   },
   () => {
     rmSync(DIST, { recursive: true, force: true });
-    compile();
+    tsc("-p", "tsconfig.build.json");
+    removeUnreachableDeclarations();
     stripComments();
     writeFileSync(join(DIST, "steps.cjs"), stepsProgram());
     writeBindings();
