@@ -54,7 +54,7 @@ edit_machined() { # MODULE
   edit_talos "$1" && edit_containerd "$1" || return 1
   case $1 in
     talos-1.13/*) edit_coredns_fork "$1" ;;
-    *) edit_rtnetlink "$1" && edit_encryption "$1" ;;
+    *) edit_rtnetlink "$1" && edit_encryption "$1" && edit_config_drive "$1" ;;
   esac
 }
 
@@ -65,6 +65,14 @@ edit_encryption() { # MODULE
   edit "$internal/pkg/encryption/encryption.go" 's/^const keyHandlerTimeout = .*/const keyHandlerTimeout = 5 * time.Minute/' &&
     edit "$internal/app/machined/pkg/controllers/block/internal/volumes/encrypt.go" \
       's/^const encryptionTimeout = .*/const encryptionTimeout = 10 * time.Minute/'
+}
+
+# Two controllers read the config drive through a volume of the same name. If one begins while the other removes that volume,
+# it waits for good. An emulated processor stretches that moment, so here they take turns.
+edit_config_drive() { # MODULE
+  local file=$EDITED/$1/talos/internal/app/machined/pkg/runtime/v1alpha1/platform/internal/blockutils/blockutils.go
+  edit "$file" 's/^func ReadFromVolume(.*/&\n\tturn <- struct{}{}\n\tdefer func() { <-turn }()/' &&
+    echo 'var turn = make(chan struct{}, 1)' >>"$file"
 }
 
 # Talos in container mode refuses reboot, upgrade and rollback, and a graceful reset forgets to drain and to leave etcd:
