@@ -17,9 +17,9 @@ import tarfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 # Without what an emulated processor would spend its time on: Talos wants to see pti=on, and the kernel obeys the last.
-# The kernel of Talos panics on an oops by itself.
+# With exact timers, Go's runtime wakes thousands of times a second. The kernel of Talos panics on an oops by itself.
 KERNEL_ARGUMENTS = (
-    *("console=ttyS0", "oops=panic", "pti=off", "mitigations=off", "init_on_alloc=0"),
+    *("console=ttyS0", "oops=panic", "pti=off", "mitigations=off", "init_on_alloc=0", "highres=off", "nohz=off"),
     *("talos.dashboard.disabled=1", "talos.auditd.disabled=1"),
 )
 STUB = "/usr/lib/systemd/boot/efi/linuxx64.efi.stub"
