@@ -9,6 +9,9 @@ import (
 // controller manager and the scheduler would lose their leases.
 const controlPlaneShares = "8192"
 
+// Twice a worker's, so that its other pods start no later than theirs.
+const controlPlaneNodeShares = "2048"
+
 // preferControlPlane gives etcd and the static pods of the control plane more weight than all else on their node.
 func preferControlPlane(c map[string]any) {
 	proc, _ := c["process"].(map[string]any)
@@ -19,14 +22,19 @@ func preferControlPlane(c map[string]any) {
 		// With cgroup v1, Talos' path is relative: etcd would compete with each thread of containerd.
 		cgroup = "/etcd"
 		linux["cgroupsPath"] = cgroup
+		weigh("/", controlPlaneNodeShares)
 	case "/usr/local/bin/kube-apiserver", "/usr/local/bin/kube-controller-manager", "/usr/local/bin/kube-scheduler":
 		cgroup = path.Dir(cgroup) // the pod's
 	default:
 		return
 	}
+	weigh(cgroup, controlPlaneShares)
+}
+
+func weigh(cgroup, shares string) {
 	folder := path.Join("/sys/fs/cgroup/cpu", cgroup)
 	_ = os.Mkdir(folder, 0o755)
-	if err := os.WriteFile(path.Join(folder, "cpu.shares"), []byte(controlPlaneShares), 0); err != nil {
+	if err := os.WriteFile(path.Join(folder, "cpu.shares"), []byte(shares), 0); err != nil {
 		println(err.Error())
 	}
 }
