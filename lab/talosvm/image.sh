@@ -54,7 +54,7 @@ install_packages debootstrap qemu-system-x86 qemu-utils genisoimage grub-pc-bin 
   mtools dosfstools systemd-boot-efi squashfs-tools cpio xfsprogs zstd xz-utils
 "$here/programs.sh"
 boot=$("$here/initramfs.sh")
-folder=$CACHE/talosvm/images-${boot##*-}
+folder=$CACHE/talosvm/images-${boot##*-}-$(sha256sum <"$here/imager.py" | cut -c 1-12)
 find "$CACHE/talosvm" -mindepth 1 -maxdepth 1 -name 'images-*' -not -name "${folder##*/}" -exec rm -rf {} +
 mkdir -p "$folder"
 began=$SECONDS
