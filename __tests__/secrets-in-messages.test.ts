@@ -5,11 +5,11 @@ import { inspect } from "node:util";
 import { parse, stringify } from "yaml";
 import { kubeconfigExpiry, talosconfigExpiry } from "../bin/lib/cluster/certificate";
 import { loadText } from "../constructs/load";
-import { credentials } from "../steps/openstack/clouds";
-import { entriesIn } from "../steps/openstack/entry";
-import { jsonOf } from "../steps/openstack/refusal";
-import { framesOf, messageOf } from "../steps/operator";
-import { parseSecretYaml } from "../steps/secret-yaml";
+import { credentials } from "../runtime/openstack/clouds";
+import { entriesIn } from "../runtime/openstack/entry";
+import { jsonOf } from "../runtime/openstack/refusal";
+import { framesOf, messageOf } from "../runtime/result";
+import { parseSecretYaml } from "../runtime/secret-yaml";
 import { good } from "./config/good";
 
 /** The same secrets each time, so that no run fails by chance; SECRETS_SEED takes others, SECRETS_COUNT more. */

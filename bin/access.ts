@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { loadConfig } from "../constructs/load";
-import { restoreAccess } from "../steps/access";
+import { restoreAccess } from "../runtime/cluster/access";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { quoted } from "./lib/cli/quoted";

@@ -1,9 +1,9 @@
 import { resolve } from "node:path";
 import { loadConfig } from "../constructs/load";
-import { takeSnapshot } from "../steps/snapshots";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { controlPlaneRows, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
+import { takeSnapshot } from "./lib/cluster/snapshots";
 
 async function main([file]: readonly string[]): Promise<void> {
   // npm drops an -f in front of its dashes, and the snapshot would take the place of the cluster file.

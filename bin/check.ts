@@ -1,6 +1,6 @@
 import { nodeNames } from "../constructs/config/nodes";
 import { loadConfig } from "../constructs/load";
-import { Cluster } from "../steps/cluster/cluster";
+import { Cluster } from "../runtime/cluster/cluster";
 import { checkCluster, screen } from "./lib/check/check";
 import { targetsOf } from "./lib/check/targets";
 import { asCalled } from "./lib/cli/as-called";

@@ -1,8 +1,8 @@
 import { loadConfig } from "../constructs/load";
-import { defragmentEtcd } from "../steps/defragment";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { nodeRows, reachOf } from "./lib/cluster/reach";
+import { defragmentEtcd } from "./lib/defragment/defragment";
 
 async function main(): Promise<void> {
   const { config } = loadConfig(clusterFile());

@@ -3,10 +3,13 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { ConfigError } from "../constructs/config/reader/errors";
 import { configWarnings, stackWarnings } from "../constructs/config/warnings";
 import { loadText } from "../constructs/load";
+import { type CloudChoice, isCloudGiven } from "../runtime/openstack/clouds";
 import { clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { INTERRUPTED } from "./lib/cli/exit-status";
 import { PACKAGE } from "./lib/cli/package";
+import { quoted } from "./lib/cli/quoted";
+import { summary } from "./lib/cluster/summary";
 import { missingForHaproxy } from "./lib/init/choices";
 import { askCloud, type AskedCloud, cloudToName } from "./lib/init/cloud";
 import { clusterText } from "./lib/init/cluster-text";
@@ -15,9 +18,6 @@ import { isNew, packageFrom, prepareProject, projectOf } from "./lib/init/projec
 import { type Answers, complete, QUESTIONS, unknownAnswers } from "./lib/init/questions";
 import { Terminal } from "./lib/init/terminal";
 import { exportsForTofu } from "./lib/openstack/exports";
-import { type CloudChoice, isCloudGiven } from "../steps/openstack/clouds";
-import { quoted } from "./lib/cli/quoted";
-import { summary } from "./lib/cluster/summary";
 
 const names = Object.keys(QUESTIONS) as (keyof Answers)[];
 

@@ -1,9 +1,9 @@
 import { loadConfig } from "../constructs/load";
-import { rotateAuthorities } from "../steps/rotate";
-import type { Addon } from "../steps/rotation/restart";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { nodeRows, reachOf } from "./lib/cluster/reach";
+import type { Addon } from "./lib/rotate/restart";
+import { rotateAuthorities } from "./lib/rotate/rotate";
 
 async function main([cluster]: readonly string[]): Promise<void> {
   const { config } = loadConfig(clusterFile());

@@ -22,7 +22,7 @@ import { Script } from "node:vm";
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const CACHE = join(ROOT, ".cache");
 
-const SOURCES = ["main.ts", "startup.ts", "bin", "constructs", "steps"];
+const SOURCES = ["main.ts", "startup.ts", "bin", "constructs", "runtime", "steps"];
 /** Files that change with the bundled packages: npm writes the first at each installation, and `npm run get` the second. */
 const PACKAGES = ["node_modules/.package-lock.json", ".gen/providers/openstack/package.json"];
 /** Programs that bundle. */

@@ -1,4 +1,4 @@
-import { didYouMean } from "../constructs/config/reader/nearest";
+import { didYouMean } from "../runtime/common/nearest";
 import { ignoreBrokenPipe } from "./lib/cli/broken-pipe";
 import { COMMANDS } from "./lib/cli/commands";
 import { EXIT_MEANINGS } from "./lib/cli/exit-status";

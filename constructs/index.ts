@@ -122,7 +122,7 @@ export {
   /** @deprecated `ClusterStack` adds these warnings to a synth. */ stackWarnings,
 } from "./config/warnings";
 export type { /** @deprecated Use `ResolvedFile["settings"]`. */ StackSettings } from "./config/cluster";
-export type { /** @deprecated Use `unknown`, or a type of your own. */ Json } from "./config/json";
+export type { /** @deprecated Use `unknown`, or a type of your own. */ Json } from "../runtime/common/json";
 export type { /** @deprecated Use `ResolvedClusterConfig["workers"][number]`. */ ResolvedPool } from "./config/nodes";
 export type { /** @deprecated Use `ResolvedClusterConfig["patches"]`. */ ResolvedPatch } from "./config/reader/patches";
 export type { /** @deprecated Use `ResolvedClusterConfig["dns"]`. */ ResolvedDns } from "./config/sections/dns";

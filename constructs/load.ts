@@ -1,4 +1,5 @@
 import { dirname, resolve } from "node:path";
+import { formatPath, type KeyPath, valueAt } from "../runtime/common/json";
 import { violationsOf } from "./config/check";
 import {
   type ClusterConfig,
@@ -14,7 +15,6 @@ import { parseWritten, type Reading } from "./config/parse";
 import { printable } from "./config/reader/characters";
 import { ConfigError, type Finding, inAll, type Problem, problem } from "./config/reader/errors";
 import { pathFrom, readText } from "./config/reader/files";
-import { formatPath, type KeyPath, valueAt } from "./config/reader/key-path";
 import { type Origin, PatchReader } from "./config/reader/patches";
 import { strangeText } from "./config/reader/strange-text";
 import { readYaml } from "./config/reader/yaml";

@@ -12,7 +12,7 @@ import { contractOf, NEW_CLUSTERS } from "../constructs/config/releases";
 import { escapeTemplate } from "../constructs/core/escape";
 import { nativeValue } from "../constructs/core/native";
 import { loadText } from "../constructs/load";
-import { render } from "../steps/machine-config";
+import { render } from "../runtime/node/render";
 import { clusterJsonSchema } from "../tools/schema/json-schema";
 
 const texts = Object.values(TEXTS);

@@ -4,11 +4,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { configOf, PATCH_CASES, type Patched } from "../__tests__/support/patch-cases";
-import { documentsIn } from "../constructs/machine/differences";
 import { registryCredentials } from "../constructs/machine/registry-credentials";
 import { samplesOf } from "../constructs/machine/samples";
-import { refusalsOf } from "../steps/check-patches";
-import { removeWork } from "../steps/files";
+import { removeWork } from "../runtime/files";
+import { documentsIn } from "../runtime/node/differences";
+import { refusalsOf } from "../runtime/node/validate-patches";
 import { renderMachineConfig } from "../steps/machine-config";
 
 const directory = mkdtempSync(join(tmpdir(), "patches-"));

@@ -1,12 +1,16 @@
-import type { Json } from "../constructs/config/json";
-import { isOwned, OWNED } from "../constructs/machine/owned";
-import { orFail } from "./answer";
-import { type AddressPool, poolOf, POOLS, type ServiceAddress } from "./cluster/address-pools";
-import { applyObjects } from "./cluster/apply";
-import { Cluster, type ClusterInput } from "./cluster/cluster";
-import { refuseCloudController, refuseForeignCloudController, refuseServed } from "./cluster/other-controllers";
-import { Failure, say } from "./operator";
-import { listed, waitFor } from "./wait";
+import { type AddressPool, poolOf, POOLS, type ServiceAddress } from "../runtime/cluster/address-pools";
+import { applyObjects } from "../runtime/cluster/apply";
+import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
+import {
+  refuseCloudController,
+  refuseForeignCloudController,
+  refuseServed,
+} from "../runtime/cluster/other-controllers";
+import type { Json } from "../runtime/common/json";
+import { isOwned, OWNED } from "../runtime/common/labels";
+import { say } from "../runtime/log";
+import { Failure, orFail } from "../runtime/result";
+import { listed, waitFor } from "../runtime/wait";
 
 export interface AddressPoolsInput extends ClusterInput {
   readonly addresses: readonly ServiceAddress[];

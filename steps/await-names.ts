@@ -1,8 +1,8 @@
 import { lookup, Resolver } from "node:dns/promises";
 import { isIP } from "node:net";
-import { type Answer, known, orFail, unknown, type Yes, YES } from "./answer";
-import { say } from "./operator";
-import { clock, waitFor } from "./wait";
+import { say } from "../runtime/log";
+import { type Answer, known, orFail, unknown, YES, type Yes } from "../runtime/result";
+import { clock, waitFor } from "../runtime/wait";
 
 export interface NamesInput {
   readonly names: readonly string[];

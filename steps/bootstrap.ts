@@ -1,16 +1,16 @@
 import { request } from "node:https";
-import { type Answer, all, known, orFail, unknown, type Yes, YES } from "./answer";
-import { Cluster, type ClusterInput } from "./cluster/cluster";
-import { hasJoinedWorker, needOnlyCluster } from "./cluster/earlier-cluster";
-import { isEtcdMember } from "./cluster/etcd";
-import type { ClusterNode } from "./cluster/nodes";
-import { noteRestore } from "./cluster/revision";
-import { snapshotKind, transferLimit } from "./cluster/snapshot";
-import { needOpentofu } from "./guard";
+import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
+import { hasJoinedWorker, needOnlyCluster } from "../runtime/cluster/earlier-cluster";
+import { isEtcdMember } from "../runtime/cluster/etcd";
+import type { ClusterNode } from "../runtime/cluster/nodes";
+import { noteRestore } from "../runtime/cluster/revision";
+import { snapshotKind, transferLimit } from "../runtime/cluster/snapshot";
+import { say } from "../runtime/log";
+import { all, type Answer, Failure, known, orFail, unknown, YES, type Yes } from "../runtime/result";
+import { needOpentofu } from "../runtime/supervisor";
+import { isInState, NO_STATE } from "../runtime/tofu";
+import { waitFor } from "../runtime/wait";
 import { withPort } from "./load-balancer";
-import { Failure, say } from "./operator";
-import { isInState, NO_STATE } from "./state";
-import { waitFor } from "./wait";
 
 export interface BootstrapInput extends ClusterInput {
   /** Address of the load balancer. */

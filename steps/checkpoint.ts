@@ -1,5 +1,5 @@
-import { say } from "./operator";
-import { clock } from "./wait";
+import { say } from "../runtime/log";
+import { clock } from "../runtime/wait";
 
 export interface CheckpointInput {
   readonly seconds: number;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { type Answer, known } from "./answer";
-import { applyName } from "./guard";
-import { isInState } from "./state";
+import { type Answer, known } from "../runtime/result";
+import { applyName } from "../runtime/supervisor";
+import { isInState } from "../runtime/tofu";
 
 export interface DestroyingInput {
   /** Name of the cluster. */

@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { type Answer, known, orFail, unknown } from "./answer";
-import { Failure, messageOf, say } from "./operator";
-import { ask, lastLine, programs } from "./program";
+import { ask, lastLine, programs } from "../runtime/exec";
+import { say } from "../runtime/log";
+import { type Answer, Failure, known, messageOf, orFail, unknown } from "../runtime/result";
 
 /** Record set: all addresses of one type for a name. */
 export interface RecordInput {

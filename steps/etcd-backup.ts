@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import { orFail, unknown, type Yes, YES } from "./answer";
-import { applyJson } from "./cluster/apply";
-import { Cluster, type ClusterInput } from "./cluster/cluster";
-import type { KubernetesObject } from "./cluster/kubernetes";
-import { BACKUP, backUp } from "./cluster/snapshot";
-import { Failure, say } from "./operator";
-import { listed, waitFor } from "./wait";
+import { applyJson } from "../runtime/cluster/apply";
+import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
+import type { KubernetesObject } from "../runtime/cluster/kubernetes";
+import { BACKUP, backUp } from "../runtime/cluster/snapshot";
+import { say } from "../runtime/log";
+import { Failure, orFail, unknown, YES, type Yes } from "../runtime/result";
+import { listed, waitFor } from "../runtime/wait";
 
 export interface EtcdBackupInput extends ClusterInput {
   /** Kubernetes objects of the backup, a List in JSON; empty if the cluster takes none. */

@@ -1,11 +1,11 @@
 import { accessSync, constants, existsSync, symlinkSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { join, resolve } from "node:path";
-import { type Answer, known, orFail, unknown, type Yes, YES } from "./answer";
-import { workBeside } from "./files";
-import { Failure, say } from "./operator";
-import { ask } from "./program";
-import { clock, waitFor } from "./wait";
+import { ask } from "../runtime/exec";
+import { workBeside } from "../runtime/files";
+import { say } from "../runtime/log";
+import { type Answer, Failure, known, orFail, unknown, YES, type Yes } from "../runtime/result";
+import { clock, waitFor } from "../runtime/wait";
 
 export interface HaproxyInput {
   readonly host: string;

@@ -1,7 +1,8 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sha256Of } from "./files";
-import { Failure, say } from "./operator";
+import { sha256Of } from "../runtime/files";
+import { say } from "../runtime/log";
+import { Failure } from "../runtime/result";
 
 export interface ImageInput {
   /** ID in Glance. */

@@ -1,18 +1,18 @@
-import { all, type Check, isNo, no, orFail, unknown, type Yes, YES } from "./answer";
-import { Cluster } from "./cluster/cluster";
-import { BROKEN_AFTER, drain, isForced, LEAVING, uncordon } from "./cluster/drain";
-import { etcdMembers, memberOn } from "./cluster/etcd";
-import { areReady, isReady, notReady, othersHealthy } from "./cluster/health";
-import type { KubernetesNode } from "./cluster/kubernetes";
-import { volumesOnRootDisk } from "./cluster/local-volumes";
-import { Lock } from "./cluster/lock";
-import { labelReturned } from "./cluster/node-labels";
-import { type ClusterNode, isControlPlane, nodesIn } from "./cluster/nodes";
-import { isOnlyVoter, mayStop } from "./cluster/quorum";
+import { Cluster } from "../runtime/cluster/cluster";
+import { BROKEN_AFTER, drain, isForced, LEAVING, uncordon } from "../runtime/cluster/drain";
+import { etcdMembers, memberOn } from "../runtime/cluster/etcd";
+import { areReady, isReady, notReady, othersHealthy } from "../runtime/cluster/health";
+import type { KubernetesNode } from "../runtime/cluster/kubernetes";
+import { volumesOnRootDisk } from "../runtime/cluster/local-volumes";
+import { Lock } from "../runtime/cluster/lock";
+import { labelReturned } from "../runtime/cluster/node-labels";
+import { type ClusterNode, isControlPlane, nodesIn } from "../runtime/cluster/nodes";
+import { isOnlyVoter, mayStop } from "../runtime/cluster/quorum";
+import { say } from "../runtime/log";
+import { all, type Check, Failure, isNo, no, orFail, unknown, YES, type Yes } from "../runtime/result";
+import { needOpentofu } from "../runtime/supervisor";
+import { clock, listed, waitFor } from "../runtime/wait";
 import { isBeingDestroyed } from "./destroying";
-import { needOpentofu } from "./guard";
-import { Failure, say } from "./operator";
-import { clock, listed, waitFor } from "./wait";
 
 export interface LeaveInput {
   readonly node: string;

@@ -1,9 +1,9 @@
 import { createSocket } from "node:dgram";
 import { isIPv4, isIPv6 } from "node:net";
 import { connect } from "node:tls";
-import { orFail, unknown, type Yes, YES } from "./answer";
-import { say } from "./operator";
-import { waitFor } from "./wait";
+import { say } from "../runtime/log";
+import { orFail, unknown, YES, type Yes } from "../runtime/result";
+import { waitFor } from "../runtime/wait";
 
 export interface LoadBalancerInput {
   readonly addresses: readonly string[];

@@ -1,155 +1,16 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import type { Json } from "../constructs/config/json";
-import { type NodeFacts, ownPatches, rowsOf, withEncryptedEtcd, withOwnDisks } from "../constructs/machine/own-patches";
-import { orFail } from "./answer";
-import { needSecrets } from "./cluster/secrets";
-import { keep, workBeside } from "./files";
-import { Failure, say } from "./operator";
-import { pinnedManifest } from "./pinned-manifest";
-import { ask, type Call } from "./program";
-
-/** Inputs of a machine config, besides secrets.yaml. */
-export interface MachineConfigInput extends NodeFacts {
-  readonly node: string;
-  readonly cluster: string;
-  /** Path of secrets.yaml. */
-  readonly secrets: string;
-  /** Additional subject alternative names, separated by commas. */
-  readonly sans: string;
-  /** Version contract, for example v1.13. */
-  readonly contract: string;
-  readonly kubernetesVersion: string;
-  /** Patches of the role and of the node, one line of JSON each. */
-  readonly rolePatches: string;
-  readonly nodePatches: string;
-  /** Paths of `patches.secret`, one per line. */
-  readonly secretPatches: string;
-  /** Manifests to fetch, one per line: SHA-256 and URL. */
-  readonly pinnedManifests: string;
-  /** Registries with a password, one per line: host, and path of a file with user:password. */
-  readonly registryCredentials: string;
-  /** Size limit of user data in bytes, compressed and in base64. */
-  readonly maxBytes: number;
-}
+import { needSecrets } from "../runtime/cluster/secrets";
+import { ask } from "../runtime/exec";
+import { keep, workBeside } from "../runtime/files";
+import { say } from "../runtime/log";
+import { render, validation } from "../runtime/node/render";
+import type { MachineConfigInput } from "../runtime/node/spec";
+import { Failure, orFail } from "../runtime/result";
 
 export interface RenderInput extends MachineConfigInput {
   /** Output path; the config becomes the node's user data. */
   readonly output: string;
 }
-
-/** Options for configs that are compared instead of given to a new server. */
-export interface RenderOptions {
-  /**
-   * Source of the manifests of `manifests.pinned`.
-   *
-   * @default - they are fetched, and compared with their SHA-256
-   */
-  readonly pin?: (sha256: string, url: string) => Promise<Json>;
-  /**
-   * Patches applied after all others except the secret ones.
-   *
-   * @default - none
-   */
-  readonly patches?: readonly Json[];
-}
-
-/** Renders a node's machine config with talosctl, from the cluster's secrets and patches. */
-export async function render(input: MachineConfigInput, options: RenderOptions = {}): Promise<string> {
-  const { node, secrets, secretPatches } = input;
-  const texts = await patchTexts(input, options);
-  const secretFiles = secretPatches.split("\n").filter((path) => path !== "");
-  for (const path of secretFiles) {
-    if (existsSync(path)) continue;
-    throw new Failure(
-      `${path} cannot be read on this machine; patches.secret names it, and the machine config of ${node} needs it`,
-    );
-  }
-  const directory = join(workBeside(secrets), `patches-${node}`);
-  const made = await ask(generation(input, texts, secretFiles, directory));
-  rmSync(directory, { recursive: true });
-  const config = orFail(made, (reason) => {
-    const cannot = `talosctl cannot render the machine config of ${node}`;
-    if (reason.includes("BlackholeRouteConfig")) {
-      return `${cannot}: it is older than 1.13; install the version in talos.version`;
-    }
-    // The message of talosctl may quote the secret files.
-    return secretFiles.length > 0 || input.registryCredentials !== ""
-      ? `${cannot}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
-      : `${cannot}: ${reason}; check the patches of this node`;
-  });
-  return withEncryptedEtcd(withOwnDisks(config, input), input);
-}
-
-/** All patches of a node but the secret ones, in order, as JSON. */
-export async function patchTexts(
-  input: MachineConfigInput,
-  { pin = pinnedManifest, patches = [] }: RenderOptions,
-): Promise<readonly string[]> {
-  const pinned: Json[] = [];
-  for (const [sha256 = "", url = ""] of rowsOf(input.pinnedManifests)) pinned.push(await pin(sha256, url));
-  return [
-    ...[...ownPatches(input, input.kubernetesVersion), ...passwords(input), ...pinned].map((patch) =>
-      JSON.stringify(patch),
-    ),
-    ...`${input.rolePatches}\n${input.nodePatches}`.split("\n").filter((line) => line !== ""),
-    ...patches.map((patch) => JSON.stringify(patch)),
-  ];
-}
-
-/** Call of talosctl that prints a config. Patches go into files in the directory, since every user can read command lines. */
-export function generation(
-  input: MachineConfigInput,
-  texts: readonly string[],
-  secretFiles: readonly string[],
-  directory: string,
-): Call {
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const files = texts.map((text, i) => {
-    const path = join(directory, `${i}.yaml`);
-    writeFileSync(path, text, { mode: 0o600 });
-    return path;
-  });
-  // talosctl applies --config-patch to both roles, so it could not delete what only one of them has.
-  const option = input.machineType === "worker" ? "--config-patch-worker" : "--config-patch-control-plane";
-  const args = [
-    // Without --additional-sans, the certificate of the Talos API has the node's names and addresses, and not the endpoint.
-    ...["gen", "config", input.cluster, `https://${input.endpoint}:6443`],
-    ...["--with-secrets", input.secrets, "--additional-sans", input.sans],
-    ...["--kubernetes-version", input.kubernetesVersion.replace(/^v/, ""), "--talos-version", input.contract],
-    ...["--with-docs=false", "--with-examples=false", "--output-types", input.machineType, "--output", "-"],
-    ...[...files, ...secretFiles].flatMap((path) => [option, `@${path}`]),
-  ];
-  return { program: "talosctl", args, seconds: 60, wholeReason: true };
-}
-
-/** Call of talosctl that validates a config, which is written to the directory. */
-export function validation(config: string, directory: string): Call {
-  const path = join(directory, "config.yaml");
-  writeFileSync(path, config, { mode: 0o600 });
-  return {
-    program: "talosctl",
-    args: ["validate", "--mode", "cloud", "--config", path],
-    seconds: 30,
-    wholeReason: true,
-  };
-}
-
-/** Documents with the passwords of registries, read only during an apply. */
-const passwords = ({ registryCredentials, node }: MachineConfigInput): readonly Json[] =>
-  rowsOf(registryCredentials).map(([name = "", ...path]) => {
-    const file = path.join(" ");
-    if (!existsSync(file)) {
-      throw new Failure(
-        `${file} cannot be read on this machine; registries names it, and the machine config of ${node} needs it`,
-      );
-    }
-    const [line = ""] = readFileSync(file, "utf8").split(/\r?\n/);
-    if (!/^.+:.+$/.test(line)) throw new Failure(`${file} must have one line, user:password; registries names it`);
-    const auth = Buffer.from(line).toString("base64");
-    return { apiVersion: "v1alpha1", kind: "RegistryAuthConfig", name, auth };
-  });
 
 /** Writes a node's machine config, which becomes its user data. */
 export async function renderMachineConfig(input: RenderInput): Promise<void> {

@@ -1,5 +1,5 @@
 /** Entry point of the program that an apply runs: `node talos-openstack.cjs STEP`, with the input in environment variables. */
-import { guarded } from "./guard";
+import { guarded } from "../runtime/supervisor";
 
 // Loaded on demand: the watching process does not need the steps.
 void guarded(async () => {

@@ -1,11 +1,11 @@
 import { chmodSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { orFail } from "./answer";
-import { genSecrets, needSecrets, restoreSecrets, type Secrets } from "./cluster/secrets";
-import { keep, warnOf, workBeside } from "./files";
-import { Failure, say } from "./operator";
-import { ask } from "./program";
-import { parseSecretYaml } from "./secret-yaml";
+import { genSecrets, needSecrets, restoreSecrets, type Secrets } from "../runtime/cluster/secrets";
+import { ask } from "../runtime/exec";
+import { keep, warnOf, workBeside } from "../runtime/files";
+import { say } from "../runtime/log";
+import { Failure, orFail } from "../runtime/result";
+import { parseSecretYaml } from "../runtime/secret-yaml";
 
 export interface MakeSecretsInput extends Secrets {
   /** Version contract, for example v1.13. */

@@ -1,13 +1,13 @@
-import { orFail, unknown, type Yes, YES } from "./answer";
-import { needBooted } from "./cluster/boot";
-import { endCiliumRights } from "./cluster/cilium";
-import { Cluster, type ClusterInput } from "./cluster/cluster";
-import { everyControlPlaneVotes, withAlarm } from "./cluster/etcd";
-import { areReady, servesApi } from "./cluster/health";
-import type { KubernetesNode } from "./cluster/kubernetes";
-import { labelWorkers, labelZone } from "./cluster/node-labels";
-import { say } from "./operator";
-import { waitFor } from "./wait";
+import { needBooted } from "../runtime/cluster/boot";
+import { endCiliumRights } from "../runtime/cluster/cilium";
+import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
+import { everyControlPlaneVotes, withAlarm } from "../runtime/cluster/etcd";
+import { areReady, servesApi } from "../runtime/cluster/health";
+import type { KubernetesNode } from "../runtime/cluster/kubernetes";
+import { labelWorkers, labelZone } from "../runtime/cluster/node-labels";
+import { say } from "../runtime/log";
+import { orFail, unknown, YES, type Yes } from "../runtime/result";
+import { waitFor } from "../runtime/wait";
 
 export interface NodesReadyInput extends ClusterInput {
   readonly cni: string;

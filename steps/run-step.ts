@@ -1,6 +1,7 @@
 import { gunzipSync } from "node:zlib";
+import { complain } from "../runtime/log";
+import { Failure, framesOf, messageOf } from "../runtime/result";
 import { type StepName, STEPS } from "./index";
-import { complain, Failure, framesOf, messageOf } from "./operator";
 
 const isStep = (name: string): name is StepName => Object.hasOwn(STEPS, name);
 

@@ -1,5 +1,6 @@
-import { messageOf, Failure, say } from "./operator";
-import { persistently, send } from "./http";
+import { persistently, send } from "../runtime/http";
+import { say } from "../runtime/log";
+import { Failure, messageOf } from "../runtime/result";
 
 export interface SchematicInput {
   readonly factory: string;

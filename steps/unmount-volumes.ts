@@ -1,16 +1,16 @@
-import { documentsIn } from "../constructs/machine/differences";
-import { type Answer, known, orFail } from "./answer";
-import { Cluster, type ClusterInput } from "./cluster/cluster";
-import { isForced } from "./cluster/drain";
-import { Lock } from "./cluster/lock";
-import type { ClusterNode } from "./cluster/nodes";
+import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
+import { isForced } from "../runtime/cluster/drain";
+import { Lock } from "../runtime/cluster/lock";
+import type { ClusterNode } from "../runtime/cluster/nodes";
+import { say } from "../runtime/log";
+import { documentsIn } from "../runtime/node/differences";
+import { withoutVolumes } from "../runtime/node/without-volumes";
+import { type Answer, Failure, known, orFail } from "../runtime/result";
+import { type Instance, instancesInState } from "../runtime/tofu";
+import { clock, waitFor } from "../runtime/wait";
 import { isBeingDestroyed } from "./destroying";
-import { Failure, say } from "./operator";
 import { changeNode } from "./rollout/node";
 import { Pool } from "./rollout/pool";
-import { withoutVolumes } from "./rollout/without-volumes";
-import { type Instance, instancesInState } from "./stored-instances";
-import { clock, waitFor } from "./wait";
 
 /** Only values of the file: a step in a destroy cannot refer to other resources, so it reads them from the state. */
 export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork" | "sharedAddress"> {

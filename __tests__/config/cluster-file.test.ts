@@ -1,8 +1,8 @@
-import type { ClusterFile, SchemaInput } from "../../constructs/config/cluster";
-import type { Immutable } from "../../constructs/config/json";
-import { clusterTypes } from "../../tools/schema/types";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ClusterFile, SchemaInput } from "../../constructs/config/cluster";
+import type { Immutable } from "../../runtime/common/json";
+import { clusterTypes } from "../../tools/schema/types";
 import { ROOT } from "../support/root";
 
 type Input = Immutable<SchemaInput>;

@@ -55,7 +55,7 @@ test("every script that a document names is in package.json", () => {
 
 test("every page that a message names is in the package", () => {
   const { files } = JSON.parse(read("package.json")) as { files: readonly string[] };
-  const sources = ["bin", "constructs", "steps"].flatMap((directory) =>
+  const sources = ["bin", "constructs", "runtime", "steps"].flatMap((directory) =>
     readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" })
       .filter((file) => /\.(ts|sh)$/.test(file))
       .map((file) => read(join(directory, file))),

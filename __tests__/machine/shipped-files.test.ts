@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import type { Json } from "../../constructs/config/json";
 import { shippedDocuments, shippedPatches } from "../../constructs/machine/shipped";
+import type { Json } from "../../runtime/common/json";
 import { keysOf, valuesAt } from "../support/machine";
 import { ROOT } from "../support/root";
 

@@ -1,8 +1,8 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { isMapping } from "../../constructs/config/reader/key-path";
 import { rolePatches } from "../../constructs/machine/role-patches";
 import { systemPatches } from "../../constructs/machine/system-patches";
 import { undecodable } from "../../constructs/machine/talos-schema";
+import { isMapping } from "../../runtime/common/json";
 import { config, fileConfig } from "../support/synth";
 
 const patches = (changes: Partial<ClusterFile>) => systemPatches(config(changes));

@@ -1,4 +1,4 @@
-import type { Call, Ended } from "../../steps/program";
+import type { Call, Ended } from "../../runtime/exec";
 import type { StubResponse } from "../support/cloud-stub";
 import type { FakeNode, Host } from "../support/fake-cluster";
 import type { Program } from "../support/operator";
@@ -163,7 +163,7 @@ export class Calls implements Outside, Host {
         answer(delay, how.failure);
       else {
         this.scheduler.after(delay, () => {
-          // The programs of a killed step end within seconds: steps/guard.ts.
+          // The programs of a killed step end within seconds: runtime/supervisor.ts.
           if (session.isKilled && delay > 2) return;
           this.world.cluster.catchUp();
           const result = how.effect();

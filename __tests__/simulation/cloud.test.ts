@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { applyName } from "../../steps/guard";
-import { send } from "../../steps/http";
-import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes";
+import { send } from "../../runtime/http";
+import { applyName } from "../../runtime/supervisor";
+import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes/made-by-kubernetes";
 import { Operator } from "../support/operator";
 import { CloudWorld } from "./cloud";
 
-jest.mock("../../steps/http", () => ({ ...jest.requireActual<object>("../../steps/http"), send: jest.fn() }));
+jest.mock("../../runtime/http", () => ({ ...jest.requireActual<object>("../../runtime/http"), send: jest.fn() }));
 
 let operator: Operator;
 beforeEach(() => {

@@ -186,7 +186,7 @@ export class CloudWorld {
     this.#attach(this.#addClaim(`${key}-used`, name, days, "others"), () => server);
     // The volume of a claim without a pod is detached: CPO, csi/cinder/controllerserver.go, ControllerUnpublishVolume.
     this.#addClaim(`${key}-idle`, name, this.#pick(days, 1), "others");
-    // Other installers do not name credentials as steps/openstack/application-credentials.ts does.
+    // Other installers do not name credentials as runtime/openstack/application-credentials.ts does.
     if (name !== "demo") this.#addCredential(name, "others");
   }
 

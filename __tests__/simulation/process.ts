@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { LineCounter, parse, parseAllDocuments, stringify, visit } from "yaml";
-import type { Call, Ended } from "../../steps/program";
+import type { Call, Ended } from "../../runtime/exec";
 import type { StubResponse } from "../support/cloud-stub";
 import type { Disk } from "./disk";
 import type { Scheduler } from "./scheduler";

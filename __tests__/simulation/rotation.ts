@@ -1,4 +1,4 @@
-import type { Call, Ended } from "../../steps/program";
+import type { Call, Ended } from "../../runtime/exec";
 import { refusal } from "../support/refusal";
 import type { Calls } from "./calls";
 import type { StepProcess } from "./process";

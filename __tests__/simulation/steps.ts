@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { runInThisContext } from "node:vm";
 import { build } from "esbuild";
-import type { programs } from "../../steps/program";
+import type { programs } from "../../runtime/exec";
 import { ROOT } from "../support/root";
 
 /** The steps and commands that the simulation runs: their files and functions. */

@@ -23,7 +23,7 @@ const manifestWith = (value = "") => ({
   data: { value },
 });
 
-/** What the first rollout has stored: steps/cluster/applied-manifests.ts. */
+/** What the first rollout has stored: steps/rollout/applied-manifests.ts. */
 const RECORD = {
   kind: "Secret",
   metadata: { name: "talos-openstack-manifests" },

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { patchesCheck } from "../../bin/lib/preflight/patches";
 import type { CheckContext } from "../../bin/lib/preflight/check";
+import { patchesCheck } from "../../bin/lib/preflight/patches";
 import { samplesOf } from "../../constructs/machine/samples";
+import { programs } from "../../runtime/exec";
 import { checkPatches } from "../../steps/check-patches";
-import { programs } from "../../steps/program";
 import { Operator, refusal } from "../support/operator";
 import { configOf, type Patched } from "../support/patch-cases";
 

@@ -1,6 +1,6 @@
 import { cinderCsi, cloudController, volumeClasses } from "../../constructs/machine/cloud-provider";
-import { OWNED } from "../../constructs/machine/owned";
-import { cloudProvider } from "../../steps/cloud-provider";
+import { OWNED } from "../../runtime/common/labels";
+import { cloudProvider } from "../../steps/cloud-provider/cloud-provider";
 import { CloudStub } from "../support/cloud-stub";
 import { FakeCluster, type FakeObject } from "../support/fake-cluster";
 import { KubernetesInCloud } from "../support/kubernetes-in-cloud";

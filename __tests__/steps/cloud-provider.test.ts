@@ -1,4 +1,4 @@
-import { cloudProvider } from "../../steps/cloud-provider";
+import { cloudProvider } from "../../steps/cloud-provider/cloud-provider";
 import { CloudStub } from "../support/cloud-stub";
 import { FakeCluster, type FakeObject } from "../support/fake-cluster";
 

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Call } from "../../runtime/exec";
 import { configureHaproxy, type HaproxyInput } from "../../steps/haproxy";
-import type { Call } from "../../steps/program";
 import { Operator, type Program, refusal } from "../support/operator";
 
 let operator: Operator;

@@ -1,5 +1,5 @@
+import { opentofu } from "../../runtime/supervisor";
 import { noteDestroying } from "../../steps/destroying";
-import { opentofu } from "../../steps/guard";
 import { leave } from "../../steps/leave";
 import { FakeCluster, type FakeNode, fakeNode, ILL } from "../support/fake-cluster";
 import { refusal } from "../support/operator";

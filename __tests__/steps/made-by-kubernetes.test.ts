@@ -1,5 +1,5 @@
-import { applyName } from "../../steps/guard";
-import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes";
+import { applyName } from "../../runtime/supervisor";
+import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes/made-by-kubernetes";
 import { CloudStub } from "../support/cloud-stub";
 import { KubernetesInCloud } from "../support/kubernetes-in-cloud";
 import { Operator, refusal } from "../support/operator";

@@ -1,8 +1,8 @@
 import { askMadeByKubernetes } from "../../bin/lib/status/made-by-kubernetes";
-import { applyName } from "../../steps/guard";
-import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes";
-import { OpenStack } from "../../steps/openstack/client";
-import { credentials } from "../../steps/openstack/clouds";
+import { OpenStack } from "../../runtime/openstack/client";
+import { credentials } from "../../runtime/openstack/clouds";
+import { applyName } from "../../runtime/supervisor";
+import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes/made-by-kubernetes";
 import { CloudStub } from "../support/cloud-stub";
 import { KubernetesInCloud } from "../support/kubernetes-in-cloud";
 import { Operator } from "../support/operator";

@@ -1,4 +1,4 @@
-import type { Ended } from "../../steps/program";
+import type { Ended } from "../../runtime/exec";
 import { kindOf, kubectl } from "./fake-kubectl";
 import { talosctl } from "./fake-talosctl";
 import { Workloads } from "./fake-workloads";

@@ -1,4 +1,4 @@
-import type { Ended } from "../../steps/program";
+import type { Ended } from "../../runtime/exec";
 import type { AnyCluster, FakeNode, FakeObject } from "./fake-cluster";
 import { refusal } from "./refusal";
 

@@ -1,4 +1,4 @@
-import type { Ended } from "../../steps/program";
+import type { Ended } from "../../runtime/exec";
 import type { AnyCluster, FakeNode } from "./fake-cluster";
 import { controlPlanePods, once } from "./fake-kubectl";
 import { refusal } from "./refusal";

@@ -1,9 +1,9 @@
 import { parseAllDocuments } from "yaml";
 import type { ResolvedClusterConfig } from "../../constructs/config/cluster";
-import type { Json } from "../../constructs/config/json";
 import type { ResolvedPool } from "../../constructs/config/nodes";
 import { nodePatches } from "../../constructs/machine/node-patches";
 import { rolePatches } from "../../constructs/machine/role-patches";
+import type { Json } from "../../runtime/common/json";
 
 type Mapping = Readonly<Record<string, Json>>;
 

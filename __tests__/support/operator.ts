@@ -1,19 +1,19 @@
 import {
   appendFileSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
   rmSync,
   statSync,
   writeFileSync,
-  existsSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { removeWork } from "../../steps/files";
-import { messageOf } from "../../steps/operator";
-import { type Call, type Ended, programs } from "../../steps/program";
-import { clock } from "../../steps/wait";
+import { type Call, type Ended, programs } from "../../runtime/exec";
+import { removeWork } from "../../runtime/files";
+import { messageOf } from "../../runtime/result";
+import { clock } from "../../runtime/wait";
 
 export { refusal } from "./refusal";
 

@@ -1,5 +1,5 @@
-import { type RolloutInput, rollOut } from "../../steps/rollout/rollout";
-import type { WantedNode } from "../../steps/rollout/wanted";
+import type { WantedNode } from "../../runtime/node/spec";
+import { rollOut, type RolloutInput } from "../../steps/rollout/rollout";
 import { type FakeCluster, type FakeNode, ILL, WELL } from "./fake-cluster";
 import type { StepRun } from "./operator";
 import { WANTED } from "./wanted";

@@ -1,4 +1,4 @@
-import type { WantedNode } from "../../steps/rollout/wanted";
+import type { WantedNode } from "../../runtime/node/spec";
 
 /** What the cluster file says that nodes are to have: nothing but their machine configs. */
 export const WANTED: Partial<WantedNode> = {

@@ -1,6 +1,6 @@
 /** Written by "npm run schema" from the sections in constructs/config; do not edit. */
 
-import type { Json } from "./json";
+import type { Json } from "../../runtime/common/json";
 
 /** A cluster file. */
 export interface ClusterFile {

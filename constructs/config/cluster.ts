@@ -1,9 +1,8 @@
 /** Schema and defaults of the cluster file, put together from its sections. */
 import { z } from "zod";
+import type { Immutable, KeyPath } from "../../runtime/common/json";
 import type { ClusterFile } from "./cluster-file";
-import type { Immutable } from "./json";
 import { fqdnOf } from "./names";
-import type { KeyPath } from "./reader/key-path";
 import type { Context, Section } from "./section";
 import { access } from "./sections/access";
 import { backup } from "./sections/backup";

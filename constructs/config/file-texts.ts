@@ -1,8 +1,8 @@
 /** Texts that the schema accepts although they are probably mistakes: templates and pasted characters. */
 import { z } from "zod";
+import { isMapping, type KeyPath } from "../../runtime/common/json";
 import { fileSchema } from "./cluster";
 import type { Finding } from "./reader/errors";
-import { isMapping, type KeyPath } from "./reader/key-path";
 import { show } from "./reader/schema-problems";
 import { ifGiven, schemaAt } from "./schema-tree";
 import { CLOUD_NAMES, ESCAPED } from "./texts";

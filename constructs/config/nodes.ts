@@ -1,5 +1,5 @@
 /** Nodes of a cluster and their pools. */
-import type { KeyPath } from "./reader/key-path";
+import type { KeyPath } from "../../runtime/common/json";
 import type { ResolvedControlPlane } from "./sections/control-plane";
 import type { ResolvedImage } from "./sections/image";
 import type { ResolvedNode } from "./sections/pool";

@@ -1,9 +1,9 @@
 /** Parser of the cluster file, which also finds errors behind values that the schema refuses. */
 import { z } from "zod";
+import { changed, isMapping, type KeyPath } from "../../runtime/common/json";
+import { nearest } from "../../runtime/common/nearest";
 import { fileSchema, type WrittenFile } from "./cluster";
 import type { Finding } from "./reader/errors";
-import { changed, isMapping, type KeyPath } from "./reader/key-path";
-import { nearest } from "./reader/nearest";
 import { explain, words } from "./reader/schema-problems";
 import { accepts, ifGiven, kindOf } from "./schema-tree";
 

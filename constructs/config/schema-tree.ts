@@ -1,6 +1,6 @@
 /** Access to the parts of a schema. */
 import { z } from "zod";
-import { type KeyPath, valueAt } from "./reader/key-path";
+import { type KeyPath, valueAt } from "../../runtime/common/json";
 
 /** Schema inside an optional wrapper; undefined for any other schema. */
 export const ifGiven = (schema: unknown): unknown =>

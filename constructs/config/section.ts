@@ -1,6 +1,6 @@
 import type { z } from "zod";
+import type { KeyPath } from "../../runtime/common/json";
 import type { Finding } from "./reader/errors";
-import type { KeyPath } from "./reader/key-path";
 import type { ResolvedPatch, WrittenPatch } from "./reader/patches";
 
 /** Values from outside a section, for its defaults. */

@@ -1,9 +1,9 @@
+import { formatPath } from "../../runtime/common/json";
 import { below } from "./check";
 import { ALL_SECTIONS, type ResolvedClusterConfig, type StackSettings } from "./cluster";
 import { isWithin } from "./ip";
-import { formatPath } from "./reader/key-path";
-import { ipv6Warnings } from "./rules/ipv6";
 import { consoleWarnings } from "./rules/extensions";
+import { ipv6Warnings } from "./rules/ipv6";
 import { etcdCaWarnings } from "./rules/machine-config";
 import { gateWarnings, imageWarnings, initializationWarnings, rangeWarnings } from "./rules/patch-kubernetes";
 import { secretWarnings } from "./rules/patch-secrets";

@@ -1,4 +1,4 @@
-import type { Json } from "../config/json";
+import type { Json } from "../../runtime/common/json";
 
 /**
  * Makes literal text safe inside the JSON that OpenTofu reads: `${` and `%{` start templates there.

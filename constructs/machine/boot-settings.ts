@@ -1,11 +1,10 @@
-import type { Json } from "../config/json";
-import { isMapping } from "../config/reader/key-path";
-import type { ResolvedNode } from "../config/sections/pool";
+import { isMapping, type Json } from "../../runtime/common/json";
+import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedPool } from "../config/nodes";
 import { isNewerThan } from "../config/releases";
+import type { ResolvedNode } from "../config/sections/pool";
 import { nodePatches } from "./node-patches";
-import { type RoleSections, rolePatches } from "./role-patches";
-import { fingerprint } from "./sha256";
+import { rolePatches, type RoleSections } from "./role-patches";
 
 /** Documents that services read only when they start. */
 const KINDS: readonly unknown[] = ["TrustedRootsConfig", "EnvironmentConfig", "SecurityProfileConfig"];

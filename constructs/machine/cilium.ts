@@ -1,10 +1,9 @@
+import { isMapping, type Json } from "../../runtime/common/json";
+import { sha256 } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
 import { nodeCount } from "../config/nodes";
-import { isMapping } from "../config/reader/key-path";
 import { documentsByNode, lastAt, lastValue } from "../config/rules/patch-order";
 import { KUBE_PRISM } from "../config/rules/patch-values";
-import { sha256 } from "./sha256";
 import { shippedDocuments } from "./shipped";
 import { proxyVariables, type SystemSections } from "./system-patches";
 
@@ -45,7 +44,7 @@ const ANNOUNCEMENTS = { l2announcements: { enabled: true }, k8sClientRateLimit: 
 
 /**
  * Manifest that installs Cilium, with the version and values of the cluster file. Without a version in the file it has
- * the default for new clusters, which a running cluster replaces by its own: `keepCilium` in steps/cluster/cilium.ts.
+ * the default for new clusters, which a running cluster replaces by its own: `keepCilium` in runtime/cluster/cilium.ts.
  *
  * A Job cannot be changed, so its name contains a hash of its content: another version or value creates a new Job.
  * https://github.com/siderolabs/talos/issues/11603

@@ -1,8 +1,7 @@
+import type { Json } from "../../runtime/common/json";
+import { OWNED, VOLUME_ZONE } from "../../runtime/common/labels";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
-import { OWNED } from "./owned";
 import { shippedDocuments } from "./shipped";
-import { VOLUME_ZONE } from "./volume-zone";
 
 type CloudProviderSections = Pick<ResolvedClusterConfig, "cloudProvider">;
 

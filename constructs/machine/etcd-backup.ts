@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
+import type { Json } from "../../runtime/common/json";
 import { asset } from "../assets";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
 import { bundleOf } from "./system-patches";
 
 /** Namespace of the backup, and name of its CronJob. */

@@ -1,6 +1,5 @@
-import type { Json } from "../config/json";
+import { type Json, valueAt } from "../../runtime/common/json";
 import type { ResolvedPool } from "../config/nodes";
-import { valueAt } from "../config/reader/key-path";
 
 /** Addresses of a node's ports; all of them may be tokens. */
 export interface PortsInApply {

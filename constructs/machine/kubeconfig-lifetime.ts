@@ -1,5 +1,5 @@
+import { valueAt } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { valueAt } from "../config/reader/key-path";
 import { documentsOf } from "./node-patches";
 import { rolePatches, type RoleSections } from "./role-patches";
 

@@ -1,6 +1,6 @@
 /** Meaning of unquoted values in the parts of a file that are written for Talos or Helm. */
+import { type KeyPath, valueAt } from "../../runtime/common/json";
 import type { Finding } from "../config/reader/errors";
-import { type KeyPath, valueAt } from "../config/reader/key-path";
 import { goValue, type Literal, type Meaning, OLD_BOOLEAN } from "../config/reader/literals";
 import { isText } from "./talos-schema";
 

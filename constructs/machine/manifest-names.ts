@@ -1,9 +1,9 @@
+import { valueAt } from "../../runtime/common/json";
 import { isDeletion } from "../config/rules/patch-forms";
 import { deletes, documentsByNode } from "../config/rules/patch-order";
 import { manifestsIn } from "../config/rules/patch-results";
 import { at } from "../config/rules/patches";
 import { rule } from "../config/rules/rule";
-import { valueAt } from "../config/reader/key-path";
 import { inlineManifests } from "./manifests";
 
 /** Keys of the cluster file that remove a shipped manifest, so that its name is free. */

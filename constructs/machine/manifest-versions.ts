@@ -1,7 +1,6 @@
+import { placeOfUrl, sha256 } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { placeOfUrl } from "../config/place-of-url";
 import { ciliumInstall, type CiliumSections } from "./cilium";
-import { sha256 } from "./sha256";
 import { shippedDocuments } from "./shipped";
 
 /**

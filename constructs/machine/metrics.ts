@@ -1,4 +1,4 @@
-import type { Json } from "../config/json";
+import type { Json } from "../../runtime/common/json";
 
 /** Port of etcd's metrics without TLS. Its other ports ask for a client certificate, which would also open the data. */
 export const ETCD_METRICS_PORT = 2381;

@@ -1,4 +1,4 @@
-import type { Json } from "../config/json";
+import type { Json } from "../../runtime/common/json";
 import type { ResolvedPool } from "../config/nodes";
 import type { ResolvedPatch } from "../config/reader/patches";
 import type { Patched } from "../config/rules/patch-order";

@@ -1,6 +1,6 @@
+import { isMapping, type KeyPath, valueAt } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { allPools } from "../config/nodes";
-import { isMapping, type KeyPath, valueAt } from "../config/reader/key-path";
 
 /** Neutron's name of a protocol, or its number as text. */
 export type Protocol = "tcp" | "udp" | "icmp" | "esp" | "vrrp" | `${number}`;

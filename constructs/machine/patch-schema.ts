@@ -1,4 +1,4 @@
-import { didYouMean } from "../config/reader/nearest";
+import { didYouMean } from "../../runtime/common/nearest";
 import { isNewerThan, MACHINE_CONFIG_TALOS } from "../config/releases";
 import { at, patchRule } from "../config/rules/patches";
 import { talosKinds, undecodable } from "./talos-schema";

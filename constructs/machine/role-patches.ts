@@ -1,5 +1,5 @@
+import type { Json } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
 import { discoveryAsDocument } from "../config/rules/patch-fitting";
 import type { MachineType } from "../config/sections/pool";
 import { TALOS_ACCESS_OF_BACKUP } from "./etcd-backup";
@@ -7,7 +7,7 @@ import { inlineManifests } from "./manifests";
 import { METRICS_FOR_NODES } from "./metrics";
 import { documentsOf } from "./node-patches";
 import { shippedPatches } from "./shipped";
-import { type SystemSections, systemPatches } from "./system-patches";
+import { systemPatches, type SystemSections } from "./system-patches";
 
 /** Sections that determine the patches of a role. */
 export type RoleSections = Pick<

@@ -1,39 +1,14 @@
 /** Machine configs that stand for all nodes, for a validation of patches before any address or secret exists. */
+import type { Json } from "../../runtime/common/json";
+import type { PlacedPatches, Samples } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
 import { placeOf, type ResolvedPatch } from "../config/reader/patches";
 import { patchedNodes } from "../config/rules/patch-order";
-import type { MachineType } from "../config/sections/pool";
 import { interfaces, ownAddress } from "./interfaces";
 import { kubernetesImages } from "./kubernetes-images";
 import { mountedVolumes } from "./mounted-volumes";
 import { nodePatches } from "./node-patches";
-import type { NodeFacts } from "./own-patches";
 import { rolePatches } from "./role-patches";
-
-/** Patches as lines of JSON. The last lines are from the cluster file, and have a place each. */
-export interface PlacedPatches {
-  readonly lines: string;
-  readonly places: readonly string[];
-}
-
-/** A node that stands for all nodes with its patches. */
-export interface Sample extends NodeFacts {
-  readonly node: string;
-  readonly pinnedManifests: string;
-  readonly patches: PlacedPatches;
-}
-
-/** All distinct sets of patches of a cluster. */
-export interface Samples {
-  readonly cluster: string;
-  readonly contract: string;
-  readonly kubernetesVersion: string;
-  /** Paths of `patches.secret`. */
-  readonly secretPatches: readonly string[];
-  readonly roles: Readonly<Record<MachineType, PlacedPatches>>;
-  readonly nodes: readonly Sample[];
-}
 
 /** How the reader of the samples needs their texts. */
 export interface SampleFormat {

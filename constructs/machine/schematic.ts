@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { sha256 } from "./sha256";
+import { sha256 } from "../../runtime/common/text";
 
 /** Extensions and kernel arguments of an image. The order matters, as in Image Factory. */
 export interface Schematic {

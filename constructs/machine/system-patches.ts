@@ -1,5 +1,5 @@
+import type { Json } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
 import { fqdnOf } from "../config/names";
 
 /** Sections that describe the environment of the nodes. */

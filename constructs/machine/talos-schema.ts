@@ -1,11 +1,11 @@
 /** Kinds, keys and types of Talos' machine config, so that mistakes in patches are found before the apply. */
 import { readFileSync } from "node:fs";
+import { isMapping, type KeyPath } from "../../runtime/common/json";
+import { didYouMean } from "../../runtime/common/nearest";
 import { asset } from "../assets";
 import type { Finding } from "../config/reader/errors";
-import { isMapping, type KeyPath } from "../config/reader/key-path";
-import { didYouMean } from "../config/reader/nearest";
-import { isNewerThan, MACHINE_CONFIG_TALOS, minorOf } from "../config/releases";
 import { typeOf } from "../config/reader/schema-problems";
+import { isNewerThan, MACHINE_CONFIG_TALOS, minorOf } from "../config/releases";
 
 /** The part of JSON Schema that describes the Go types of Talos; an empty schema allows anything. */
 interface Shape {

@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
+import type { Json } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
 import { allPools, poolPath, type ResolvedPool } from "../config/nodes";
 import { BARE_CONFIG_BYTES } from "../config/releases";
 import { rule } from "../config/rules/rule";

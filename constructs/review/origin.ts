@@ -1,5 +1,5 @@
+import { sha256 } from "../../runtime/common/text";
 import type { ResolvedFile } from "../config/cluster";
-import { sha256 } from "../machine/sha256";
 import type { Plan } from "./plan";
 
 /** Name of the variable whose default is the hash of the cluster file: plans contain it, states do not. */

@@ -1,5 +1,5 @@
+import { rowsOf } from "../../runtime/common/text";
 import { DEFAULT_VERSIONS, upgradeNotes } from "../config/releases";
-import { rowsOf } from "../machine/own-patches";
 import { changedKeys, isSet, mappingOf, type PlannedChange, textOf } from "./changes";
 import type { Plan, Values } from "./plan";
 

@@ -36,7 +36,7 @@ export class Access extends Construct {
   public constructor(scope: Construct, id: string, props: AccessProps) {
     super(scope, id);
     const { api, files, bootstrap, kubeconfigHours = USUAL_HOURS } = props;
-    // The lifetime of a talosconfig is always this long, see OPERATOR_HOURS in steps/cluster/cluster.ts.
+    // The lifetime of a talosconfig is always this long, see OPERATOR_HOURS in runtime/cluster/cluster.ts.
     const hours = Math.min(kubeconfigHours, USUAL_HOURS);
     const days = hours / 24;
     this.done = new TerraformData(this, "Resource", {

@@ -1,9 +1,10 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
+import type { Json } from "../../runtime/common/json";
+import { fingerprint } from "../../runtime/common/text";
 import type { StepInput } from "../../steps";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import type { Json } from "../config/json";
 import { allNodes, poolZones } from "../config/nodes";
 import type { ICloud, INode, ProviderSettings } from "../contracts";
 import { escapeTemplate, renderJson } from "../core/escape";
@@ -11,12 +12,11 @@ import { addressOf } from "../core/expression";
 import { fromStack } from "../core/paths";
 import { step } from "../core/step";
 import { cinderCsi, cloudController, volumeClasses } from "../machine/cloud-provider";
-import { fingerprint } from "../machine/sha256";
 import { bundleOf } from "../machine/system-patches";
 import type { IClusterApi } from "./cluster-api";
 import { clusterInput } from "./step-inputs";
 
-/** Version of the rights in `steps/openstack/consumers.ts`: with a higher one, every cluster tests its credentials again. */
+/** Version of the rights in `runtime/openstack/consumers.ts`: with a higher one, every cluster tests its credentials again. */
 const RIGHTS = 2;
 
 export interface CloudProviderProps {

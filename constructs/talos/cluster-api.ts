@@ -64,7 +64,7 @@ export class ClusterApi extends Construct implements IClusterApi {
   }
 }
 
-/** Line of the table of nodes, for `nodesIn` in steps/cluster/nodes.ts. */
+/** Line of the table of nodes, for `nodesIn` in runtime/cluster/nodes.ts. */
 export const nodeRow = ({ name, machineType, pool, address }: NodeRow): string =>
   [name, machineType, pool, address].join(" ");
 

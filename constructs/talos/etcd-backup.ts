@@ -1,13 +1,13 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
+import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { escapeTemplate, renderJson } from "../core/escape";
 import { addressOf } from "../core/expression";
 import { fromStack } from "../core/paths";
 import { step } from "../core/step";
 import { etcdBackup } from "../machine/etcd-backup";
-import { fingerprint } from "../machine/sha256";
 import type { IClusterApi } from "./cluster-api";
 import { clusterInput } from "./step-inputs";
 

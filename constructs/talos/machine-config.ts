@@ -1,13 +1,13 @@
 import { type ITerraformDependable, Token } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import type { Json } from "../config/json";
+import type { Json } from "../../runtime/common/json";
+import { fingerprint } from "../../runtime/common/text";
 import type { MachineType, ResolvedNode } from "../config/sections/pool";
 import { deferredFile } from "../core/deferred-file";
 import { renderJson } from "../core/escape";
 import { addressOf, bare } from "../core/expression";
 import { step } from "../core/step";
-import { fingerprint } from "../machine/sha256";
 import { machineConfigInput } from "./step-inputs";
 import type { ITalosSecrets } from "./talos-secrets";
 

@@ -1,7 +1,8 @@
 import { type ITerraformDependable, Lazy, TerraformLocal, Token } from "cdktf";
 import { Construct } from "constructs";
-import { allPools } from "../config/nodes";
+import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
+import { allPools } from "../config/nodes";
 import type { MachineType } from "../config/sections/pool";
 import type { INode } from "../contracts";
 import { escapeTemplate } from "../core/escape";
@@ -13,7 +14,6 @@ import { mountedVolumes } from "../machine/mounted-volumes";
 import { nodePatches } from "../machine/node-patches";
 import { registryCredentials } from "../machine/registry-credentials";
 import { rolePatches } from "../machine/role-patches";
-import { fingerprint } from "../machine/sha256";
 import { maxUserDataBytes } from "../machine/user-data";
 import { MachineConfig, type MachineConfigCommon, renderPatches } from "./machine-config";
 import type { ITalosSecrets } from "./talos-secrets";

@@ -1,12 +1,12 @@
 import { Aspects, TerraformResource } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
+import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { escapeTemplate, renderJson } from "../core/escape";
 import { fromStack } from "../core/paths";
 import { step } from "../core/step";
 import { hasPatches, samplesOf } from "../machine/samples";
-import { fingerprint } from "../machine/sha256";
 import type { TalosSecrets } from "./talos-secrets";
 
 /**

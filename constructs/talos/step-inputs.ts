@@ -1,5 +1,5 @@
-import type { ClusterInput } from "../../steps/cluster/cluster";
-import type { MachineConfigInput } from "../../steps/machine-config";
+import type { ClusterInput } from "../../runtime/cluster/cluster";
+import type { MachineConfigInput } from "../../runtime/node/spec";
 
 /** Variables that describe a cluster, as `IClusterApi` has them, or a machine config, as `IMachineConfig` does. */
 interface Described {

@@ -1,11 +1,11 @@
 import { Construct } from "constructs";
+import { sha256 } from "../../runtime/common/text";
 import type { UnmountInput } from "../../steps/unmount-volumes";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { allPools } from "../config/nodes";
 import { addressOf, bare } from "../core/expression";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
-import { sha256 } from "../machine/sha256";
 import type { IClusterApi } from "./cluster-api";
 import type { MachineConfigs } from "./machine-configs";
 import { clusterInput } from "./step-inputs";

@@ -1,4 +1,4 @@
-import type { Json } from "../../constructs/config/json";
+import type { Json } from "../../runtime/common/json";
 import { CLUSTER, clusterFile, imageOf } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import type { LabProject } from "../lab/project";

@@ -3,9 +3,9 @@ import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync
 import { join } from "node:path";
 import { stringify } from "yaml";
 import type { ClusterFile } from "../../constructs/config/cluster";
+import type { Ended } from "../support/commands";
 import { ClusterClient } from "../support/kubernetes";
 import { CLUSTER, fqdnOf } from "./cluster";
-import type { Ended } from "../support/commands";
 import type { LabProject } from "./project";
 
 const REPOSITORY = join(__dirname, "..", "..");
@@ -17,6 +17,7 @@ const PROGRAM = [
   "package.json",
   "tsconfig.json",
   "constructs",
+  "runtime",
   "steps",
   "examples",
   "patches",

@@ -1,5 +1,5 @@
-import { OpenStack, type RequestOptions } from "../../steps/openstack/client";
-import { credentials } from "../../steps/openstack/clouds";
+import { OpenStack, type RequestOptions } from "../../runtime/openstack/client";
+import { credentials } from "../../runtime/openstack/clouds";
 
 /** What tests ask a cloud for: what is really there, not what a state says. */
 export interface Cloud {

@@ -1,12 +1,18 @@
-import { all, type Check, no, orFail, YES } from "../answer";
-import type { Cluster } from "../cluster/cluster";
-import { notReady } from "../cluster/health";
-import { type Kubernetes, type KubernetesNode, type Pod, reportsReady, type Taint } from "../cluster/kubernetes";
-import { type RollingWorkload, selectorOf } from "../cluster/rolled-out";
-import { troubleOf } from "../cluster/workloads";
-import { say } from "../operator";
-import { clock, waitFor } from "../wait";
-import type { Rollout } from "./wanted";
+import type { Cluster } from "../../runtime/cluster/cluster";
+import { notReady } from "../../runtime/cluster/health";
+import {
+  type Kubernetes,
+  type KubernetesNode,
+  type Pod,
+  reportsReady,
+  type Taint,
+} from "../../runtime/cluster/kubernetes";
+import { type RollingWorkload, selectorOf } from "../../runtime/cluster/rolled-out";
+import { troubleOf } from "../../runtime/cluster/workloads";
+import { say } from "../../runtime/log";
+import { all, type Check, no, orFail, YES } from "../../runtime/result";
+import { clock, waitFor } from "../../runtime/wait";
+import type { Rollout } from "./context";
 
 const APPROVER = "kubelet-serving-cert-approver";
 const METRICS = "metrics-server";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { isMapping } from "../../constructs/config/reader/key-path";
-import { documentsIn, type Mapping, within } from "../../constructs/machine/differences";
-import { minor } from "../cluster/versions";
+import { minor } from "../../runtime/cluster/versions";
+import { isMapping } from "../../runtime/common/json";
+import { documentsIn, type Mapping, within } from "../../runtime/node/differences";
 
 type Documents = Readonly<Record<string, Mapping>>;
 

@@ -1,25 +1,23 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { differences, ofNewNodes } from "../../constructs/machine/differences";
-import { rowsOf } from "../../constructs/machine/own-patches";
-import { volumesIn } from "../../constructs/machine/volume-layout";
-import { type Answer, known, orFail, unknown } from "../answer";
-import { keepCilium } from "../cluster/cilium";
-import type { Cluster } from "../cluster/cluster";
-import type { KubernetesNode, Pod } from "../cluster/kubernetes";
-import { type ClusterNode, isControlPlane } from "../cluster/nodes";
-import { adviseReplace, checkStep, minor } from "../cluster/versions";
-import { checkHiddenFiles } from "../cluster/volumes";
-import { render, type RenderOptions } from "../machine-config";
-import { Failure, say } from "../operator";
-import { pinnedByName } from "../pinned-manifest";
-import { programs } from "../program";
-import { listed, waitFor } from "../wait";
+import type { Cluster } from "../../runtime/cluster/cluster";
+import type { KubernetesNode } from "../../runtime/cluster/kubernetes";
+import { type ClusterNode, isControlPlane } from "../../runtime/cluster/nodes";
+import { adviseReplace, checkStep, minor } from "../../runtime/cluster/versions";
+import { checkHiddenFiles } from "../../runtime/cluster/volumes";
+import { rowsOf } from "../../runtime/common/text";
+import { programs } from "../../runtime/exec";
+import { say } from "../../runtime/log";
+import { keptOf, type Now, renderFor, tagOf, wantedConfig, withoutDigest } from "../../runtime/node/desired-config";
+import { differences, ofNewNodes } from "../../runtime/node/differences";
+import { checkDisks, disksOf } from "../../runtime/node/disks";
+import { pinnedByName } from "../../runtime/node/pinned-manifest";
+import { checkInstaller, checkUpgrader, installerFor, isWanted, releaseOf } from "../../runtime/node/release";
+import type { Release, WantedNode } from "../../runtime/node/spec";
+import { type Answer, Failure, known, orFail, unknown } from "../../runtime/result";
+import { listed, waitFor } from "../../runtime/wait";
 import { waitsForBoot } from "./at-boot";
-import { checkDisks, type Disks, disksOf, existingVolumes } from "./disks";
-import { checkInstaller, checkUpgrader, installerFor, isWanted, type Release, releaseOf } from "./release";
-import type { Rollout, WantedNode } from "./wanted";
-import { isUnmounting, unmounted } from "./without-volumes";
+import type { Rollout } from "./context";
 
 /** A change of a machine config. */
 export interface ConfigChange {
@@ -35,23 +33,12 @@ export interface Missing {
   readonly config?: ConfigChange;
 }
 
-interface Running {
-  readonly config: string;
-  readonly kubelet: string;
-  readonly kubernetes: string;
+interface Running extends Now {
   readonly release: Release;
-  readonly disks: Disks;
 }
-
-/** What a config is rendered for. */
-type Now = Omit<Running, "release"> & { readonly release: Pick<Release, "version"> };
 
 /** Names of the data volumes that Talos mounts on a node. */
 export const volumesOf = ({ volumes }: WantedNode): readonly string[] => rowsOf(volumes).map(([name = ""]) => name);
-
-/** Image without its digest: `ghcr.io/siderolabs/kubelet:v1.36.3@sha256:…`. */
-const withoutDigest = (image: string): string => image.replace(/@.*/, "");
-const tagOf = (image: string): string => withoutDigest(image).split(":").at(-1) ?? "";
 
 /** Config and versions that a node runs. */
 export async function running(cluster: Cluster, node: ClusterNode): Promise<Answer<Running>> {
@@ -142,99 +129,6 @@ async function newestTalos({ kubernetes }: Cluster, own: string): Promise<string
   const nodes = await listed("the nodes", () => kubernetes.list<KubernetesNode>(["nodes"]));
   const versions = nodes.flatMap(({ status }) => /^Talos \((v.+)\)$/.exec(status.nodeInfo.osImage)?.[1] ?? []);
   return versions.reduce((newest, version) => (minor(version) > minor(newest) ? version : newest), own);
-}
-
-/** Target config of a running node. It keeps the node's version of Kubernetes, which is upgraded separately. */
-export async function wantedConfig(
-  cluster: Cluster,
-  node: ClusterNode,
-  wanted: WantedNode,
-  now: Now,
-  pin?: RenderOptions["pin"],
-): Promise<string> {
-  if (isUnmounting(wanted)) return unmounted(wanted, now.config);
-  const older = wanted.followsCluster ? await olderKubernetes(cluster, node, now.kubernetes) : undefined;
-  const kubelet = older === undefined ? now.kubelet : now.kubelet.replace(/:[^:]*$/, `:${older}`);
-  const config = await renderFor(wanted, { ...now, kubelet, kubernetes: older ?? now.kubernetes }, pin);
-  checkDisks(node.name, now, config);
-  const { ciliumVersion } = wanted;
-  return ciliumVersion === undefined ? config : await keepCilium(cluster, ciliumVersion, now.config, config);
-}
-
-/** Keys of the file for the disks of a running node, which keep the layout of its first boot. */
-function diskSettings(
-  wanted: WantedNode,
-  now: Now,
-): Pick<WantedNode, "encryptsDisks" | "etcdVolume" | "keepsEtcdPlain"> {
-  const volumes = existingVolumes(now);
-  const isEncrypted = ["STATE", "EPHEMERAL"].some((id) => volumes.get(id)?.isEncrypted !== false);
-  const etcd = volumes.get("ETCD") ?? volumesIn(now.config).get("ETCD");
-  return {
-    keepsEtcdPlain: etcd?.type === "partition" && !etcd.isEncrypted,
-    encryptsDisks: wanted.encryptsDisks && isEncrypted,
-    etcdVolume: volumes.get("ETCD")?.type === "directory" ? "" : wanted.etcdVolume,
-  };
-}
-
-/** Keys of the file that only the node's next server gets. */
-export function keptOf(wanted: WantedNode, now: Now): readonly string[] {
-  const { encryptsDisks, etcdVolume, keepsEtcdPlain } = diskSettings(wanted, now);
-  const isPlain = !encryptsDisks || (etcdVolume !== "" && keepsEtcdPlain === true);
-  return [
-    ...(wanted.encryptsDisks && isPlain ? ["talos.diskEncryption"] : []),
-    ...(etcdVolume === wanted.etcdVolume ? [] : ["controlPlane.etcdVolume"]),
-  ];
-}
-
-function renderFor(wanted: WantedNode, now: Now, pin: RenderOptions["pin"]): Promise<string> {
-  const { kubelet, kubernetes } = now;
-  const input = {
-    ...wanted,
-    ...diskSettings(wanted, now),
-    kubernetesVersion: kubernetes,
-    // Needs Talos 1.13.
-    blocksMetadata: wanted.blocksMetadata && minor(now.release.version) >= 13,
-  };
-  const patches = tagOf(kubelet) === kubernetes ? [] : [{ machine: { kubelet: { image: kubelet } } }];
-  return render(input, { patches, ...(pin === undefined ? {} : { pin }) });
-}
-
-/**
- * Version of the cluster's API servers if it is older than the node's: a kubelet must not be newer than an API server. The node's
- * own API server does not count, and neither do kubelets, since an interrupted upgrade may have changed the API servers alone.
- */
-async function olderKubernetes(cluster: Cluster, node: ClusterNode, own: string): Promise<string | undefined> {
-  const { name } = node;
-  const images = await waitFor(60, "the versions of the API servers", () => otherApiServers(cluster, node));
-  if (!images.known) {
-    const cannot = `the version of Kubernetes that ${name} should run cannot be read: ${images.reason}`;
-    if (!isControlPlane(node)) throw new Failure(`${cannot}. Apply again; ${name} is not touched`);
-    // Its new config may be what repairs the API.
-    say(`${cannot}. It keeps ${own}`);
-    return undefined;
-  }
-  const versions = [...new Set(images.value.map(tagOf))];
-  const [version = ""] = versions;
-  // Several versions mean an upgrade in progress.
-  if (versions.length !== 1 || !/^v[\d.]+$/.test(version) || minor(version) >= minor(own)) return undefined;
-  say(`${name} was made with Kubernetes ${own}, and gets ${version} like the rest of the cluster`);
-  return version;
-}
-
-/** Images of the API servers on the other nodes. Talos knows them while none of them runs. */
-async function otherApiServers(cluster: Cluster, { name }: ClusterNode): Promise<Answer<readonly string[]>> {
-  const pods = await cluster.kubernetes.list<Pod>([
-    ...["pods", "--namespace", "kube-system", "--selector", "k8s-app=kube-apiserver"],
-  ]);
-  const others = pods.known ? pods.value.filter(({ spec }) => spec.nodeName !== name) : [];
-  const images = others.map(({ spec }) => spec.containers[0]?.image ?? "");
-  if (images.length > 0) return known(images);
-  for (const { address } of cluster.controlPlanes.filter((other) => other.name !== name)) {
-    const server = await cluster.talos.get<{ readonly image: string }>(address, "apiserverconfig", "kube-apiserver");
-    if (!server.known) return server;
-    images.push(server.value.image);
-  }
-  return known(images);
 }
 
 /** Has the node validate a config, and finds out if it needs a reboot. */

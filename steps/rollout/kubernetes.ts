@@ -1,16 +1,16 @@
-import { all, type Answer, known, no, orFail } from "../answer";
-import { endCiliumRights } from "../cluster/cilium";
-import { areReady, isUp, othersHealthy, staysHealthy } from "../cluster/health";
-import type { Pod } from "../cluster/kubernetes";
-import { editedManifests, forcedManifests, forgetManifests } from "../cluster/manifests";
-import type { ClusterNode } from "../cluster/nodes";
-import { backUpBefore } from "../cluster/snapshot";
-import { checkStep, minor } from "../cluster/versions";
-import { Failure, say } from "../operator";
-import { ask, programs } from "../program";
-import { waitFor } from "../wait";
-import { clientVersion, releaseOf } from "./release";
-import type { Rollout } from "./wanted";
+import { endCiliumRights } from "../../runtime/cluster/cilium";
+import { areReady, isUp, othersHealthy, staysHealthy } from "../../runtime/cluster/health";
+import type { Pod } from "../../runtime/cluster/kubernetes";
+import { editedManifests, forcedManifests, forgetManifests } from "../../runtime/cluster/manifests";
+import type { ClusterNode } from "../../runtime/cluster/nodes";
+import { backUpBefore } from "../../runtime/cluster/snapshot";
+import { checkStep, minor } from "../../runtime/cluster/versions";
+import { ask, programs } from "../../runtime/exec";
+import { say } from "../../runtime/log";
+import { clientVersion, releaseOf } from "../../runtime/node/release";
+import { all, type Answer, Failure, known, no, orFail } from "../../runtime/result";
+import { waitFor } from "../../runtime/wait";
+import type { Rollout } from "./context";
 
 /**
  * Annotation of the first control plane during an upgrade. An interrupted upgrade may have changed all versions, but not all

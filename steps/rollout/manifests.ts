@@ -1,25 +1,24 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { placeOfUrl } from "../../constructs/config/place-of-url";
-import { type Answer, type Check, isNo, known, no, orFail, unknown, YES } from "../answer";
+import { needCilium } from "../../runtime/cluster/cilium";
+import type { Cluster } from "../../runtime/cluster/cluster";
+import { hiddenErrors, manifestErrors, notInstalled, whyMissing } from "../../runtime/cluster/manifest-errors";
 import {
-  appliedNow,
-  type AppliedManifests,
-  isApplied,
-  isSame,
-  readApplied,
-  writeApplied,
-} from "../cluster/applied-manifests";
-import { applyManifests } from "../cluster/apply-manifests";
-import { needCilium } from "../cluster/cilium";
-import type { Cluster } from "../cluster/cluster";
-import { hiddenErrors, manifestErrors, notInstalled, whyMissing } from "../cluster/manifest-errors";
-import { addedManifests, type AddedManifests, forcedManifests, forgetManifests, nameOf } from "../cluster/manifests";
-import type { ClusterNode } from "../cluster/nodes";
-import { keep } from "../files";
-import { complain, Failure, say } from "../operator";
-import { clock, waitFor } from "../wait";
-import type { Rollout } from "./wanted";
+  type AddedManifests,
+  addedManifests,
+  forcedManifests,
+  forgetManifests,
+  nameOf,
+} from "../../runtime/cluster/manifests";
+import type { ClusterNode } from "../../runtime/cluster/nodes";
+import { placeOfUrl } from "../../runtime/common/text";
+import { keep } from "../../runtime/files";
+import { complain, say } from "../../runtime/log";
+import { type Answer, type Check, Failure, isNo, known, no, orFail, unknown, YES } from "../../runtime/result";
+import { clock, waitFor } from "../../runtime/wait";
+import { type AppliedManifests, appliedNow, isApplied, isSame, readApplied, writeApplied } from "./applied-manifests";
+import { applyManifests } from "./apply-manifests";
+import type { Rollout } from "./context";
 
 /** Time limit in seconds for an answer of Kubernetes, and for control planes to fetch their manifests. */
 const SECONDS = 120;

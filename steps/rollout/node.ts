@@ -1,21 +1,23 @@
-import { all, type Check, orFail, YES } from "../answer";
-import { needBooted } from "../cluster/boot";
-import { endCiliumRights } from "../cluster/cilium";
-import { isForced, movePods, uncordon } from "../cluster/drain";
-import { type Expected, isUp, othersHealthy, staysHealthy } from "../cluster/health";
-import type { Condition } from "../cluster/lock";
-import { forgetManifests } from "../cluster/manifests";
-import { type ClusterNode, isControlPlane } from "../cluster/nodes";
-import { mayStop } from "../cluster/quorum";
-import { needVolumes } from "../cluster/volumes";
-import { needOpentofu } from "../guard";
-import { say } from "../operator";
-import { clock, waitFor } from "../wait";
-import { applyConfig, type ConfigChange, missingOf, running, volumesOf, wantedConfig } from "./compare";
+import { needBooted } from "../../runtime/cluster/boot";
+import { endCiliumRights } from "../../runtime/cluster/cilium";
+import { isForced, movePods, uncordon } from "../../runtime/cluster/drain";
+import { type Expected, isUp, othersHealthy, staysHealthy } from "../../runtime/cluster/health";
+import type { Condition } from "../../runtime/cluster/lock";
+import { forgetManifests } from "../../runtime/cluster/manifests";
+import { type ClusterNode, isControlPlane } from "../../runtime/cluster/nodes";
+import { mayStop } from "../../runtime/cluster/quorum";
+import { needVolumes } from "../../runtime/cluster/volumes";
+import { say } from "../../runtime/log";
+import { wantedConfig } from "../../runtime/node/desired-config";
+import type { WantedNode } from "../../runtime/node/spec";
+import { isUnmounting } from "../../runtime/node/without-volumes";
+import { all, type Check, orFail, YES } from "../../runtime/result";
+import { needOpentofu } from "../../runtime/supervisor";
+import { clock, waitFor } from "../../runtime/wait";
+import { applyConfig, type ConfigChange, missingOf, running, volumesOf } from "./compare";
+import type { NodeChange, Rollout } from "./context";
 import type { Pool } from "./pool";
 import { keepRelease, reboot, upgradeTalos } from "./upgrade";
-import type { NodeChange, Rollout, WantedNode } from "./wanted";
-import { isUnmounting } from "./without-volumes";
 
 /**
  * Seconds for which the first nodes of a pool must stay healthy before the next one is touched. Kubernetes misses a kubelet only after

@@ -1,7 +1,7 @@
-import { type Answer, type Check, known, no, YES } from "../answer";
-import type { Cluster } from "../cluster/cluster";
-import { notReady } from "../cluster/health";
-import type { KubernetesObject } from "../cluster/kubernetes";
+import type { Cluster } from "../../runtime/cluster/cluster";
+import { notReady } from "../../runtime/cluster/health";
+import type { KubernetesObject } from "../../runtime/cluster/kubernetes";
+import { type Answer, type Check, known, no, YES } from "../../runtime/result";
 
 /** Size up to which a pool is read whole before each node, and number of nodes changed last that are read in a larger one. */
 const WINDOW = 10;

@@ -1,21 +1,22 @@
-import { type Answer, isNo, known, orFail } from "../answer";
-import { hasBooted } from "../cluster/boot";
-import { Cluster, type ClusterInput } from "../cluster/cluster";
-import { CORDONED, isForced } from "../cluster/drain";
-import { type Expected, isHealthy, isReady, isUp, runsApiServer } from "../cluster/health";
-import type { KubernetesNode } from "../cluster/kubernetes";
-import { changedNodes } from "../cluster/lease";
-import { Lock } from "../cluster/lock";
-import { type ClusterNode, isControlPlane } from "../cluster/nodes";
-import { complain, Failure, messageOf, say } from "../operator";
-import { waitFor } from "../wait";
+import { hasBooted } from "../../runtime/cluster/boot";
+import { Cluster, type ClusterInput } from "../../runtime/cluster/cluster";
+import { CORDONED, isForced } from "../../runtime/cluster/drain";
+import { type Expected, isHealthy, isReady, isUp, runsApiServer } from "../../runtime/cluster/health";
+import type { KubernetesNode } from "../../runtime/cluster/kubernetes";
+import { changedNodes } from "../../runtime/cluster/lease";
+import { Lock } from "../../runtime/cluster/lock";
+import { type ClusterNode, isControlPlane } from "../../runtime/cluster/nodes";
+import { complain, say } from "../../runtime/log";
+import type { WantedNode } from "../../runtime/node/spec";
+import { type Answer, Failure, isNo, known, messageOf, orFail } from "../../runtime/result";
+import { waitFor } from "../../runtime/wait";
 import { needAddons } from "./addons";
 import { missingOf } from "./compare";
+import type { Rollout } from "./context";
 import { checkKubernetes, upgradeKubernetes } from "./kubernetes";
 import { followManifests, needRecord, rememberManifests } from "./manifests";
 import { APPLIED, changeNode, CHANGING, checkUnchanged, repairControlPlane } from "./node";
 import { Pool } from "./pool";
-import type { Rollout, WantedNode } from "./wanted";
 
 /** Settings of one node, without those of its role. */
 type OwnPart = Partial<WantedNode> &

@@ -1,16 +1,27 @@
-import { type Answer, type Check, isNo, known, no, orFail, unknown, type Yes, YES } from "../answer";
-import type { Cluster } from "../cluster/cluster";
-import { movePods, uncordon } from "../cluster/drain";
-import { staysHealthy } from "../cluster/health";
-import { type ClusterNode, isControlPlane } from "../cluster/nodes";
-import { backUpBefore } from "../cluster/snapshot";
-import { minor } from "../cluster/versions";
-import { areMounted } from "../cluster/volumes";
-import { Failure, say } from "../operator";
-import { clock, waitFor } from "../wait";
+import type { Cluster } from "../../runtime/cluster/cluster";
+import { movePods, uncordon } from "../../runtime/cluster/drain";
+import { staysHealthy } from "../../runtime/cluster/health";
+import { type ClusterNode, isControlPlane } from "../../runtime/cluster/nodes";
+import { backUpBefore } from "../../runtime/cluster/snapshot";
+import { minor } from "../../runtime/cluster/versions";
+import { areMounted } from "../../runtime/cluster/volumes";
+import { say } from "../../runtime/log";
+import { installerFor, inWords, isWanted, releaseOf } from "../../runtime/node/release";
+import {
+  type Answer,
+  type Check,
+  Failure,
+  isNo,
+  known,
+  no,
+  orFail,
+  unknown,
+  YES,
+  type Yes,
+} from "../../runtime/result";
+import { clock, waitFor } from "../../runtime/wait";
 import { volumesOf } from "./compare";
-import { installerFor, inWords, isWanted, releaseOf } from "./release";
-import type { NodeChange, Rollout } from "./wanted";
+import type { NodeChange, Rollout } from "./context";
 
 /** Annotation of a node: boot ID and installer of an installation that takes effect at the next boot. */
 const INSTALLED = "talos-openstack/installed";

@@ -2,14 +2,14 @@ import { screen } from "../../../bin/lib/check/check";
 import { beforeSignals } from "../../../bin/lib/check/namespace";
 import { targetsOf } from "../../../bin/lib/check/targets";
 import type { ClusterFile } from "../../../constructs/config/cluster";
-import { send } from "../../../steps/http";
-import { clock } from "../../../steps/wait";
+import { send } from "../../../runtime/http";
+import { clock } from "../../../runtime/wait";
 import { good } from "../../config/good";
 import { refusal } from "../../support/operator";
 import { config } from "../../support/synth";
 import { namespaceAt, NOT_READY, podsWith, service, UsedCluster } from "./used-cluster";
 
-jest.mock("../../../steps/http", () => ({ send: jest.fn() }));
+jest.mock("../../../runtime/http", () => ({ send: jest.fn() }));
 
 let cluster: UsedCluster;
 beforeEach(() => {

@@ -1,12 +1,12 @@
 import { screen } from "../../../bin/lib/check/check";
 import type { ClusterFile } from "../../../constructs/config/cluster";
-import { send } from "../../../steps/http";
-import { clock } from "../../../steps/wait";
+import { send } from "../../../runtime/http";
+import { clock } from "../../../runtime/wait";
 import { good } from "../../config/good";
 import { refusal } from "../../support/operator";
 import { service, UsedCluster } from "./used-cluster";
 
-jest.mock("../../../steps/http", () => ({ send: jest.fn() }));
+jest.mock("../../../runtime/http", () => ({ send: jest.fn() }));
 
 let cluster: UsedCluster;
 beforeEach(() => {

@@ -1,9 +1,9 @@
-import type { Ended } from "../../../steps/program";
-import { YES } from "../../../steps/answer";
-import { Kubernetes } from "../../../steps/cluster/kubernetes";
 import { checkCluster, type CheckOptions, type ClusterCheck } from "../../../bin/lib/check/check";
 import { targetsOf } from "../../../bin/lib/check/targets";
 import type { ClusterFile } from "../../../constructs/config/cluster";
+import { Kubernetes } from "../../../runtime/cluster/kubernetes";
+import type { Ended } from "../../../runtime/exec";
+import { YES } from "../../../runtime/result";
 import { Operator } from "../../support/operator";
 import { config } from "../../support/synth";
 

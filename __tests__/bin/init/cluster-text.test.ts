@@ -5,8 +5,8 @@ import type { Offer } from "../../../bin/lib/init/offer";
 import { type Answers, complete } from "../../../bin/lib/init/questions";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../../constructs/config/releases";
-import { changed, type KeyPath } from "../../../constructs/config/reader/key-path";
 import { loadText, parseFile } from "../../../constructs/load";
+import { changed, type KeyPath } from "../../../runtime/common/json";
 
 const flavor = (name: string, ram: number, disk = 40) => ({ id: name, name, vcpus: 4, ram, disk });
 const network = (name: string, isExternal: boolean, isOwn: boolean) => ({

@@ -1,6 +1,6 @@
 import { clusterFindings } from "../../../bin/lib/status/cluster-findings";
+import type { ClusterAnswers } from "../../../bin/lib/status/query";
 import { StoredCluster } from "../../../bin/lib/status/stored-cluster";
-import type { ClusterAnswers } from "../../../steps/status";
 import { fileAt } from "../../support/synth";
 
 // It has backup.etcd.

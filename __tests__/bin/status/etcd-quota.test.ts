@@ -1,6 +1,6 @@
 import { etcdInWords, etcdQuotaWarning, etcdStatus } from "../../../bin/lib/status/etcd-quota";
-import { quotaIn } from "../../../steps/cluster/etcd-database";
-import type { NodeAnswers } from "../../../steps/status";
+import type { NodeAnswers } from "../../../bin/lib/status/query";
+import { quotaIn } from "../../../runtime/cluster/etcd-database";
 
 const GIB = 1024 ** 3;
 const database = (size: number, inUse: number, quota = 2 * GIB) => ({ size, inUse, quota, isLeader: false });

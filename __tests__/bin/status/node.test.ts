@@ -1,10 +1,10 @@
 import { nodeStatus, type Sources } from "../../../bin/lib/status/node";
 import { nodeFindings } from "../../../bin/lib/status/node-findings";
+import type { NodeAnswers } from "../../../bin/lib/status/query";
 import { StoredCluster } from "../../../bin/lib/status/stored-cluster";
 import type { JsonObject } from "../../../bin/lib/tofu/stack";
-import { YES } from "../../../steps/answer";
-import type { NodeAnswers } from "../../../steps/status";
 import type { ClusterFile } from "../../../constructs/config/cluster";
+import { YES } from "../../../runtime/result";
 import { pool } from "../../support/clusters";
 import { fileWith } from "../../support/synth";
 

@@ -1,6 +1,6 @@
+import { askCluster } from "../../../bin/lib/status/query";
 import { type RangedService, sourceRangeFindings } from "../../../bin/lib/status/source-ranges";
-import { known, unknown } from "../../../steps/answer";
-import { askCluster } from "../../../steps/status";
+import { known, unknown } from "../../../runtime/result";
 import { good } from "../../config/good";
 import { FakeCluster } from "../../support/fake-cluster";
 import { config } from "../../support/synth";

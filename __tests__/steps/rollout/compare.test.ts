@@ -1,8 +1,8 @@
-import { Cluster } from "../../../steps/cluster/cluster";
-import { Lock } from "../../../steps/cluster/lock";
-import type { Ended } from "../../../steps/program";
+import { Cluster } from "../../../runtime/cluster/cluster";
+import { Lock } from "../../../runtime/cluster/lock";
+import type { Ended } from "../../../runtime/exec";
+import type { WantedNode } from "../../../runtime/node/spec";
 import { type Missing, missingOf } from "../../../steps/rollout/compare";
-import type { WantedNode } from "../../../steps/rollout/wanted";
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { rolloutInput, runRollout } from "../../support/rollout";

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
-import { volumesIn } from "../../../constructs/machine/volume-layout";
-import { render } from "../../../steps/machine-config";
-import type { WantedNode } from "../../../steps/rollout/wanted";
+import { render } from "../../../runtime/node/render";
+import type { WantedNode } from "../../../runtime/node/spec";
+import { volumesIn } from "../../../runtime/node/volume-layout";
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { type RolloutChanges, runRollout } from "../../support/rollout";

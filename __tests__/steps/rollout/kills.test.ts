@@ -10,8 +10,8 @@ import {
 } from "../../support/rollout";
 
 let mockApply: string;
-jest.mock("../../../steps/guard", () => ({
-  ...jest.requireActual<object>("../../../steps/guard"),
+jest.mock("../../../runtime/supervisor", () => ({
+  ...jest.requireActual<object>("../../../runtime/supervisor"),
   applyName: () => mockApply,
 }));
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { Cluster } from "../../../steps/cluster/cluster";
-import { fieldOf } from "../../../steps/cluster/field-path";
+import { Cluster } from "../../../runtime/cluster/cluster";
+import { fieldOf } from "../../../steps/rollout/field-path";
 import { rememberManifests } from "../../../steps/rollout/manifests";
 import { FakeCluster, type FakeObject } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";

@@ -1,4 +1,4 @@
-import { clock } from "../../../steps/wait";
+import { clock } from "../../../runtime/wait";
 import { CONFIG, FakeCluster, fakeNode, ILL } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { changedNodes, leaveChanged, MARK, noteTouched, putLease, runRollout, withBackup } from "../../support/rollout";

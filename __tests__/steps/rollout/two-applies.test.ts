@@ -1,19 +1,19 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { clock } from "../../../runtime/wait";
 import { rollOut } from "../../../steps/rollout/rollout";
-import { clock } from "../../../steps/wait";
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
 import { illFor, noteTouched, rolloutInput, unavailable } from "../../support/rollout";
 
 /** The apply that a step belongs to. */
 const mockApply = new AsyncLocalStorage<string>();
-jest.mock("../../../steps/guard", () => ({
+jest.mock("../../../runtime/supervisor", () => ({
   applyName: () => mockApply.getStore(),
   needOpentofu: () => Promise.resolve(),
 }));
-jest.mock("../../../steps/files", () => ({
-  ...jest.requireActual<object>("../../../steps/files"),
+jest.mock("../../../runtime/files", () => ({
+  ...jest.requireActual<object>("../../../runtime/files"),
   workBeside: () => {
     const work = join("talos", mockApply.getStore() ?? "");
     mkdirSync(work, { recursive: true });

@@ -1,5 +1,5 @@
 import { schematicId } from "../../../constructs/machine/schematic";
-import type { WantedNode } from "../../../steps/rollout/wanted";
+import type { WantedNode } from "../../../runtime/node/spec";
 import { CONFIG, FakeCluster, ILL } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import {

@@ -1,7 +1,7 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import { nodesIn } from "../../../steps/cluster/nodes";
 import { nodeNames } from "../../../constructs/talos/lifecycle/leave";
 import { Members } from "../../../constructs/talos/lifecycle/members";
+import { nodesIn } from "../../../runtime/cluster/nodes";
 import { clusterApi, node } from "../../support/api";
 import { type Body, inputOf, localExecOf, nameOf, only, synth } from "../../support/synth";
 

@@ -1,8 +1,8 @@
 /** Prepares the bucket of a state: creates it, turns versioning on if the store can lock then, and expires old versions. */
 import { createHash, randomBytes } from "node:crypto";
-import { sha256 } from "../../../constructs/machine/sha256";
+import { sha256 } from "../../../runtime/common/text";
+import type { Answer } from "../../../runtime/http";
 import type { Trouble } from "../cluster/trouble";
-import type { Answer } from "../../../steps/http";
 import { Bucket, refusalOf, type S3State } from "../s3/bucket";
 import { askBucket } from "../s3/state-bucket";
 import { ownLock } from "../s3/state-lock";

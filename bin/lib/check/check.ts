@@ -1,7 +1,7 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import type { Kubernetes, KubernetesNode } from "../../../steps/cluster/kubernetes";
-import { messageOf } from "../../../steps/operator";
-import { clock, insist } from "../../../steps/wait";
+import type { Kubernetes, KubernetesNode } from "../../../runtime/cluster/kubernetes";
+import { messageOf } from "../../../runtime/result";
+import { clock, insist } from "../../../runtime/wait";
 import { some } from "../cli/format";
 import { attention, type CheckResult, checkTable, told, worst } from "../cluster/checks";
 import { checkLoadBalancers } from "./load-balancers";

@@ -1,12 +1,11 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { isWithin } from "../../../constructs/config/ip";
 import { allPools } from "../../../constructs/config/nodes";
-import { type Answer, known, unknown } from "../../../steps/answer";
-import { type AddressPool, floatingIpOf, POOLS } from "../../../steps/cluster/address-pools";
-import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
-import { send } from "../../../steps/http";
-import { messageOf } from "../../../steps/operator";
-import { clock } from "../../../steps/wait";
+import { type AddressPool, floatingIpOf, POOLS } from "../../../runtime/cluster/address-pools";
+import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
+import { send } from "../../../runtime/http";
+import { type Answer, known, messageOf, unknown } from "../../../runtime/result";
+import { clock } from "../../../runtime/wait";
 import { some } from "../cli/format";
 import { admittedTo } from "../cluster/admitted";
 import { attention, type CheckResult, told } from "../cluster/checks";

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { constants } from "node:os";
-import { type Answer, known, unknown, type Yes, YES } from "../../../steps/answer";
-import type { Kubernetes, KubernetesObject } from "../../../steps/cluster/kubernetes";
-import { clock, insist } from "../../../steps/wait";
+import type { Kubernetes, KubernetesObject } from "../../../runtime/cluster/kubernetes";
+import { type Answer, known, unknown, YES, type Yes } from "../../../runtime/result";
+import { clock, insist } from "../../../runtime/wait";
 
 const LABEL = "talos-openstack/check";
 

@@ -1,4 +1,4 @@
-import { clock } from "../../../steps/wait";
+import { clock } from "../../../runtime/wait";
 import { attention, type CheckResult, told } from "../cluster/checks";
 import type { TestNamespace } from "./namespace";
 import { onNodes, PORT, type TestPod, troublesOf } from "./pods";

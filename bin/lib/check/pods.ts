@@ -1,10 +1,10 @@
-import { known, unknown } from "../../../steps/answer";
 import {
   conditionOf,
   type KubernetesNode,
   type KubernetesObject,
   reportsReady,
-} from "../../../steps/cluster/kubernetes";
+} from "../../../runtime/cluster/kubernetes";
+import { known, unknown } from "../../../runtime/result";
 import { some } from "../cli/format";
 import { attention, type CheckResult, told } from "../cluster/checks";
 import type { Trouble } from "../cluster/trouble";

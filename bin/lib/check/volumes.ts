@@ -1,8 +1,8 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { allPools } from "../../../constructs/config/nodes";
-import { type Answer, known, unknown } from "../../../steps/answer";
-import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
-import { insist } from "../../../steps/wait";
+import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
+import { type Answer, known, unknown } from "../../../runtime/result";
+import { insist } from "../../../runtime/wait";
 import { some } from "../cli/format";
 import { attention, type CheckResult, told } from "../cluster/checks";
 import { type TestNamespace, until } from "./namespace";

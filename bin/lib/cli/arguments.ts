@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { didYouMean } from "../../../constructs/config/reader/nearest";
+import { didYouMean } from "../../../runtime/common/nearest";
 import { UsageError } from "./failure";
 
 /** Arguments of a call. */

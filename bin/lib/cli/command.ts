@@ -1,13 +1,13 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { ConfigError } from "../../../constructs/config/reader/errors";
-import { didYouMean } from "../../../constructs/config/reader/nearest";
+import { didYouMean } from "../../../runtime/common/nearest";
+import { Failure, framesOf, messageOf } from "../../../runtime/result";
 import { type Arguments, parseArguments } from "./arguments";
 import { asCalled } from "./as-called";
 import { ignoreBrokenPipe } from "./broken-pipe";
 import { chooseClusterFile, chosenClusterFile, clusterFile } from "./cluster-file";
 import { UsageError } from "./failure";
-import { Failure, framesOf, messageOf } from "../../../steps/operator";
 import { type CommandHelp, helpText } from "./help";
 import { PACKAGE } from "./package";
 

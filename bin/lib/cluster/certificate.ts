@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { parseSecretYaml } from "../../../steps/secret-yaml";
+import { parseSecretYaml } from "../../../runtime/secret-yaml";
 
 /** Expiry of a certificate. */
 export const expiryOf = (certificate: string | Buffer): Date => new Date(new X509Certificate(certificate).validTo);

@@ -1,4 +1,4 @@
-import { changed, type KeyPath } from "../../../constructs/config/reader/key-path";
+import { changed, type KeyPath } from "../../../runtime/common/json";
 import type { Json } from "../tofu/stack";
 
 /** A change of one key of the cluster file. */

@@ -11,9 +11,9 @@ import {
 } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError } from "../../../constructs/config/reader/errors";
-import { formatPath } from "../../../constructs/config/reader/key-path";
 import { readYaml } from "../../../constructs/config/reader/yaml";
 import { loadText } from "../../../constructs/load";
+import { formatPath } from "../../../runtime/common/json";
 import { type Change, dataWith } from "./change";
 import { textWith } from "./edited-text";
 

@@ -10,7 +10,7 @@ import {
   stringify,
   type YAMLMap,
 } from "yaml";
-import type { KeyPath } from "../../../constructs/config/reader/key-path";
+import type { KeyPath } from "../../../runtime/common/json";
 import type { Json } from "../tofu/stack";
 import type { Change } from "./change";
 

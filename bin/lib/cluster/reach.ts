@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import type { AccessInput } from "../../../steps/access";
-import { messageOf } from "../../../steps/operator";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { allPools } from "../../../constructs/config/nodes";
 import { isShared } from "../../../constructs/config/sections/load-balancer";
 import { nodeRow } from "../../../constructs/talos/cluster-api";
+import type { AccessInput } from "../../../runtime/cluster/access";
+import { messageOf } from "../../../runtime/result";
 import { StackDirectory } from "../tofu/stack-directory";
 
 /** Help texts of the variables that name a cluster's addresses. */

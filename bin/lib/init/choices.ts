@@ -1,4 +1,4 @@
-import { didYouMean } from "../../../constructs/config/reader/nearest";
+import { didYouMean } from "../../../runtime/common/nearest";
 import type { Flavor } from "../openstack/lists";
 import type { Offer, OfferedNetwork } from "./offer";
 

@@ -1,6 +1,6 @@
-import { messageOf } from "../../../steps/operator";
-import { OpenStack } from "../../../steps/openstack/client";
-import { type CloudChoice, cloudNames, credentials, isCloudGiven } from "../../../steps/openstack/clouds";
+import { OpenStack } from "../../../runtime/openstack/client";
+import { type CloudChoice, cloudNames, credentials, isCloudGiven } from "../../../runtime/openstack/clouds";
+import { messageOf } from "../../../runtime/result";
 import { choice, notAmong } from "./choices";
 import { answerTo } from "./interview";
 import { type Offer, offerOf } from "./offer";

@@ -1,6 +1,6 @@
-import { messageOf } from "../../../steps/operator";
-import type { OpenStack } from "../../../steps/openstack/client";
-import { offersOf } from "../../../steps/openstack/octavia";
+import type { OpenStack } from "../../../runtime/openstack/client";
+import { offersOf } from "../../../runtime/openstack/octavia";
+import { messageOf } from "../../../runtime/result";
 import { type Flavor, flavorsOf, type Network, networksOf, zonesOf } from "../openstack/lists";
 
 /** Names and sizes that a cloud offers for a cluster file; undefined for failed queries. */

@@ -1,5 +1,5 @@
 import { isAbsolute } from "node:path";
-import { type CloudChoice, cloudsFile, fileIn, seenDirectories } from "../../../steps/openstack/clouds";
+import { type CloudChoice, cloudsFile, fileIn, seenDirectories } from "../../../runtime/openstack/clouds";
 import { quoted } from "../cli/quoted";
 
 /** Exports that OpenTofu needs to find the same clouds.yaml, since it runs in the stack's directory and may use another home. */

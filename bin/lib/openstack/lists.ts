@@ -1,5 +1,5 @@
 /** Lists of a cloud that several commands read. */
-import type { OpenStack } from "../../../steps/openstack/client";
+import type { OpenStack } from "../../../runtime/openstack/client";
 
 /** A flavor, as Nova describes it: memory in MiB, disk in GiB. */
 export interface Flavor {

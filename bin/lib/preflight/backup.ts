@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import { type Trouble, verdict, type Verdict } from "../cluster/trouble";
-import type { Answer } from "../../../steps/http";
+import type { Answer } from "../../../runtime/http";
+import { type Trouble, type Verdict, verdict } from "../cluster/trouble";
 import { awsEndpoint, Bucket, credentialsIn, refusalOf } from "../s3/bucket";
 import { removalTrouble, remove, write } from "../s3/test-object";
 import type { Check } from "./check";

@@ -1,6 +1,6 @@
 import type { ResolvedFile } from "../../../constructs/config/cluster";
+import type { OpenStack } from "../../../runtime/openstack/client";
 import type { Verdict } from "../cluster/trouble";
-import type { OpenStack } from "../../../steps/openstack/client";
 import type { StackResource } from "../tofu/resources";
 import type { Stack, State } from "../tofu/stack";
 import type { WantedServer } from "./wanted";

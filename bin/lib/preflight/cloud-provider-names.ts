@@ -1,9 +1,9 @@
 /** Names in `cloudProvider` that the cloud has to have. */
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { allNodes, poolZones, withoutHost } from "../../../constructs/config/nodes";
-import type { OpenStack } from "../../../steps/openstack/client";
-import { missingOffers } from "../../../steps/openstack/octavia";
-import { strandedClasses } from "../../../steps/openstack/zones";
+import type { OpenStack } from "../../../runtime/openstack/client";
+import { missingOffers } from "../../../runtime/openstack/octavia";
+import { strandedClasses } from "../../../runtime/openstack/zones";
 import { some } from "../cli/format";
 import type { Trouble } from "../cluster/trouble";
 import { networksOf, zonesOf } from "../openstack/lists";

@@ -1,21 +1,21 @@
 import { rootCertificates } from "node:tls";
 import { bundleOf } from "../../../constructs/machine/system-patches";
-import { applicationCredentials, type Consumer } from "../../../steps/openstack/application-credentials";
-import { hasProxy } from "../../../steps/http";
-import { OpenStack } from "../../../steps/openstack/client";
+import { hasProxy } from "../../../runtime/http";
+import { applicationCredentials, type Consumer } from "../../../runtime/openstack/application-credentials";
+import { OpenStack } from "../../../runtime/openstack/client";
 import {
   adminRoleOf,
   askForRoles,
   denialOf,
   grantableRoles,
   UnfitCredential,
-} from "../../../steps/openstack/consumers";
-import { tryCredentialsFile } from "../../../steps/openstack/credentials-file";
-import { isUntrusted } from "../../../steps/openstack/keystone";
-import { LoginError } from "../../../steps/openstack/login";
-import { ports } from "../../../steps/openstack/made-by-kubernetes";
-import { livingClusters, NOWHERE, takenBalancers } from "../../../steps/openstack/ownership";
-import { unlessDenied } from "../../../steps/openstack/refusal";
+} from "../../../runtime/openstack/consumers";
+import { tryCredentialsFile } from "../../../runtime/openstack/credentials-file";
+import { isUntrusted } from "../../../runtime/openstack/keystone";
+import { LoginError } from "../../../runtime/openstack/login";
+import { ports } from "../../../runtime/openstack/made-by-kubernetes";
+import { livingClusters, NOWHERE, takenBalancers } from "../../../runtime/openstack/ownership";
+import { unlessDenied } from "../../../runtime/openstack/refusal";
 import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
 import type { CheckContext, CloudCheck } from "./check";

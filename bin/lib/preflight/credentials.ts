@@ -1,6 +1,6 @@
-import { messageOf } from "../../../steps/operator";
+import type { OpenStack } from "../../../runtime/openstack/client";
+import { messageOf } from "../../../runtime/result";
 import { type Trouble, verdict } from "../cluster/trouble";
-import type { OpenStack } from "../../../steps/openstack/client";
 import { exportsForTofu } from "../openstack/exports";
 import type { CheckContext, CloudCheck } from "./check";
 import { volumesOf } from "./wanted";

@@ -1,10 +1,10 @@
 import { allPools, imageOf, poolPath } from "../../../constructs/config/nodes";
 import type { ResolvedImage } from "../../../constructs/config/sections/image";
 import { schematicId } from "../../../constructs/machine/schematic";
-import { type Trouble, verdict, type Verdict } from "../cluster/trouble";
-import { type Answer, send, type Trust } from "../../../steps/http";
-import { credentials } from "../../../steps/openstack/clouds";
-import type { CheckContext, Check } from "./check";
+import { type Answer, send, type Trust } from "../../../runtime/http";
+import { credentials } from "../../../runtime/openstack/clouds";
+import { type Trouble, type Verdict, verdict } from "../cluster/trouble";
+import type { Check, CheckContext } from "./check";
 import { distinct } from "./wanted";
 
 type Factory = Extract<ResolvedImage, { kind: "factory" }>;

@@ -1,6 +1,6 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import type { OpenStack } from "../../../runtime/openstack/client";
 import type { Verdict } from "../cluster/trouble";
-import type { OpenStack } from "../../../steps/openstack/client";
 import { type Network, networksOf } from "../openstack/lists";
 import type { CheckContext, CloudCheck } from "./check";
 import { byNameOrId, meantBy, type NamedNetwork } from "./named-networks";

@@ -1,7 +1,7 @@
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY, isTrueForNova } from "../../../constructs/config/guest-agent";
 import { allPools, imageOf } from "../../../constructs/config/nodes";
 import { schematicId } from "../../../constructs/machine/schematic";
-import type { OpenStack } from "../../../steps/openstack/client";
+import type { OpenStack } from "../../../runtime/openstack/client";
 import { verdict } from "../cluster/trouble";
 import type { CheckContext, CloudCheck } from "./check";
 import { distinct } from "./wanted";

@@ -1,6 +1,6 @@
+import type { OpenStack } from "../../../runtime/openstack/client";
 import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
-import type { OpenStack } from "../../../steps/openstack/client";
 import { type Flavor, flavorsOf } from "../openstack/lists";
 import { filtered } from "../openstack/resources/kind";
 import type { CheckContext, CloudCheck } from "./check";

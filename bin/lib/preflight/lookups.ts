@@ -1,4 +1,4 @@
-import type { OpenStack } from "../../../steps/openstack/client";
+import type { OpenStack } from "../../../runtime/openstack/client";
 import type { Trouble } from "../cluster/trouble";
 import { lookUp } from "../openstack/lookups";
 import { idOf } from "../openstack/resources/kind";

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { parse, satisfies } from "semver";
+import { outputDirectory } from "../../../runtime/files";
 import { type Trouble, verdict } from "../cluster/trouble";
 import { notInstalled, run } from "../io/process";
-import { outputDirectory } from "../../../steps/output-directory";
-import type { CheckContext, Check } from "./check";
+import type { Check, CheckContext } from "./check";
 import { upgradesTalos } from "./upgrade";
 import { literal, ofType } from "./wanted";
 

@@ -1,6 +1,6 @@
-import type { OpenStack } from "../../../steps/openstack/client";
+import type { OpenStack } from "../../../runtime/openstack/client";
 import type { CheckContext, CloudCheck } from "./check";
-import { quotaVerdict, type QuotaUse, sum } from "./quota-use";
+import { type QuotaUse, quotaVerdict, sum } from "./quota-use";
 import { ofType } from "./wanted";
 
 /** A quota of Neutron. */

@@ -1,4 +1,4 @@
-import { missingOffers } from "../../../steps/openstack/octavia";
+import { missingOffers } from "../../../runtime/openstack/octavia";
 import { verdict } from "../cluster/trouble";
 import type { CloudCheck } from "./check";
 

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { hasPatches, samplesOf } from "../../../constructs/machine/samples";
-import { refusalsOf } from "../../../steps/check-patches";
+import { refusalsOf } from "../../../runtime/node/validate-patches";
 import { verdict } from "../cluster/trouble";
 import type { Check } from "./check";
 

@@ -2,12 +2,12 @@ import { lookup, Resolver } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { familiesOf } from "../../../constructs/config/families";
+import type { OpenStack } from "../../../runtime/openstack/client";
 import { some } from "../cli/format";
 import type { Change } from "../cluster/change";
 import { type Trouble, verdict } from "../cluster/trouble";
-import type { OpenStack } from "../../../steps/openstack/client";
 import type { JsonObject } from "../tofu/stack";
-import type { CheckContext, Check, CloudCheck } from "./check";
+import type { Check, CheckContext, CloudCheck } from "./check";
 import { distinct, literal, ofType } from "./wanted";
 
 interface Zone {

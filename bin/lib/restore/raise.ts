@@ -10,10 +10,10 @@ import {
   statSync,
   writeSync,
 } from "node:fs";
-import { copyFile, chmod } from "node:fs/promises";
+import { chmod, copyFile } from "node:fs/promises";
 import { join } from "node:path";
-import { PER_SECOND } from "../../../steps/cluster/revision";
-import { messageOf } from "../../../steps/operator";
+import { PER_SECOND } from "../../../runtime/cluster/revision";
+import { messageOf } from "../../../runtime/result";
 import { BoltFile } from "./bolt";
 
 /** More changes than a large cluster makes in weeks. */

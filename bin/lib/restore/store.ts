@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import type { Store } from "../../../steps/snapshots";
+import type { Store } from "../cluster/snapshots";
 
 /** Store of a cluster's snapshots; undefined if there is none. */
 export function storeOf({ backup: { etcd } }: ResolvedClusterConfig): Store | undefined {

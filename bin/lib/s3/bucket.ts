@@ -3,8 +3,8 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { sign } from "aws4";
 import type { ResolvedState } from "../../../constructs/config/sections/state";
+import { type Answer, send } from "../../../runtime/http";
 import { readIfExists } from "../io/file";
-import { type Answer, send } from "../../../steps/http";
 
 /** Settings of a state in S3. */
 export type S3State = Extract<ResolvedState, { kind: "s3" }>;

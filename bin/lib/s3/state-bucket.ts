@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { isAwsEndpoint } from "../../../constructs/config/sections/state";
-import { type Trouble, verdict, type Verdict } from "../cluster/trouble";
-import type { Answer } from "../../../steps/http";
+import type { Answer } from "../../../runtime/http";
+import { type Trouble, type Verdict, verdict } from "../cluster/trouble";
 import { Bucket, endpointByVariable, refusalOf, type S3State } from "./bucket";
 import { type Holder, holderOf, lookAtLock, ownLock, tryLock } from "./state-lock";
 import { keepsVersions, removalTrouble, type Tried, tryWrites } from "./test-object";

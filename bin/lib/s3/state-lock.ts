@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { hostname, userInfo } from "node:os";
 import { printable } from "../../../constructs/config/reader/characters";
-import type { Answer } from "../../../steps/http";
+import type { Answer } from "../../../runtime/http";
 import { type Bucket, type S3State, stateHeaders } from "./bucket";
 import { type Content, removeVersion, type Tried, tryWrites } from "./test-object";
 

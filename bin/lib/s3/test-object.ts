@@ -1,6 +1,6 @@
 /** Tests what a store allows, with an object that is removed again. */
+import type { Answer } from "../../../runtime/http";
 import type { Trouble } from "../cluster/trouble";
-import type { Answer } from "../../../steps/http";
 import { type Bucket, refusalOf } from "./bucket";
 
 /** Body and headers of an object. */

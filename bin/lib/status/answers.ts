@@ -12,8 +12,8 @@ import { registryCredentials } from "../../../constructs/machine/registry-creden
 import { rolePatches } from "../../../constructs/machine/role-patches";
 import { nodeRow } from "../../../constructs/talos/cluster-api";
 import { talosRelease } from "../../../constructs/talos/lifecycle/talos-release";
-import type { WantedNode } from "../../../steps/rollout/wanted";
-import type { StatusInput } from "../../../steps/status";
+import type { WantedNode } from "../../../runtime/node/spec";
+import type { StatusInput } from "./query";
 import { ignoresSourceRanges } from "./source-ranges";
 import type { StoredCluster } from "./stored-cluster";
 

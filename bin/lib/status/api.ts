@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { connect } from "node:tls";
-import { messageOf } from "../../../steps/operator";
+import { messageOf } from "../../../runtime/result";
 
 /** Expiry of the API's certificate, or the reason why it does not answer. */
 export type ApiAnswer = { readonly certificateEnds: Date } | { readonly reason: string };

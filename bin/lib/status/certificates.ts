@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import { parseSecretYaml } from "../../../steps/secret-yaml";
+import { parseSecretYaml } from "../../../runtime/secret-yaml";
 import { expiryOfEncoded, kubeconfigExpiry, talosconfigExpiry } from "../cluster/certificate";
 import { readIfExists } from "../io/file";
 

@@ -1,5 +1,5 @@
-import { sizeInWords } from "../../../steps/cluster/etcd-database";
-import type { ClusterAnswers, NodeAnswers } from "../../../steps/status";
+import { sizeInWords } from "../../../runtime/cluster/etcd-database";
+import type { ClusterAnswers, NodeAnswers } from "./query";
 
 /** Used part of the quota that is reported. */
 const FULL = 0.8;

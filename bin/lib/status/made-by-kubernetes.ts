@@ -1,4 +1,4 @@
-import type { OpenStack } from "../../../steps/openstack/client";
+import type { OpenStack } from "../../../runtime/openstack/client";
 import {
   allVolumes,
   claimOf,
@@ -10,8 +10,8 @@ import {
   serversOf,
   snapshots,
   type Stored,
-} from "../../../steps/openstack/made-by-kubernetes";
-import { examine, livingClusters, mayPredate, NOWHERE } from "../../../steps/openstack/ownership";
+} from "../../../runtime/openstack/made-by-kubernetes";
+import { examine, livingClusters, mayPredate, NOWHERE } from "../../../runtime/openstack/ownership";
 
 /** What Kubernetes has made in the cloud for a cluster, which the state does not have. */
 export interface MadeByKubernetes {

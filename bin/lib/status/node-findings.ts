@@ -4,10 +4,10 @@ import type { ResolvedNode } from "../../../constructs/config/sections/pool";
 import { schematicId } from "../../../constructs/machine/schematic";
 import { type ComparedSetting, comparedSettings, differencesInWords } from "../../../constructs/review/server-settings";
 import { talosRelease } from "../../../constructs/talos/lifecycle/talos-release";
-import { adviseReplace, minor } from "../../../steps/cluster/versions";
+import { adviseReplace, minor } from "../../../runtime/cluster/versions";
 import { some } from "../cli/format";
 import { etcdQuotaWarning } from "./etcd-quota";
-import { expiryWords, expiresSoon, type Finding, findingsAbout } from "./finding";
+import { expiresSoon, expiryWords, type Finding, findingsAbout } from "./finding";
 import type { NodeStatus, Sources } from "./node";
 import { ROLLOUT } from "./stored-cluster";
 

@@ -1,10 +1,10 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { ResolvedPool } from "../../../constructs/config/nodes";
 import type { ResolvedNode } from "../../../constructs/config/sections/pool";
-import { differences, ofNewNodes } from "../../../constructs/machine/differences";
-import type { ClusterAnswers } from "../../../steps/status";
+import { differences, ofNewNodes } from "../../../runtime/node/differences";
 import { expiryOf } from "../cluster/certificate";
 import type { NextApply } from "./next-apply";
+import type { ClusterAnswers } from "./query";
 import type { Servers } from "./servers";
 import type { StoredCluster, StoredServer } from "./stored-cluster";
 

@@ -1,5 +1,5 @@
-import { messageOf } from "../../../steps/operator";
-import type { OpenStack } from "../../../steps/openstack/client";
+import type { OpenStack } from "../../../runtime/openstack/client";
+import { messageOf } from "../../../runtime/result";
 
 /** Status of the project's servers by ID, or the reason why it is unknown. */
 export type Servers = { readonly byId: ReadonlyMap<string, string> } | { readonly reason: string };

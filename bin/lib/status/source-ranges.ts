@@ -1,7 +1,7 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { isWithin } from "../../../constructs/config/ip";
-import type { Answer } from "../../../steps/answer";
-import type { KubernetesObject } from "../../../steps/cluster/kubernetes";
+import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
+import type { Answer } from "../../../runtime/result";
 import { some } from "../cli/format";
 import { admittedTo } from "../cluster/admitted";
 import { type Finding, findingsAbout } from "./finding";

@@ -1,6 +1,6 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import type { MachineConfigInput } from "../../../steps/machine-config";
 import { type MadeServer, rootVolumeOf, settingsOf } from "../../../constructs/review/server-settings";
+import type { MachineConfigInput } from "../../../runtime/node/spec";
 import { addressOf, type JsonObject, type State } from "../tofu/stack";
 
 /** A server as recorded by the last apply or refresh. */

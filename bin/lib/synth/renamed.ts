@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { stacksDirectory } from "../../../runtime/files";
 import { readIfExists } from "../io/file";
 import { isEncrypted } from "../tofu/stack";
-import { stacksDirectory } from "../../../steps/output-directory";
 
 /** File with the path of the stack's cluster file, relative to the stack. */
 const NOTE = "cluster-file";

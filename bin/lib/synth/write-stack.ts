@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { outputDirectory, stacksDirectory } from "../../../steps/output-directory";
+import { outputDirectory, stacksDirectory } from "../../../runtime/files";
 
 /** Writes the files of a stack; removes new directories again if that fails. */
 export function writeStack(name: string, write: () => void): void {

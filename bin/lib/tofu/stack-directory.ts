@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { stacksDirectory } from "../../../steps/output-directory";
+import { stacksDirectory } from "../../../runtime/files";
 import { readIfExists } from "../io/file";
 import type { Stack, State } from "./stack";
 import { messages, tofu } from "./tofu";

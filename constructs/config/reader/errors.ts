@@ -1,5 +1,5 @@
+import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import { printable } from "./characters";
-import { formatPath, type KeyPath } from "./key-path";
 
 /** Position in a text, counted from 1. */
 export interface Position {

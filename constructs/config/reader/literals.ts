@@ -1,5 +1,5 @@
 /** Unquoted values whose meaning depends on the program that reads them, such as 1.10, 0644 and off. */
-import { isMapping, type KeyPath } from "./key-path";
+import { isMapping, type KeyPath } from "../../../runtime/common/json";
 
 /** Unquoted value as it is written, with its meaning in YAML 1.2. */
 export class Literal {

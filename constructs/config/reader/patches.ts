@@ -1,7 +1,6 @@
-import type { Json } from "../json";
+import { formatPath, isMapping, type Json, type KeyPath } from "../../../runtime/common/json";
 import { type Position, type Problem, problem } from "./errors";
 import { pathFrom, readText } from "./files";
-import { formatPath, isMapping, type KeyPath } from "./key-path";
 import type { Meaning } from "./literals";
 import { readYaml } from "./yaml";
 

@@ -1,8 +1,8 @@
 import { z } from "zod";
+import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
+import { didYouMean, nearest } from "../../../runtime/common/nearest";
 import { familyOf, hostNetwork } from "../ip";
 import type { Finding } from "./errors";
-import { isMapping, type KeyPath, valueAt } from "./key-path";
-import { didYouMean, nearest } from "./nearest";
 
 /** Messages for zod's issues; messages in a schema take precedence. */
 export const words: z.core.$ZodErrorMap = (issue) => {

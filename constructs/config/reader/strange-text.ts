@@ -1,6 +1,6 @@
+import type { KeyPath } from "../../../runtime/common/json";
 import { objectionTo, strangeCharacters } from "./characters";
 import type { Finding } from "./errors";
-import type { KeyPath } from "./key-path";
 
 /** cdktf's markers for unresolved values: in texts, lists and mappings. */
 const MARKER = /[$#&]\{TfToken\[/;

@@ -15,9 +15,9 @@ import {
   visit,
   YAMLMap,
 } from "yaml";
+import type { KeyPath } from "../../../runtime/common/json";
 import { objectionTo, strangeCharactersOf } from "./characters";
 import { type Position, type Problem, problem } from "./errors";
-import type { KeyPath } from "./key-path";
 import { isAmbiguous, isExact, Literal, type Meaning, withMeanings } from "./literals";
 import { strangeText } from "./strange-text";
 

@@ -1,5 +1,5 @@
 /** Values of Cilium that contradict what the rest of the cluster file fixes. */
-import { type KeyPath, valueAt } from "../reader/key-path";
+import { type KeyPath, valueAt } from "../../../runtime/common/json";
 import { documentsByNode, lastAt } from "./patch-order";
 import { ciliumPort, KUBE_PRISM, usesKubePrism } from "./patch-values";
 import { PATCH_SECTIONS } from "./patches";

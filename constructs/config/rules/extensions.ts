@@ -1,8 +1,8 @@
 /** What the services of official extensions wait for. Without it, Talos never ends its boot, and reboots every 70 minutes. */
+import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY, isTrueForNova } from "../guest-agent";
 import { allPools, imageOf, poolPath, type ResolvedPool } from "../nodes";
-import { formatPath, type KeyPath } from "../reader/key-path";
 import { deletes, lastAt, patchedNodes } from "./patch-order";
 import { type Rule, rule } from "./rule";
 

@@ -1,5 +1,5 @@
 /** Rules about the load balancer, its network, and ports 80 and 443. */
-import { didYouMean } from "../reader/nearest";
+import { didYouMean } from "../../../runtime/common/nearest";
 import { isShared } from "../sections/load-balancer";
 import { isUuid } from "../texts";
 import { type Rule, rule } from "./rule";

@@ -3,8 +3,8 @@
  *
  * A test fails if a key or kind of Talos is missing here.
  */
+import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { isMapping, type KeyPath, valueAt } from "../reader/key-path";
 import { isPrefix } from "./patch-forms";
 import { documentsByNode, lastAt, type Patched } from "./patch-order";
 import { at, directives, patchRule, setAt } from "./patches";

@@ -1,8 +1,8 @@
 /** Rules about address ranges: valid, separate, and large enough. */
+import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { familyOf, networkOf, overlap, prefixOf, reservedIn, sizeOf } from "../ip";
 import { nodeCount } from "../nodes";
-import { formatPath, type KeyPath } from "../reader/key-path";
 import { accessLists } from "../sections/access";
 import { NETWORK_SOURCES } from "../sections/network";
 import { type Rule, rule } from "./rule";

@@ -1,7 +1,7 @@
 /** Rules about fixed addresses of nodes: valid in their network, free, and unique. */
+import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import { isHostIn, routerIn } from "../ip";
 import { allPools, poolPath, type Pools } from "../nodes";
-import { formatPath, type KeyPath } from "../reader/key-path";
 import { type Rule, rule } from "./rule";
 
 interface FixedAddress {

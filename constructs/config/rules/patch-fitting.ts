@@ -1,7 +1,6 @@
 /** Patches as Talos' manual prints them, made to fit the machine configs of this program. */
+import { changed, isMapping, type Json, type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import type { Json } from "../json";
-import { changed, isMapping, type KeyPath, valueAt } from "../reader/key-path";
 import type { ResolvedPatch } from "../reader/patches";
 import { API_ARGUMENTS, type Content, isDeletion } from "./patch-forms";
 import { deletes, documentsByNode, lastAt, type Patched } from "./patch-order";

@@ -4,8 +4,8 @@
  * Talos refuses both forms together, and machine configs have the keys, since they use the version contract of 1.13. See
  * `V1Alpha1ConflictValidate` and v1alpha1_k8s_bridge.go in https://github.com/siderolabs/talos/tree/v1.14.1/pkg/machinery/config/types
  */
+import { changed, isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
 import { isLabelValue, isQualifiedName } from "../kubernetes-names";
-import { changed, isMapping, type KeyPath, valueAt } from "../reader/key-path";
 
 /** Content of a document. */
 export type Content = Readonly<Record<string, unknown>>;

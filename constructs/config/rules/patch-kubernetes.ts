@@ -1,10 +1,10 @@
 /** Rules about Kubernetes in patches: images, arguments, feature gates and kubelets. */
+import { isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { nodeRestriction } from "../kubernetes-names";
-import { isMapping, type KeyPath } from "../reader/key-path";
 import { fateOfGate, isNewerThan, minorOf } from "../releases";
 import { type Patched, reachesComponent } from "./patch-order";
-import { at, patchDocuments, type PatchDocument, patchRule, setAt } from "./patches";
+import { at, type PatchDocument, patchDocuments, patchRule, setAt } from "./patches";
 import type { Rule } from "./rule";
 
 /** Components whose images a patch can set. Their tags are versions, which belong in kubernetes.version. */

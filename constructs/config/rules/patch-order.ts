@@ -1,7 +1,7 @@
 /** What nodes get of their patches, once Talos has merged them. */
+import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { allPools, type ResolvedPool } from "../nodes";
-import { isMapping, type KeyPath, valueAt } from "../reader/key-path";
 import type { MachineType, ResolvedNode } from "../sections/pool";
 import { isDeletion } from "./patch-forms";
 import { type PatchDocument, type PatchSection, reach } from "./patches";

@@ -1,8 +1,8 @@
 /** Patches that cut a node off: Talos accepts them, and no later apply could reach the node to undo them. */
+import { valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { isAddress4, isWithin, overlap } from "../ip";
 import { nodeCount } from "../nodes";
-import { valueAt } from "../reader/key-path";
 import { itemsAt, lastAt, lastValue, ofKind, type PatchedNode } from "./patch-order";
 import { nodeRule } from "./patch-results";
 import { at, type PatchDocument } from "./patches";

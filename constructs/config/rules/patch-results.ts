@@ -1,8 +1,8 @@
 /** Rules about what a node ends up with, where talosctl accepts a config that does not work, or a patch without an effect. */
+import { type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
 import { prefixOf } from "../ip";
 import { nodeCount } from "../nodes";
-import { type KeyPath, valueAt } from "../reader/key-path";
 import { parseForeign } from "../reader/yaml";
 import { ADMISSION, EXEMPT, isDeleted, keepsPodSecurity, kindOf, lastToName, standsAlone } from "./patch-fitting";
 import { API_ARGUMENTS, AUTHENTICATION_FILE, FORMS, isDeletion, setsAnonymous } from "./patch-forms";

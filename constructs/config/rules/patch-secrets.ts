@@ -1,6 +1,6 @@
 /** Secrets in patches, which would be readable in the JSON and in saved plans. */
+import { formatPath, isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { formatPath, isMapping, type KeyPath } from "../reader/key-path";
 import { patchDocuments } from "./patches";
 
 /**

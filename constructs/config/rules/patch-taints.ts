@@ -1,6 +1,6 @@
 /** Taints of a node: a KubeNodeConfig overrides and deletes them by key, while Talos would append to the kubelet's list. */
+import { valueAt } from "../../../runtime/common/json";
 import type { ResolvedPool } from "../nodes";
-import { valueAt } from "../reader/key-path";
 import type { ResolvedNode } from "../sections/pool";
 import { kindOf, standsAlone } from "./patch-fitting";
 import { CONTROL_PLANE, isDeletion, taintOf, taintsIn } from "./patch-forms";

@@ -1,9 +1,9 @@
 /** Values in patches with which a node cannot work, given the rest of the cluster file. */
+import { type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { type KeyPath, valueAt } from "../reader/key-path";
 import type { MachineType } from "../sections/pool";
-import { deletes, takesEffect } from "./patch-order";
 import { isPrefix } from "./patch-forms";
+import { deletes, takesEffect } from "./patch-order";
 import { at, directives, patchDocuments, patchRule } from "./patches";
 
 const VALUE_SECTIONS = ["cni", "talos", "backup"] as const;

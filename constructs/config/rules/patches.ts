@@ -1,12 +1,12 @@
 /** Rules about patches of Talos' machine config, and the nodes that each patch applies to. */
+import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
+import { didYouMean } from "../../../runtime/common/nearest";
 import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
 import { allPools, nodeNames } from "../nodes";
-import { isMapping, type KeyPath, valueAt } from "../reader/key-path";
-import { didYouMean } from "../reader/nearest";
 import type { ResolvedPatch } from "../reader/patches";
 import { show } from "../reader/schema-problems";
 import type { MachineType, ResolvedNode } from "../sections/pool";
-import { type Translation, translate } from "./patch-forms";
+import { translate, type Translation } from "./patch-forms";
 import { type Rule, rule, type Violation } from "./rule";
 
 /** Document of a patch, and the nodes that it is merged into. */

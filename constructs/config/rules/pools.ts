@@ -1,11 +1,11 @@
 /** Rules about pools: names of nodes, images, labels, volumes and additional networks. */
+import type { KeyPath } from "../../../runtime/common/json";
+import { didYouMean } from "../../../runtime/common/nearest";
 import type { WrittenFile } from "../cluster";
 import { isLabelValue, isQualifiedName, nodeRestriction } from "../kubernetes-names";
 import { CONTROL_PLANE, nodeName, RESERVED_WORD } from "../names";
 import { allPools, poolPath, type ResolvedPool } from "../nodes";
 import type { Finding } from "../reader/errors";
-import type { KeyPath } from "../reader/key-path";
-import { didYouMean } from "../reader/nearest";
 import { canMoveEtcd } from "../releases";
 import { poolImageMistakes } from "../sections/image";
 import { EVERY_NODE } from "../sections/pool";

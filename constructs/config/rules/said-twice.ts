@@ -1,7 +1,7 @@
 /** Settings in both the cluster file and a patch: Talos would append lists, and use the later text. */
+import { formatPath, type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { allPools, poolPath } from "../nodes";
-import { formatPath, type KeyPath, valueAt } from "../reader/key-path";
 import { at, PATCH_SECTIONS, type PatchDocument, patchDocuments, patchRule } from "./patches";
 import { type Rule, rule } from "./rule";
 

@@ -1,6 +1,6 @@
 /** Rules about addresses that Cilium gives to Services. */
+import { valueAt } from "../../../runtime/common/json";
 import { isIpv4 } from "../ip";
-import { valueAt } from "../reader/key-path";
 import { isUuid } from "../texts";
 import { type Rule, rule } from "./rule";
 

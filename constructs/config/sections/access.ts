@@ -1,9 +1,8 @@
 /** Networks with access to the APIs; access for the world must be confirmed by a second key. */
 import { z } from "zod";
+import type { Immutable, KeyPath } from "../../../runtime/common/json";
 import { canonical, familyOf, isDocumentation, isWithin, prefixOf } from "../ip";
-import type { Immutable } from "../json";
 import { cidr, ipNetwork } from "../primitives";
-import type { KeyPath } from "../reader/key-path";
 import { section, type SectionRule } from "../section";
 
 const port = z.int().min(1).max(65535);

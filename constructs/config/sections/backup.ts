@@ -1,6 +1,6 @@
 /** Backups that run inside the cluster. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { type Context, section, type SectionRule } from "../section";
 import { baseUrl, isPlainHttp, path as pathText, s3Key, word } from "../texts";
 

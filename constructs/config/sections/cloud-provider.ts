@@ -1,6 +1,6 @@
 /** What Kubernetes creates in the cloud: load balancers for Services, and volumes for claims. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { serviceAddressName } from "../names";
 import { DNS_NAME, given } from "../primitives";
 import { type Context, section, type SectionRule } from "../section";

@@ -1,6 +1,6 @@
 /** The pod network. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { version } from "../primitives";
 import { section } from "../section";
 import { containerImage, freeMapping, ociChart } from "../texts";

@@ -1,6 +1,6 @@
 /** Nodes that run etcd and the Kubernetes API. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { CONTROL_PLANE } from "../names";
 import { section, type SectionRule } from "../section";
 import { openStackName } from "../texts";

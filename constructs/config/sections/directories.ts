@@ -1,7 +1,7 @@
 /** Local directories for files that the apply writes. */
 import { join } from "node:path";
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { type Context, section, type SectionRule } from "../section";
 import { path as pathText } from "../texts";
 import { insideOfOutput } from "./output";

@@ -1,6 +1,6 @@
 /** DNS records of the cluster's names, by the kind of DNS service. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { kind, kindsOf } from "../kinds";
 import { isInZone } from "../names";
 import { dnsLabel, domainName, seconds } from "../primitives";

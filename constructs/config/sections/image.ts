@@ -1,6 +1,6 @@
 /** Image of the nodes or of one pool: from Image Factory (default), existing, or a local file. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { imageName } from "../names";
 import { given } from "../primitives";
 import type { Finding } from "../reader/errors";

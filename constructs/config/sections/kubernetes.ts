@@ -1,7 +1,7 @@
 /** Kubernetes settings of the nodes. */
 import { z } from "zod";
+import type { Immutable } from "../../../runtime/common/json";
 import { prefixOf } from "../ip";
-import type { Immutable } from "../json";
 import { cidr, MAJOR_ONE, version, withV } from "../primitives";
 import { DEFAULT_VERSIONS, NEW_CLUSTERS } from "../releases";
 import { section, type SectionRule } from "../section";

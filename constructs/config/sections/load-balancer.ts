@@ -1,7 +1,7 @@
 /** Load balancer of the Kubernetes API and the Talos API, by its kind. */
 import { z } from "zod";
+import type { Immutable } from "../../../runtime/common/json";
 import { canonical, isIpv4, networkOf, prefixOf } from "../ip";
-import type { Immutable } from "../json";
 import { defaultKind, kind, kindsOf } from "../kinds";
 import { loadBalancerName } from "../names";
 import { cidr, dnsLabel, ipAddress, ipv4 } from "../primitives";

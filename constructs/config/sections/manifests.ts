@@ -1,7 +1,7 @@
 /** What is installed in Kubernetes besides the pod network. */
 import { z } from "zod";
-import type { Immutable } from "../json";
-import { placeOfUrl } from "../place-of-url";
+import type { Immutable } from "../../../runtime/common/json";
+import { placeOfUrl } from "../../../runtime/common/text";
 import { section, type SectionRule } from "../section";
 import { httpUrl, isPlainHttp, sha256 } from "../texts";
 

@@ -1,7 +1,7 @@
 /** Network of the nodes, either existing or new. */
 import { z } from "zod";
+import type { Immutable } from "../../../runtime/common/json";
 import { reservedIn } from "../ip";
-import type { Immutable } from "../json";
 import { cidr, given, ipv4 } from "../primitives";
 import { section, type SectionRule } from "../section";
 import { openStackName, uuid } from "../texts";

@@ -1,6 +1,6 @@
 /** Access to the cloud, and its limits; credentials come from the environment only. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { section, type SectionRule } from "../section";
 import { baseUrl, openStackName, tag } from "../texts";
 

@@ -1,6 +1,6 @@
 import { normalize } from "node:path";
+import type { KeyPath } from "../../../runtime/common/json";
 import type { Finding } from "../reader/errors";
-import type { KeyPath } from "../reader/key-path";
 
 /** Error for a file that must last, if it is inside a generated directory. */
 export function* insideOfOutput(path: KeyPath, place: string): Iterable<Finding> {

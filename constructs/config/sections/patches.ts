@@ -1,6 +1,6 @@
 /** Patches of Talos' machine config, for all nodes, for a role or for single nodes. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import type { ResolvedPatch } from "../reader/patches";
 import { type Context, section } from "../section";
 import { ESCAPED, path as pathText } from "../texts";

@@ -1,10 +1,10 @@
 /** Common keys of the control plane and the pools of workers, and the nodes that result from them. */
 import { z } from "zod";
+import type { KeyPath } from "../../../runtime/common/json";
 import { nodeName } from "../names";
-import type { KeyPath } from "../reader/key-path";
+import { cidr, dnsLabel, ipv4 } from "../primitives";
 import type { ResolvedPatch, WrittenPatch } from "../reader/patches";
 import type { Context } from "../section";
-import { cidr, dnsLabel, ipv4 } from "../primitives";
 import { freeText, freeTexts, openStackName, propertyName, propertyValue } from "../texts";
 import { poolImage, type ResolvedPoolImage } from "./image";
 import { patchList, type ResolvedPatches } from "./patches";

@@ -1,6 +1,6 @@
 /** Version constraints of the OpenTofu providers. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { DEFAULT_VERSIONS } from "../releases";
 import { section, type SectionRule } from "../section";
 

@@ -1,6 +1,6 @@
 /** Registries from which nodes fetch container images. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { type Context, section, type SectionRule } from "../section";
 import { baseUrl, isPlainHttp, path as pathText } from "../texts";
 

@@ -1,7 +1,7 @@
 /** `review`: exceptions for the review of a plan. */
 import { z } from "zod";
+import type { Immutable } from "../../../runtime/common/json";
 import { canonical } from "../ip";
-import type { Immutable } from "../json";
 import { ipNetwork } from "../primitives";
 import { section } from "../section";
 import { openStackName } from "../texts";

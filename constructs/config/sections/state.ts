@@ -1,6 +1,6 @@
 /** Storage of OpenTofu's state, by its kind. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { kind, kindsOf } from "../kinds";
 import { type Context, section, type SectionRule } from "../section";
 import { baseUrl, newFile, s3Key, word } from "../texts";

@@ -1,8 +1,7 @@
 /** The nodes' operating system. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable, KeyPath } from "../../../runtime/common/json";
 import { MAJOR_ONE, version, withV } from "../primitives";
-import type { KeyPath } from "../reader/key-path";
 import {
   canBlockRoutes,
   contractOf,

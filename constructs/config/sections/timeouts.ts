@@ -1,6 +1,6 @@
 /** Seconds that an apply waits for a step before it fails. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { seconds } from "../primitives";
 import { section } from "../section";
 

@@ -1,6 +1,6 @@
 /** Pools of workers, by name. */
 import { z } from "zod";
-import type { Immutable } from "../json";
+import type { Immutable } from "../../../runtime/common/json";
 import { CONTROL_PLANE, RESERVED_WORD } from "../names";
 import { DNS_LABEL } from "../primitives";
 import { section, type SectionRule } from "../section";

@@ -1,10 +1,10 @@
 import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
+import { sha256 } from "../../../runtime/common/text";
 import type { INode } from "../../contracts";
 import { Moved } from "../../core/moved";
 import { step } from "../../core/step";
 import { TerraformData } from "../../core/terraform-data";
-import { sha256 } from "../../machine/sha256";
 import { leave, type LeaveProps, memberInput, nodeNames } from "./leave";
 
 export interface MembersProps extends Omit<LeaveProps, "whole" | "nodes"> {

@@ -1,7 +1,7 @@
-import type { WantedRelease } from "../../../steps/rollout/release";
+import type { WantedRelease } from "../../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../../config/cluster";
-import type { ResolvedImage } from "../../config/sections/image";
 import { oldestKubernetes } from "../../config/releases";
+import type { ResolvedImage } from "../../config/sections/image";
 import { schematicId } from "../../machine/schematic";
 
 /** Wanted Talos release of running nodes, with its installer. */

@@ -1,6 +1,6 @@
+import { OpenStack } from "../../../../runtime/openstack/client";
+import { credentials } from "../../../../runtime/openstack/clouds";
 import type { JsonObject, Stack } from "../../tofu/stack";
-import { OpenStack } from "../../../../steps/openstack/client";
-import { credentials } from "../../../../steps/openstack/clouds";
 
 /** An entry of a list, with the keys of its API. */
 export type Row = JsonObject;

@@ -1,0 +1,156 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { fetchSnapshot, type Store, takeSnapshot } from "../../../bin/lib/cluster/snapshots";
+import { type Call, programs } from "../../../runtime/exec";
+import { FakeCluster, ILL } from "../../support/fake-cluster";
+import { Operator, refusal } from "../../support/operator";
+import { snapshotOf } from "../../support/snapshot";
+
+/** The last lines of rclone with a password that is not the one of the snapshot, and if a byte of the snapshot has changed. */
+const BAD_PASSWORD = `2026/12/23 09:00:40 ERROR : Attempt 2/2 failed with 1 errors and: failed to authenticate decrypted block - bad password?
+2026/12/23 09:00:40 NOTICE: Failed to copyto: failed to authenticate decrypted block - bad password?`;
+
+describe("npm run backup", () => {
+  const FILE = "safe/today.snapshot";
+  let cluster: FakeCluster;
+  let content: Buffer;
+  beforeEach(() => {
+    cluster = new FakeCluster();
+    content = snapshotOf();
+    cluster.answers.push([
+      "etcd snapshot",
+      (args) => {
+        writeFileSync(args.at(-1) ?? "", content);
+        return "etcd snapshot saved\nsnapshot info: revision 7, total keys 9\n";
+      },
+    ]);
+  });
+  afterEach(() => {
+    cluster.operator.leave();
+  });
+  const run = (file?: string, seconds = 60) => cluster.operator.run(() => takeSnapshot(cluster.input, file, seconds));
+
+  test("writes a snapshot of the first healthy control plane, for its owner only", async () => {
+    cluster.node("cp-0").services.etcd = ILL;
+    const { said, failure } = await run(FILE);
+    expect([failure, said]).toEqual([
+      undefined,
+      expect.stringContaining("cp-1: snapshot info: revision 7, total keys 9\nsnapshot of etcd: safe/today.snapshot\n"),
+    ]);
+    expect([cluster.operator.read(FILE), cluster.operator.mode(FILE)]).toEqual([content.toString(), "600"]);
+  });
+
+  test.each([
+    [60, 600],
+    [7200, 7200],
+  ])("lets a snapshot take as long as timeouts.nodesReady: %ds, at least ten minutes", async (seconds, limit) => {
+    await run(FILE, seconds);
+    const calls = jest.mocked(programs.run).mock.calls.map(([call]) => call);
+    expect(calls.find(({ args }) => args.includes("snapshot"))?.seconds).toBe(limit);
+  });
+
+  test("keeps no snapshot that is only a part", async () => {
+    content = content.subarray(0, 900);
+    expect((await run(FILE)).failure).toMatch(
+      /^there is no snapshot of etcd after 60s: \S+ is not a snapshot of etcd, or an incomplete one \(900/,
+    );
+    expect(cluster.operator.exists(FILE)).toBe(false);
+  });
+
+  test("without a file wants the cluster's own backup, and says what to do where there is none", async () => {
+    expect((await run()).failure).toBe(
+      "the cluster takes no backups yet: it has no CronJob etcd-backup. Apply the cluster file, or name a file: npm run backup -- FILE",
+    );
+  });
+});
+
+describe("a snapshot from the store", () => {
+  const STORE: Store = {
+    ...{ endpoint: "", region: "site-1", bucket: "backups", prefix: "demo/etcd" },
+    ...{ credentials: "backup.ini", encryptionKey: "" },
+  };
+  let operator: Operator;
+  let calls: Call[];
+  let content: string | Buffer;
+  let list: string | ReturnType<typeof refusal>;
+  let complaint: string;
+  let fetched: string;
+  beforeEach(() => {
+    operator = new Operator();
+    operator.write("backup.ini", "[default]\n");
+    operator.write("backup.key", "correct horse");
+    [calls, content, complaint] = [[], snapshotOf(), ""];
+    list = "etcd-1.snapshot\netcd-3.snapshot\netcd-2.snapshot.encrypted\nreadme\n";
+    operator.install("rclone", (args, call) => {
+      calls.push(call);
+      if (args[0] === "lsf") return list;
+      if (args[0] === "obscure") return `obscured ${call.input ?? ""}\n`;
+      if (complaint !== "") return refusal(complaint);
+      writeFileSync(args[2] ?? "", content);
+      return "";
+    });
+  });
+  afterEach(() => {
+    operator.leave();
+  });
+  const run = (name: string, changes: Partial<Store> = {}) =>
+    operator.run(async () => {
+      fetched = await fetchSnapshot({ ...STORE, ...changes }, name, operator.directory);
+    });
+
+  test("is the newest one if the operator says latest", async () => {
+    expect((await run("latest")).said).toBe("fetching etcd-3.snapshot\nfetched and checked etcd-3.snapshot\n");
+    expect(readFileSync(fetched).equals(Buffer.from(content))).toBe(true);
+  });
+
+  test("that is damaged is refused", async () => {
+    content = "nothing";
+    expect((await run("etcd-1.snapshot")).failure).toMatch(/^etcd-1\.snapshot is not a complete snapshot: /);
+  });
+
+  test("that is not there is answered with the newest that are", async () => {
+    expect((await run("today")).failure).toMatch(
+      /newest snapshots are etcd-3\.snapshot,etcd-2\.snapshot\.encrypted,etcd-1\.snapshot$/,
+    );
+  });
+
+  test("that is encrypted wants the password's file, and no command line has the password", async () => {
+    const name = "etcd-2.snapshot.encrypted";
+    expect((await run(name)).failure).toMatch(/is encrypted; name the file .* backup\.etcd\.encryptionKeyFile$/);
+    expect(await run(name, { encryptionKey: "backup.key" })).toMatchObject({ failure: undefined });
+    expect(calls.at(-1)?.args.slice(0, 2)).toEqual(["copyto", ":crypt:etcd-2.snapshot"]);
+    expect(calls.at(-1)?.environment).toMatchObject({ RCLONE_CRYPT_PASSWORD: "obscured correct horse" });
+    expect(operator.calls.join("\n")).not.toContain("horse");
+  });
+
+  test("that was encrypted with another key, or is damaged, wants that key or another snapshot", async () => {
+    complaint = BAD_PASSWORD;
+    const { failure } = await run("etcd-2.snapshot.encrypted", { encryptionKey: "backup.key" });
+    expect(failure).toBe(
+      "etcd-2.snapshot.encrypted was encrypted with another key than that in backup.key, or is damaged. Name the file with its key in backup.etcd.encryptionKeyFile, and run this again; or try another snapshot: etcd-3.snapshot,etcd-1.snapshot",
+    );
+  });
+
+  test("says why the store cannot be listed", async () => {
+    list = refusal("NOTICE: access denied");
+    expect((await run("latest")).failure).toBe("s3://backups/demo/etcd cannot be listed: NOTICE: access denied");
+  });
+
+  test("says which file is not here", async () => {
+    expect((await run("latest", { credentials: "gone.ini" })).failure).toMatch(
+      /^gone\.ini cannot be read on this machine; /,
+    );
+  });
+
+  // They may be of another store.
+  test("is asked for with the keys of the cluster file, whatever the operator has in the environment", async () => {
+    operator.export({ AWS_ACCESS_KEY_ID: "another", AWS_ENDPOINT_URL: "https://example.com", RCLONE_S3_PROFILE: "x" });
+    await run("latest");
+    for (const { environment } of calls) {
+      expect(environment).toMatchObject({ AWS_SHARED_CREDENTIALS_FILE: "backup.ini", RCLONE_S3_REGION: "site-1" });
+      expect(environment).toHaveProperty("AWS_ACCESS_KEY_ID", undefined);
+      expect(environment).toHaveProperty("AWS_ENDPOINT_URL", undefined);
+      expect(environment).toHaveProperty("RCLONE_S3_PROFILE", undefined);
+    }
+    expect(calls).toHaveLength(2);
+  });
+});

@@ -1,0 +1,99 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { lockRotation } from "../../../bin/lib/rotate/processes";
+import { startOf } from "../../../runtime/process";
+import { ROOT } from "../../support/root";
+
+// Notes each rotation, and goes on until it is ended; nodes answer meanwhile, as they do until the CAs are swapped.
+const TALOSCTL = `#!/bin/sh
+name=; last=; for word; do case $last in --name) name=$word;; --key) name=\${word%.key};; kubeconfig) echo x >"$word";; esac; last=$word; done
+case "$*" in
+"gen key"*|"gen csr"*|"gen crt"*) echo x >"$name.$2";;
+*rotate-ca*) echo $$ >>"$NOTES"; exec sleep 120;;
+esac
+`;
+
+jest.setTimeout(120_000);
+
+let directory: string;
+let commands: ChildProcess[];
+let said: string;
+beforeEach(() => {
+  [directory, commands, said] = [mkdtempSync(join(tmpdir(), "rotate-")), [], ""];
+  mkdirSync(join(directory, "bin"));
+  writeFileSync(join(directory, "bin/talosctl"), TALOSCTL, { mode: 0o755 });
+  // A cluster without a Lease, which takes one.
+  writeFileSync(join(directory, "bin/kubectl"), "#!/bin/sh\n", { mode: 0o755 });
+  writeFileSync(join(directory, "secrets.yaml"), "certs: { os: { crt: Y3J0, key: a2V5 } }\n");
+});
+afterEach(async () => {
+  for (const command of commands) if (command.kill("SIGKILL")) await once(command, "exit");
+  for (const pid of started()) if (startOf(pid) !== "") process.kill(pid);
+  rmSync(directory, { recursive: true });
+});
+
+function started(): readonly number[] {
+  const notes = join(directory, "notes");
+  return existsSync(notes) ? readFileSync(notes, "utf8").split("\n").filter(Boolean).map(Number) : [];
+}
+
+function rotate(): ChildProcess {
+  const secrets = join(directory, "secrets.yaml");
+  const input = { cluster: "demo", endpoint: "127.0.0.1", secrets, nodes: "cp-0 controlplane cp 127.0.0.1" };
+  const script = `require("./steps/rotate").rotateAuthorities(${JSON.stringify(input)})`;
+  const PATH = `${join(directory, "bin")}:${process.env["PATH"] ?? ""}`;
+  const env = { ...process.env, NOTES: join(directory, "notes"), PATH };
+  const command = spawn(process.execPath, ["--import", "tsx", "-e", script], { cwd: ROOT, env });
+  for (const output of [command.stdout, command.stderr]) output.on("data", (part) => (said += String(part)));
+  commands.push(command);
+  return command;
+}
+
+async function until(isSo: () => boolean): Promise<void> {
+  for (let i = 0; i < 600 && !isSo(); i++) await sleep(50);
+}
+
+test("a rotation whose terminal was closed is waited for, and resumed when its talosctl has ended", async () => {
+  const first = rotate();
+  await until(() => started().length === 1 && existsSync(join(directory, "rotate-ca.pid")));
+  first.kill("SIGHUP");
+  await once(first, "exit");
+  rotate();
+  await until(() => said.includes("waiting for the talosctl") || started().length > 1);
+  expect([started().length, said]).toEqual([1, expect.stringContaining(`process ${started().join()} is still`)]);
+  for (const pid of started()) process.kill(pid);
+  await until(() => started().length > 1);
+  expect(started()).toHaveLength(2);
+});
+
+test("of two commands that start at once, one rotates and the other is refused", async () => {
+  rotate();
+  rotate();
+  await until(() => started().length + Number(said.includes("another rotation")) === 2);
+  expect([started().length, said]).toEqual([1, expect.stringContaining("another rotation is running, as process")]);
+});
+
+test("a command on another machine cannot be seen, so it counts as running until its file is deleted", () => {
+  const file = join(directory, "rotate.lock/7.100.other.example.org");
+  mkdirSync(join(directory, "rotate.lock"));
+  writeFileSync(file, "");
+  const lock = () => lockRotation(directory, join(directory, "work"));
+  expect(lock).toThrow(
+    `on other.example.org, as process 7. Run this there, or, if that process has ended, delete ${file}`,
+  );
+  rmSync(file);
+  lock()();
+  expect(existsSync(join(directory, "rotate.lock"))).toBe(false);
+});
+
+test("a process that has ended does not count as running while no parent collects it", async () => {
+  const parent = spawn("sh", ["-c", "sleep 1 & echo $!; exec sleep 60"]);
+  commands.push(parent);
+  const pid = Number(String((await once(parent.stdout, "data"))[0]));
+  await until(() => startOf(pid) === "");
+  expect([startOf(pid), parent.exitCode]).toEqual(["", null]);
+});

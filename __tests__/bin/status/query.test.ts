@@ -1,0 +1,152 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { askCluster, type ClusterAnswers, type NodeAnswers } from "../../../bin/lib/status/query";
+import type { WantedNode } from "../../../runtime/node/spec";
+import { FakeCluster, ILL, UNCONFIGURED } from "../../support/fake-cluster";
+import { refusal } from "../../support/operator";
+import { leaveChanged, rolloutInput } from "../../support/rollout";
+
+const RUNNING = "machine:\n  kubelet:\n    image: ghcr.io/siderolabs/kubelet:v1.35.9\n";
+const CERTIFICATE = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----";
+
+let cluster: FakeCluster;
+beforeEach(() => {
+  cluster = new FakeCluster();
+  for (const node of cluster.nodes) {
+    node.config = RUNNING;
+    node.annotations["extensions.talos.dev/schematic"] = "376567988ad3";
+  }
+  cluster.answers.push(
+    ["kubelet-client-current.pem", `${CERTIFICATE}\n-----BEGIN EC PRIVATE KEY-----\nMHcC\n`],
+    // A config is made of its patches, as far as these tests look into it.
+    ["gen config", (args) => (args.includes("talosconfig") ? undefined : patchesIn(args))],
+  );
+});
+afterEach(() => {
+  cluster.operator.leave();
+});
+
+const patchesIn = (args: readonly string[]) =>
+  args.flatMap((word) => (word.startsWith("@") ? [readFileSync(word.slice(1), "utf8")] : [])).join("\n");
+
+/** Answers of the cluster, and of some of its nodes; the changes are what the file says of a node besides. */
+async function ask(changes: Readonly<Record<string, Partial<WantedNode>>> = {}) {
+  const input = rolloutInput(cluster);
+  const wanted = input.changes.map((node) => {
+    return { ...input.roles[node.machineType], ...node, ...changes[node.node] } as WantedNode;
+  });
+  let answers: ClusterAnswers | undefined;
+  const { failure } = await cluster.operator.run(async () => {
+    answers = await askCluster({ ...cluster.input, wanted });
+  });
+  expect(failure).toBeUndefined();
+  const of = (name: string): NodeAnswers => answers?.nodes.get(name) ?? {};
+  return { answers, controlPlane: of("cp-0"), worker: of("w-0") };
+}
+
+test("a cluster that is well: each node with its versions, health and config", async () => {
+  const { answers, controlPlane, worker } = await ask();
+  expect(controlPlane).toMatchObject({
+    ...{ talos: "Talos (v1.13.9)", kubelet: "v1.35.9", schematic: "376567988ad3", running: RUNNING },
+    ...{ health: { known: true }, etcd: "voter" },
+  });
+  expect(worker).toMatchObject({ running: RUNNING, health: { known: true } });
+  expect(worker.etcd).toBeUndefined();
+  expect(answers).toMatchObject({ kubernetes: undefined, changed: [], alarm: "" });
+});
+
+test("the wanted config is rendered for the Kubernetes version that the node runs", async () => {
+  await ask();
+  expect(cluster.operator.calls).toContainEqual(
+    expect.stringMatching(/gen config .* --kubernetes-version 1\.35\.9 .* --output-types worker /),
+  );
+});
+
+test("the expected config of each node has its own settings", async () => {
+  const { controlPlane, worker } = await ask({
+    "w-0": { ownAddress: "kubelet 10.0.0.20" },
+    "cp-0": { images: "apiServer example.org/api" },
+  });
+  expect(worker.wanted).toContain('"validSubnets":["10.0.0.20/32"]');
+  expect(controlPlane.wanted).not.toContain("validSubnets");
+  expect(controlPlane.wanted).toContain('"image":"example.org/api:v1.35.9"');
+});
+
+// Its name holds the checksum.
+test("a pinned manifest is not fetched for a comparison", async () => {
+  const pinnedManifests = `${"0123456789ab".padEnd(64, "c")} https://example.org/a.yaml`;
+  const { controlPlane } = await ask({ "cp-0": { pinnedManifests } });
+  expect(controlPlane.wanted).toContain('"name":"pinned-0123456789ab"');
+});
+
+test("the kubelet's certificate is handed on without its key", async () => {
+  expect((await ask()).worker.certificate).toBe(CERTIFICATE);
+});
+
+test("a dead node says so, and the others are there", async () => {
+  cluster.node("w-0").isDown = true;
+  const { controlPlane, worker } = await ask();
+  expect(worker).toMatchObject({ silence: "no route to host" });
+  expect([controlPlane.health?.known, worker.health]).toEqual([true, undefined]);
+});
+
+test("without the Kubernetes API the nodes are asked for their versions and services", async () => {
+  cluster.isApiDown = true;
+  cluster.node("w-0").services.kubelet = ILL;
+  const { answers, controlPlane, worker } = await ask();
+  expect(answers).toMatchObject({ kubernetes: "connection refused", backup: undefined });
+  expect(controlPlane).toMatchObject({ talos: "v1.13.9", health: { known: true } });
+  expect(worker.health).toEqual({ known: false, reason: "kubelet on 10.0.0.20 is Running, health Fail: Started task" });
+});
+
+test("a control plane that etcd does not have is missing there, and a learner is one", async () => {
+  cluster.members = [["10.0.0.11"], ["10.0.0.12", true]];
+  const { answers } = await ask();
+  expect(["cp-0", "cp-1", "cp-2"].map((name) => answers?.nodes.get(name)?.etcd)).toEqual([
+    "missing",
+    "voter",
+    "learner",
+  ]);
+});
+
+test("a config that cannot be rendered is said with its reason", async () => {
+  cluster.answers.unshift(["--output-types worker", refusal("unknown keys")]);
+  const { controlPlane, worker } = await ask();
+  expect(worker).toMatchObject({
+    unrendered: expect.stringMatching(/^talosctl cannot render .* of w-0: unknown keys/) as string,
+  });
+  expect(controlPlane.unrendered).toBeUndefined();
+});
+
+test("nodes that an apply has left are said", async () => {
+  leaveChanged(cluster, "w-0");
+  expect((await ask()).answers?.changed).toMatchObject([{ node: "w-0", hasFailed: true }]);
+});
+
+test("it changes nothing in the cluster, and leaves nothing on this machine", async () => {
+  await ask();
+  expect([cluster.changes, readdirSync("talos/.work")]).toEqual([[], []]);
+});
+
+test("its last backup: when it was due, and when one succeeded", async () => {
+  expect((await ask()).answers?.backup).toBeNull();
+  const status = { lastScheduleTime: "2026-12-18T06:00:00Z", lastSuccessfulTime: "2026-12-18T06:01:00Z" };
+  cluster.objects.push({ kind: "CronJob", metadata: { name: "etcd-backup" }, status });
+  expect((await ask()).answers?.backup).toEqual({ due: "2026-12-18T06:00:00Z", succeeded: "2026-12-18T06:01:00Z" });
+});
+
+test("etcd has an alarm, and how full it is", async () => {
+  cluster.alarm = "NOSPACE";
+  cluster.databases["10.0.0.10"] = { size: "2.1 GB", inUse: "2.0 GB" };
+  const { answers, controlPlane, worker } = await ask();
+  expect([answers?.alarm, worker.database]).toEqual(["NOSPACE", undefined]);
+  expect(controlPlane.database).toEqual({ size: 2.1e9, inUse: 2e9, isLeader: true, quota: 2 * 1024 ** 3 });
+});
+
+test("a node that is Ready and has not ended its boot is not healthy, with the service that waits and what to do", async () => {
+  cluster.node("w-0").services["ext-tailscale"] = UNCONFIGURED;
+  expect((await ask()).worker.health).toEqual({
+    known: false,
+    reason:
+      "Talos is still booting; ext-tailscale on 10.0.0.20 is Waiting: Waiting for extension service config. Talos reboots a node after 70 minutes of this. Add its ExtensionServiceConfig in a patch, or take the extension out of image.schematic (if it is the last one, write extensions: [])",
+  });
+});

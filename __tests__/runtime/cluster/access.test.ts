@@ -1,0 +1,71 @@
+import { parse } from "yaml";
+import { restoreAccess } from "../../../runtime/cluster/access";
+import { FakeCluster } from "../../support/fake-cluster";
+
+const FILES = { talosconfig: "admin/talosconfig", kubeconfig: "kube/kubeconfig-demo" };
+
+let cluster: FakeCluster;
+beforeEach(() => {
+  cluster = new FakeCluster();
+});
+afterEach(() => {
+  cluster.operator.leave();
+});
+
+const run = (changes: Partial<Parameters<typeof restoreAccess>[0]> = {}) =>
+  cluster.operator.run(() => restoreAccess({ ...cluster.input, ...FILES, ...changes }));
+
+test("both files come back, for their owner only, and their paths are said", async () => {
+  const { operator } = cluster;
+  operator.write(FILES.kubeconfig, "expired\n", 0o644);
+  const { said, failure } = await run();
+  expect(failure).toBeUndefined();
+  expect([operator.mode(FILES.talosconfig), operator.mode(FILES.kubeconfig)]).toEqual(["600", "600"]);
+  expect(said).toContain("talosconfig: admin/talosconfig\n");
+  expect(said).toContain("kubeconfig: kube/kubeconfig-demo\n");
+});
+
+test("the talosconfig names the endpoint, and every control plane", async () => {
+  await run();
+  expect(parse(cluster.operator.read(FILES.talosconfig))).toEqual({
+    context: "demo",
+    contexts: {
+      demo: {
+        endpoints: ["demo.example.org"],
+        nodes: ["10.0.0.10", "10.0.0.11", "10.0.0.12"],
+        ...{ ca: "Y3J0", crt: "Y3J0", key: "a2V5" },
+      },
+    },
+  });
+});
+
+// The nodes' own config names the address inside their network.
+test("the kubeconfig calls the API as clients do, not as the nodes do", async () => {
+  await run();
+  expect(cluster.operator.read(FILES.kubeconfig)).toBe(
+    "clusters:\n- cluster:\n    server: https://demo.example.org:6443\n",
+  );
+});
+
+test("a control plane that is down is no reason to have no kubeconfig", async () => {
+  cluster.node("cp-0").isDown = true;
+  expect(await run()).toMatchObject({ failure: undefined });
+});
+
+test("a cluster that does not answer costs the kubeconfig alone, and says whom to look at", async () => {
+  for (const node of cluster.nodes) node.isDown = true;
+  expect((await run()).failure).toMatch(
+    /^the talosconfig is written, but the Talos API at demo\.example\.org:50000 returned no kubeconfig: rpc error: .*no route to host"?\. Check that the cluster is up/,
+  );
+  expect([cluster.operator.exists(FILES.talosconfig), cluster.operator.exists(FILES.kubeconfig)]).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test("without secrets.yaml nothing is written, and the message says that it is not created again", async () => {
+  expect((await run({ secrets: "gone.yaml" })).failure).toMatch(
+    /^gone\.yaml is missing, .*restore it.*not created again/,
+  );
+  expect([cluster.operator.exists("admin"), cluster.operator.exists("kube")]).toEqual([false, false]);
+});

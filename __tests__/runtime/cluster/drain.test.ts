@@ -1,0 +1,153 @@
+import { Cluster } from "../../../runtime/cluster/cluster";
+import { drain, movePods, uncordon } from "../../../runtime/cluster/drain";
+import { Failure } from "../../../runtime/result";
+import { FakeCluster, ILL, WELL } from "../../support/fake-cluster";
+import { refusal } from "../../support/operator";
+
+const OURS = "talos-openstack/cordoned";
+
+let fake: FakeCluster;
+beforeEach(() => {
+  fake = new FakeCluster();
+});
+afterEach(() => {
+  fake.operator.leave();
+});
+
+/** Does something with one node of the cluster. */
+const run = (what: (...args: Parameters<typeof movePods>) => Promise<unknown>, name = "w-0") =>
+  fake.operator.run(async () => {
+    const cluster = await Cluster.open(fake.input);
+    const node = cluster.nodes.find((one) => one.name === name);
+    if (node !== undefined) await what(cluster, node, 60);
+  });
+const drains = () => fake.changes.filter((change) => change.startsWith("drain"));
+
+test("a node is cordoned, and its pods are evicted", async () => {
+  expect((await run(drain)).failure).toBeUndefined();
+  expect(fake.node("w-0")).toMatchObject({ unschedulable: true, annotations: { [OURS]: "yes" } });
+  expect(drains()).toEqual(["drain w-0 --ignore-daemonsets --delete-emptydir-data --timeout=20s"]);
+  await run(uncordon);
+  expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
+});
+
+test("an apply that has lost its lock does not cordon the node", async () => {
+  const lock = { check: () => Promise.reject(new Failure("another apply took the lock over")) };
+  const { failure } = await run((cluster, node, seconds) => drain(cluster, node, seconds, lock));
+  expect([failure, fake.changes]).toEqual(["another apply took the lock over", []]);
+});
+
+test("an apply that loses its lock during a failed drain does not uncordon the node", async () => {
+  let isLost = false;
+  fake.answers.push([
+    " drain ",
+    () => {
+      isLost = true;
+      return refusal("timed out");
+    },
+  ]);
+  const lock = { check: () => (isLost ? Promise.reject(new Failure("the lock is lost")) : Promise.resolve()) };
+  const { failure } = await run((cluster, node) => drain(cluster, node, 0, lock));
+  expect([failure, fake.node("w-0").unschedulable]).toEqual(["the lock is lost", true]);
+});
+
+test("the pods of a node that stays not Ready are not waited for", async () => {
+  fake.workloads.deploy(0, [fake.node("w-0")]);
+  Object.assign(fake.node("w-0"), { ready: ["Unknown"], services: { kubelet: ILL } });
+  const { said, failure } = await run(drain);
+  expect([failure, fake.operator.seconds]).toEqual([undefined, 30]);
+  expect(said).toContain("w-0 is not Ready, so its pods are not waited for");
+});
+
+describe("the volumes of a drained node", () => {
+  const attach = (until: number, inUse: boolean) =>
+    fake.answers.push([
+      "get node w-0",
+      () => {
+        const volumes = fake.operator.seconds < until ? ["csi/pvc-1"] : [];
+        const status = { volumesAttached: volumes.map((name) => ({ name })), volumesInUse: inUse ? volumes : [] };
+        return JSON.stringify({ metadata: { name: "w-0" }, spec: { unschedulable: true }, status });
+      },
+    ]);
+
+  test("are waited for until they are detached", async () => {
+    attach(40, false);
+    expect([(await run(drain)).failure, fake.operator.seconds]).toEqual([undefined, 40]);
+  });
+
+  test("fail the drain if they stay attached", async () => {
+    attach(Infinity, false);
+    expect((await run(drain)).failure).toContain("the volume csi/pvc-1 is still attached");
+  });
+
+  test("may stay while a pod of a DaemonSet uses them", async () => {
+    attach(Infinity, true);
+    expect((await run(drain)).failure).toBeUndefined();
+  });
+});
+
+test("pods are only deleted where the operator says so, by the node's name", async () => {
+  for (const names of ["w-0 w-10", "w-0 w-1"]) {
+    fake.operator.export({ FORCE_NODES: names });
+    await run(drain, "w-1");
+  }
+  expect(drains().map((call) => call.includes("--force --disable-eviction"))).toEqual([false, true]);
+});
+
+test.each([
+  [
+    "a disruption budget",
+    `error when evicting pods/"web-0" -n "shop" (will retry after 5s): Cannot evict pod as it would violate the pod's disruption budget.`,
+    "a disruption budget keeps shop/web-0",
+  ],
+  [
+    "pods of no controller",
+    "error: unable to drain node w-0 due to error: cannot delete Pods that declare no controller (use --force to override): shop/once, shop/twice, continuing command...",
+    "no controller would recreate shop/once, shop/twice",
+  ],
+  ["anything else", "error: connection refused", "error: connection refused"],
+])("reports why pods stay, and uncordons the node: %s", async (_, output, said) => {
+  fake.answers.push([" drain ", refusal(`node/w-0 cordoned\n${output}`)]);
+  const { failure } = await run(drain);
+  expect(failure).toContain(`w-0 is not touched, its pods have not moved after 60s: ${said}`);
+  expect(failure).toContain("FORCE_NODES=w-0 tofu apply");
+  expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
+});
+
+test("a node that an earlier apply has left cordoned stays so when its pods do not move", async () => {
+  Object.assign(fake.node("w-0"), { unschedulable: true, annotations: { [OURS]: "yes" } });
+  fake.answers.push([" drain ", refusal("error: connection refused")]);
+  expect([(await run(drain)).failure, fake.node("w-0").unschedulable]).toEqual([
+    expect.stringContaining("have not moved"),
+    true,
+  ]);
+});
+
+test("a node that an administrator has cordoned stays so", async () => {
+  fake.node("w-0").unschedulable = true;
+  expect([(await run(drain)).failure, (await run(uncordon)).failure]).toEqual([undefined, undefined]);
+  expect(fake.node("w-0")).toMatchObject({ unschedulable: true, annotations: {} });
+});
+
+describe("a node is drained if the file has a second node for pods", () => {
+  beforeEach(() => {
+    fake.nodes.splice(5, 1);
+  });
+
+  test.each([
+    ["another worker", {}, true],
+    ["one that would rather not", { taints: ["PreferNoSchedule"] }, true],
+    ["one that is cordoned", { unschedulable: true }, true],
+    ["one with a taint", { taints: ["NoSchedule"] }, true],
+    ["one that is not Ready", { ready: ["False"] }, true],
+    ["a control plane that takes pods", { machineType: "controlplane", services: { etcd: WELL } }, true],
+    ["not a control plane with its taint", { machineType: "controlplane", taints: ["NoSchedule"] }, false],
+  ])("%s", async (_, state, move) => {
+    Object.assign(fake.node("w-1"), state);
+    const { said } = await run(movePods);
+    expect([drains().length, said.includes("the pods of w-0 stay there: no other node can take them")]).toEqual([
+      Number(move),
+      !move,
+    ]);
+  });
+});

@@ -1,0 +1,138 @@
+import { Cluster } from "../../../runtime/cluster/cluster";
+import { drain, uncordon } from "../../../runtime/cluster/drain";
+import { FakeCluster, type FakeObject } from "../../support/fake-cluster";
+import { refusal } from "../../support/operator";
+
+const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+const SERVED = { "loadbalancer.openstack.org/load-balancer-id": "5f0c3b1e" };
+
+const service = (name: string, annotations: Record<string, string> = SERVED, type = "LoadBalancer"): FakeObject => ({
+  kind: "Service",
+  metadata: { name, namespace: "shop", annotations },
+  spec: { type },
+  status: { loadBalancer: { ingress: [{ ip: "198.51.100.7" }] } },
+});
+const update = (name: string, resourceVersion: string): FakeObject => ({
+  kind: "Event",
+  metadata: { name: `${name}.18a3`, namespace: "shop", resourceVersion },
+  involvedObject: { kind: "Service", name, namespace: "shop" },
+  reason: "UpdatedLoadBalancer",
+});
+
+const pod = (name: string, ready: string, owner = "DaemonSet", hostNetwork = true) => ({
+  kind: "Pod",
+  metadata: { name, namespace: "kube-system", ownerReferences: [{ kind: owner }] },
+  spec: { hostNetwork },
+  status: { conditions: [{ type: "Ready", status: ready }] },
+});
+
+let fake: FakeCluster;
+beforeEach(() => {
+  fake = new FakeCluster();
+  for (const name of ["cp-0", "cp-1", "cp-2"]) fake.node(name).labels[EXCLUDED] = "";
+});
+afterEach(() => {
+  fake.operator.leave();
+});
+
+const run = (what: typeof drain | typeof uncordon, name = "w-0") =>
+  fake.operator.run(async () => {
+    const cluster = await Cluster.open(fake.input);
+    const node = cluster.nodes.find((one) => one.name === name);
+    if (node !== undefined) await what(cluster, node, 60);
+  });
+const verbs = () => fake.changes.map((change) => change.split(" ")[0]);
+
+test("a drained node leaves the load balancers, and the apply waits for the update of each", async () => {
+  // The first one has an event from an earlier node, which the controller repeats.
+  const earlier = update("web", "7");
+  fake.objects.push(service("web"), service("mail"), earlier);
+  fake.operator.before = () => {
+    if (fake.operator.seconds >= 6 && fake.object("event", "mail.18a3") === undefined)
+      fake.objects.push(update("mail", "8"));
+    if (fake.operator.seconds >= 12) earlier.metadata.resourceVersion = "9";
+  };
+  const { said, failure } = await run(drain);
+  expect([failure, fake.operator.seconds, verbs()]).toEqual([undefined, 12, ["cordon", "drain", "label"]]);
+  expect(said).toContain("10s of at most 60s (the cloud controller has reported no update of shop/web)");
+  expect(fake.node("w-0").labels).toEqual({ [EXCLUDED]: "talos-openstack" });
+  await run(uncordon);
+  expect(fake.node("w-0").labels).toEqual({});
+});
+
+test("a controller that reports nothing delays the apply by a minute, and only once", async () => {
+  fake.objects.push(service("web"));
+  const { said, failure } = await run(drain);
+  expect([failure, fake.operator.seconds]).toEqual([undefined, 60]);
+  expect(said).toContain("load balancers of Services may still send connections to w-0: the cloud controller has");
+  await run(drain);
+  expect(fake.operator.seconds).toBe(60);
+});
+
+test("a node returns when kube-proxy and the pod network run on it, whatever its other pods do", async () => {
+  fake.node("w-0").labels[EXCLUDED] = "talos-openstack";
+  const proxy = pod("kube-proxy-x", "False");
+  fake.objects.push(
+    pod("flannel-x", "True"),
+    proxy,
+    pod("logs-x", "False", "DaemonSet", false),
+    pod("once", "False", "Job"),
+  );
+  fake.operator.before = () => {
+    if (fake.operator.seconds >= 8) Object.assign(proxy, pod("kube-proxy-x", "True"));
+  };
+  await run(uncordon);
+  expect([fake.operator.seconds, fake.node("w-0").labels]).toEqual([8, {}]);
+});
+
+test("a pod that never gets Ready keeps its node out for a minute only", async () => {
+  fake.node("w-0").labels[EXCLUDED] = "talos-openstack";
+  fake.objects.push(pod("exporter-x", "False"));
+  const { said } = await run(uncordon);
+  expect([fake.operator.seconds, fake.node("w-0").labels]).toEqual([60, {}]);
+  expect(said).toContain("w-0 returns to the load balancers of Services, although kube-system/exporter-x is not Ready");
+});
+
+test("a node that an administrator has cordoned returns to the load balancers, too", async () => {
+  fake.objects.push(service("web"));
+  fake.node("w-0").unschedulable = true;
+  await run(drain);
+  await run(uncordon);
+  expect([verbs(), fake.node("w-0").labels]).toEqual([["drain", "label", "label"], {}]);
+});
+
+test.each(["", "true", "false"])('the label "%s" of somebody else stays as it is', async (value) => {
+  fake.objects.push(service("web"));
+  fake.node("w-0").labels[EXCLUDED] = value;
+  await run(drain);
+  await run(uncordon);
+  expect([verbs(), fake.operator.seconds]).toEqual([["cordon", "drain", "uncordon"], 0]);
+});
+
+test("a node stays in them while a budget keeps its pods", async () => {
+  fake.objects.push(service("web"));
+  fake.answers.push([" drain ", refusal("error: context deadline exceeded")]);
+  expect((await run(drain)).failure).toContain("its pods have not moved");
+  expect(verbs()).not.toContain("label");
+});
+
+test("the last node that takes connections stays in them", async () => {
+  fake.objects.push(service("web"));
+  fake.node("w-1").ready = ["False"];
+  fake.node("w-2").labels[EXCLUDED] = "talos-openstack";
+  expect((await run(drain)).said).toContain("may still send connections to w-0: no other node takes them");
+  expect(verbs()).not.toContain("label");
+});
+
+test("Services of other programs, former ones of the controller, and those without an address are not waited for", async () => {
+  fake.objects.push(service("by-cilium", {}), service("former", SERVED, "ClusterIP"));
+  fake.objects.push({ ...service("failed"), status: { loadBalancer: {} } });
+  await run(drain);
+  expect([verbs(), fake.operator.seconds]).toEqual([["cordon", "drain"], 0]);
+});
+
+test("Services that cannot be listed are not taken for none", async () => {
+  fake.answers.push([" get services ", refusal("connection refused")]);
+  const { said, failure } = await run(drain);
+  expect([failure, said]).toEqual([undefined, expect.stringContaining("connections to w-0: connection refused")]);
+});

@@ -1,0 +1,175 @@
+import dns from "node:dns";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { type AddressInfo, connect, type Socket } from "node:net";
+import { fetchText, persistently, send } from "../../runtime/http";
+import { PKI } from "../support/logins/cloud";
+import { LoopbackServer } from "../support/loopback";
+import { Operator } from "../support/operator";
+
+/** A server whose answers are by path; it says what it was asked. */
+class Site extends LoopbackServer {
+  public readonly asked: string[] = [];
+  public answers: Record<string, (response: ServerResponse) => void> = {};
+
+  protected override answer({ url = "" }: IncomingMessage, _body: string, response: ServerResponse): void {
+    this.asked.push(url);
+    const answer = this.answers[url];
+    if (answer === undefined) response.end(`content of ${url}`);
+    else answer(response);
+  }
+}
+
+/** An HTTP proxy for which every host is this machine. */
+function proxyTo(asked: string[]): Server {
+  const portOf = (url: string) => Number(/:(\d+)/.exec(url.replace(/^http:/, ""))?.[1]);
+  const server = createServer((request, response) => {
+    asked.push(`${request.method} ${request.url}`);
+    response.end("by the proxy");
+  });
+  return server.on("connect", (request: IncomingMessage, client: Socket) => {
+    asked.push(`CONNECT ${request.url}`);
+    const target = connect(portOf(request.url ?? ""), "127.0.0.1", () => {
+      client.write("HTTP/1.1 200 OK\r\n\r\n");
+      target.pipe(client).pipe(target);
+    });
+    for (const socket of [client, target]) socket.on("error", () => undefined);
+  });
+}
+
+let operator: Operator;
+let site: Site;
+beforeEach(async () => {
+  operator = new Operator();
+  site = await new Site().start();
+  // No name leads away from this machine.
+  jest.spyOn(dns, "lookup").mockImplementation((...args: readonly unknown[]) => {
+    const [options, done] = args.slice(-2) as [dns.LookupOptions, (error: null, ...answer: unknown[]) => void];
+    if (options.all === true) done(null, [{ address: "127.0.0.1", family: 4 }]);
+    else done(null, "127.0.0.1", 4);
+  });
+});
+afterEach(() => {
+  site.close();
+  operator.leave();
+});
+
+describe("a proxy of the environment", () => {
+  const asked: string[] = [];
+  let proxy: Server;
+  beforeEach(async () => {
+    asked.length = 0;
+    proxy = proxyTo(asked);
+    await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
+    const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    operator.export({ HTTP_PROXY: url, HTTPS_PROXY: url, http_proxy: "", https_proxy: "", NO_PROXY: "", no_proxy: "" });
+  });
+  afterEach(() => {
+    proxy.closeAllConnections();
+    proxy.close();
+  });
+  /** The same server by a name. */
+  const named = (url: string, name = "site.example.org") => url.replace("127.0.0.1", name);
+
+  test("is asked for an address with http", async () => {
+    expect((await send("GET", `${named(site.url)}/a`)).text).toBe("by the proxy");
+    expect(asked).toEqual([`GET ${named(site.url)}/a`]);
+  });
+
+  test("is passed through with https, and sees the host only", async () => {
+    const secure = await new (class extends Site {
+      public constructor() {
+        super({ cert: PKI.certificate.text, key: PKI.key.text });
+      }
+    })().start();
+    const { text } = await send("GET", `${named(secure.url)}/a`, {}, undefined, { verify: false });
+    expect([text, asked]).toEqual(["content of /a", [`CONNECT ${named(secure.url).replace("https://", "")}`]]);
+    secure.close();
+  });
+
+  test.each(["site.example.org", ".example.org", "elsewhere.example.net,site.example.org"])(
+    "is left out for a host that NO_PROXY has: %s",
+    async (excepted) => {
+      operator.export({ NO_PROXY: excepted });
+      expect((await send("GET", `${named(site.url)}/a`)).text).toBe("content of /a");
+      expect(asked).toEqual([]);
+    },
+  );
+
+  test.each(["127.0.0.1", "localhost"])("is never asked for this machine: %s", async (name) => {
+    expect((await send("GET", `${named(site.url, name)}/a`)).text).toBe("content of /a");
+    expect(asked).toEqual([]);
+  });
+});
+
+describe("a text that is fetched", () => {
+  const leadTo = (location: string) => (response: ServerResponse) => response.writeHead(302, { location }).end();
+
+  test("may lie where its address leads to", async () => {
+    site.answers = { "/a": leadTo("b/c"), "/b/c": leadTo(`${site.url}/d`) };
+    expect(await fetchText(`${site.url}/a`, 100)).toBe("content of /d");
+  });
+
+  test("is not looked for without end", async () => {
+    site.answers = { "/a": leadTo("/a") };
+    await expect(fetchText(`${site.url}/a`, 100)).rejects.toThrow("HTTP 302");
+    expect(site.asked).toHaveLength(6);
+  });
+
+  test("may have so many bytes, and no more", async () => {
+    site.answers = { "/a": (response) => response.end("äöü") };
+    expect(await fetchText(`${site.url}/a`, 6)).toBe("äöü");
+    await expect(fetchText(`${site.url}/a`, 5)).rejects.toThrow("it has more than 5 bytes");
+  });
+
+  test("is none of a page that is not there", async () => {
+    site.answers = { "/a": (response) => response.writeHead(404).end("no") };
+    await expect(fetchText(`${site.url}/a`, 100)).rejects.toThrow("HTTP 404");
+    expect(site.asked).toHaveLength(1);
+  });
+});
+
+describe("a server that fails", () => {
+  const fail = (response: ServerResponse) => response.writeHead(503).end("busy");
+
+  test.each([
+    ["with a status", fail],
+    ["without an answer", (response: ServerResponse) => response.destroy()],
+  ])("for a moment, %s, is asked again, a little later each time", async (_name, failure) => {
+    site.answers = {
+      "/a": (response) => (site.asked.length < 4 ? failure(response) : response.end("at last")),
+    };
+    expect(await persistently(() => send("GET", `${site.url}/a`))).toMatchObject({ status: 200, text: "at last" });
+    expect(operator.seconds).toBe(1 + 2 + 3);
+  });
+
+  test("for longer has the last word", async () => {
+    site.answers = { "/a": fail };
+    expect(await persistently(() => send("GET", `${site.url}/a`))).toMatchObject({ status: 503, text: "busy" });
+    expect(site.asked).toHaveLength(4);
+  });
+});
+
+test("an error names the address, but neither the query nor the body", async () => {
+  site.answers = { "/a?token=secret": (response) => response.destroy() };
+  await expect(send("POST", `${site.url}/a?token=secret`, { authorization: "secret" }, "secret")).rejects.toThrow(
+    new Error(`POST ${site.url}/a: socket hang up`),
+  );
+});
+
+test("an answer that takes too long is none", async () => {
+  site.answers = { "/a": (response) => response.write("begin") };
+  await expect(send("GET", `${site.url}/a`, {}, undefined, {}, 0.2)).rejects.toThrow("no answer in 0.2 seconds");
+});
+
+test("an answer without end is given up, and not asked for again", async () => {
+  const part = Buffer.alloc(2 ** 20);
+  const goOn = (response: ServerResponse) => {
+    if (response.destroyed) return;
+    response.write(part, () => {
+      goOn(response);
+    });
+  };
+  site.answers = { "/a": goOn };
+  await expect(persistently(() => send("GET", `${site.url}/a`))).rejects.toThrow("the answer has more than 64 MiB");
+  expect(site.asked).toHaveLength(1);
+});

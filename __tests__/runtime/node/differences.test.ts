@@ -1,0 +1,42 @@
+import { differences } from "../../../runtime/node/differences";
+
+const MAIN = `version: v1alpha1
+machine:
+  token: secret-a
+  sysctls: { net.core.somaxconn: "1024" }
+  install: { image: ghcr.io/siderolabs/installer:v1.13.9 }
+cluster:
+  inlineManifests:
+    - { name: pinned-0123456789ab, contents: "kind: Namespace" }
+`;
+const HOSTNAME = "apiVersion: v1alpha1\nkind: HostnameConfig\nhostname: demo-general-0\n";
+const HOST = "apiVersion: v1alpha1\nkind: StaticHostConfig\nname: 10.0.0.5\nhostnames: [demo]\n";
+const running = [MAIN, HOSTNAME, HOST].join("---\n");
+
+test("a config that says the same in another order has no differences", () => {
+  expect(differences(running, [HOST, MAIN, HOSTNAME].join("---\n"))).toEqual([]);
+});
+
+test("a difference is the path of its key, and never a value", () => {
+  const wanted = running.replace("secret-a", "secret-b").replace('"1024"', '"2048"');
+  expect(differences(running, wanted)).toEqual(['machine.sysctls."net.core.somaxconn"', "machine.token"]);
+});
+
+test("a key of another document has its kind in front, and a document that is missing is named", () => {
+  const wanted = [MAIN, HOSTNAME.replace("general-0", "general-1")].join("---\n");
+  expect(differences(running, wanted)).toEqual(["HostnameConfig: hostname", "StaticHostConfig 10.0.0.5"]);
+});
+
+test("what is to be left alone is no difference", () => {
+  expect(differences(running, [MAIN, HOSTNAME].join("---\n"), ["StaticHostConfig 10.0.0.5"])).toEqual([]);
+});
+
+// Each talosctl writes its own version there, and a running node never reads it.
+test("the installer's image is no difference", () => {
+  expect(differences(running, running.replace("installer:v1.13.9", "installer:v1.14.0"))).toEqual([]);
+});
+
+test("a pinned manifest is compared by its name, which holds its checksum", () => {
+  expect(differences(running, running.replace("kind: Namespace", "pinned"))).toEqual([]);
+  expect(differences(running, running.replace("pinned-0123", "pinned-4567"))).toEqual(["cluster.inlineManifests"]);
+});

@@ -1,0 +1,145 @@
+import { parseAllDocuments, stringify } from "yaml";
+import { ownPatches, withOwnDisks } from "../../../runtime/node/own-patches";
+import type { NodeFacts } from "../../../runtime/node/spec";
+
+const FACTS: NodeFacts = {
+  ...{ machineType: "worker", endpoint: "demo.example.org", endpointAddresses: "", blocksMetadata: false },
+  ...{ ownAddress: "", interfaces: "", encryptsDisks: false, etcdVolume: "", volumes: "", images: "" },
+};
+const patches = (changes: Partial<NodeFacts>) => ownPatches({ ...FACTS, ...changes }, "v1.36.3");
+
+const kubeletAt = (address: string) => ({ machine: { kubelet: { nodeIP: { validSubnets: [`${address}/32`] } } } });
+const etcdAt = (address: string) => ({ cluster: { etcd: { advertisedSubnets: [`${address}/32`] } } });
+
+test("a node of which nothing is special has none", () => {
+  expect(patches({})).toEqual([]);
+});
+
+test("a node finds the API's name by itself, at every load balancer that has an address of its own", () => {
+  expect(patches({ endpointAddresses: "10.0.0.10 10.0.0.11" })).toEqual(
+    ["10.0.0.10", "10.0.0.11"].map((name) => ({
+      ...{ apiVersion: "v1alpha1", kind: "StaticHostConfig" },
+      ...{ name, hostnames: ["demo.example.org"] },
+    })),
+  );
+});
+
+test("a node and its pods are kept from the metadata service", () => {
+  expect(patches({ blocksMetadata: true })).toEqual([
+    { apiVersion: "v1alpha1", kind: "BlackholeRouteConfig", name: "169.254.169.254/32", metric: 1 },
+  ]);
+});
+
+test("a data volume is found by the serial number that Nova gives its disk, on every bus", () => {
+  const volumes = "data xfs 6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11\ncache ext4 0e9c1f52-aaaa-4bbb-8ccc-123456789abc";
+  const [data, cache] = patches({ volumes });
+  expect(data).toEqual({
+    apiVersion: "v1alpha1",
+    kind: "UserVolumeConfig",
+    name: "data",
+    filesystem: { type: "xfs" },
+    provisioning: {
+      diskSelector: {
+        match:
+          "disk.serial.contains('6f0f4b3e-5d0c-4a51-9') || disk.symlinks.exists(link, link.contains('6f0f4b3e-5d0c-4a51-9') || link.contains('6f0f4b3e5d0c4a519d0e2b8b6b9a7c11'))",
+      },
+      minSize: "100MiB",
+      grow: true,
+    },
+  });
+  expect(cache).toMatchObject({ name: "cache", filesystem: { type: "ext4" } });
+});
+
+test("a node is told its own address, and nobody takes that of kube-vip for it", () => {
+  const ownAddress = "kubelet 10.0.0.10\netcd 10.0.0.10";
+  expect(patches({ ownAddress, interfaces: "address 10.0.0.10" })).toEqual([
+    kubeletAt("10.0.0.10"),
+    etcdAt("10.0.0.10"),
+  ]);
+});
+
+describe("a node whose interfaces are not as Talos would have them", () => {
+  const interfaces = "address 10.0.0.5\nfurther fa:16:3e:00:00:01";
+  const further = {
+    deviceSelector: { hardwareAddr: "fa:16:3e:00:00:01" },
+    ...{ dhcp: true, dhcpOptions: { routeMetric: 2048 } },
+  };
+  const interfacePatch = (settings: object) => ({ machine: { network: { interfaces: [settings] } } });
+
+  test("is known to Kubernetes by its address in the cluster's network, and leaves by that", () => {
+    expect(patches({ interfaces })).toEqual([kubeletAt("10.0.0.5"), interfacePatch(further)]);
+  });
+
+  test("and to etcd too, if it is a control plane", () => {
+    expect(patches({ interfaces, machineType: "controlplane" })).toEqual([
+      ...[kubeletAt("10.0.0.5"), etcdAt("10.0.0.5")],
+      interfacePatch(further),
+    ]);
+  });
+
+  test("or shares an address with other control planes, which Talos moves", () => {
+    const shared = { deviceSelector: { hardwareAddr: "fa:16:3e:00:00:02" }, vip: { ip: "10.0.0.9" } };
+    expect(patches({ interfaces: "shared fa:16:3e:00:00:02 10.0.0.9" })).toEqual([interfacePatch(shared)]);
+  });
+});
+
+test("root disks are encrypted with a key of the server's own", () => {
+  const disk = { provider: "luks2", keys: [{ slot: 0, nodeID: {} }] };
+  expect(patches({ encryptsDisks: true })).toEqual([
+    { machine: { systemDiskEncryption: { state: disk, ephemeral: disk } } },
+  ]);
+});
+
+test("the volume of etcd is known by its size, of which encryption takes a little", () => {
+  expect(patches({ etcdVolume: "20" })).toEqual([
+    {
+      apiVersion: "v1alpha1",
+      kind: "VolumeConfig",
+      name: "ETCD",
+      provisioning: {
+        diskSelector: { match: "!system_disk && disk.size <= 20u * GiB && disk.size >= 20u * GiB - 64u * MiB" },
+        minSize: "100MiB",
+        grow: true,
+      },
+    },
+  ]);
+});
+
+test("images of Kubernetes have the version that is rendered, whatever registry they come from", () => {
+  const images = "kubelet registry.example.org:5000/kubelet\napiServer registry.example.org/kube-apiserver";
+  expect(patches({ images })).toEqual([
+    { machine: { kubelet: { image: "registry.example.org:5000/kubelet:v1.36.3" } } },
+    { cluster: { apiServer: { image: "registry.example.org/kube-apiserver:v1.36.3" } } },
+  ]);
+});
+
+describe("a data volume that a patch has changed", () => {
+  const facts = { ...FACTS, volumes: "data xfs 0123" };
+  const rendered = (more: object) =>
+    `version: v1alpha1\n---\n${stringify({ kind: "UserVolumeConfig", name: "data", ...more })}`;
+
+  test("gets back the disk and the size, which Talos' merge has dropped", () => {
+    const config = withOwnDisks(rendered({ provisioning: { maxSize: "1GiB" } }), facts);
+    expect(parseAllDocuments(config).map((document) => document.toJS() as unknown)).toMatchObject([
+      { version: "v1alpha1" },
+      {
+        provisioning: {
+          diskSelector: { match: expect.stringContaining("0123") as unknown },
+          minSize: "100MiB",
+          maxSize: "1GiB",
+        },
+      },
+    ]);
+  });
+
+  test("does not come back if the patch has deleted it", () => {
+    expect(withOwnDisks("version: v1alpha1\n", facts)).toBe("version: v1alpha1\n");
+  });
+
+  test.each([{ provisioning: { diskSelector: { match: "true" } } }, { name: "other" }, { kind: "RawVolumeConfig" }])(
+    "is unchanged with %j",
+    (more) => {
+      expect(withOwnDisks(rendered(more), facts)).toBe(rendered(more));
+    },
+  );
+});

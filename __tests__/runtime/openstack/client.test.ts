@@ -1,0 +1,139 @@
+import { OpenStack } from "../../../runtime/openstack/client";
+import { type CloudChoice, credentials } from "../../../runtime/openstack/clouds";
+import { CloudStub } from "../../support/cloud-stub";
+
+let stub: CloudStub;
+beforeEach(async () => {
+  stub = await new CloudStub().start();
+});
+afterEach(() => {
+  stub.close();
+});
+
+const login = (choice: CloudChoice = {}, seconds?: number) =>
+  OpenStack.login(credentials(choice, stub.environment), seconds);
+
+test("knows whose login it is, and how far the clocks are apart", async () => {
+  stub.clock = -120;
+  const { project, user, clockAhead } = await login();
+  expect([project.name, user.name]).toEqual(["prod", "ops"]);
+  expect(Math.abs(clockAhead - 120)).toBeLessThan(5);
+});
+
+describe("a list", () => {
+  test.each([
+    ["things_links", [{ rel: "next", href: "http://elsewhere/v2.1/things?marker=a" }]],
+    // Cinder's link is called after one thing.
+    ["thing_links", [{ rel: "next", href: "http://elsewhere/v2.1/things?marker=a" }]],
+    ["links", { next: "http://elsewhere/v2/things?marker=a" }],
+    ["next", "/v2/things?marker=a"],
+  ])("goes on where %s says so, with what was asked for", async (key, links) => {
+    stub.answers.set("/compute/things", (url: string) =>
+      url.includes("marker=a") ? { things: ["b"] } : { things: ["a"], [key]: links },
+    );
+    const cloud = await login();
+    expect(await cloud.list("compute", "/things?limit=1&project_id=p1", "things")).toEqual(["a", "b"]);
+    expect(stub.requests.at(-1)).toBe("GET /compute/things?marker=a&limit=1&project_id=p1");
+  });
+});
+
+describe("what an answer means", () => {
+  test("404 for a single object means that it does not exist; for a list, the result is unknown", async () => {
+    const cloud = await login();
+    expect(await cloud.find("compute", "/nothing")).toBeUndefined();
+    await expect(cloud.list("compute", "/nothing", "things")).rejects.toThrow(
+      /^GET compute\/nothing: 404 nothing is here$/,
+    );
+  });
+
+  test("a refusal is said in one line, and says nothing about what is there", async () => {
+    stub.answers.set("/compute/limits", 403);
+    const cloud = await login();
+    await expect(cloud.find("compute", "/limits")).rejects.toThrow(
+      /^GET compute\/limits: 403 as the test wants it \(the cloud does not allow this with these credentials\)$/,
+    );
+  });
+
+  test("429 is repeated after the time that the cloud sets, within the time limit", async () => {
+    const answers = [429, 429, { limits: {} }];
+    stub.headers = { "retry-after": "0" };
+    stub.answers.set("/compute/limits", () => answers.shift());
+    expect(await (await login()).get("compute", "/limits")).toEqual({ limits: {} });
+    stub.headers = { "retry-after": "30" };
+    stub.answers.set("/compute/limits", 429);
+    await expect((await login({}, 5)).get("compute", "/limits")).rejects.toThrow(/429 .*the cloud limits requests/);
+  });
+});
+
+test("a region without the service", async () => {
+  const elsewhere = await login({ region: "south" });
+  expect(elsewhere.has("compute")).toBe(false);
+  await expect(elsewhere.get("compute", "/limits")).rejects.toThrow(
+    "the cloud has no compute service in its catalogue of region south",
+  );
+});
+
+test("an address of the cluster file counts for more than the catalogue's, and has its version", async () => {
+  stub.answers.set("/proxy/v2.0/networks", { networks: ["a"] });
+  stub.answers.set("/nova/v2.1/flavors", { flavors: ["b"] });
+  const endpoints = { network: `${stub.url}/proxy/v2.0/`, compute: `${stub.url}/nova/v2.1/` };
+  const cloud = await login({ endpoints });
+  expect(await cloud.list("network", "/v2.0/networks", "networks")).toEqual(["a"]);
+  expect(await cloud.list("compute", "/flavors", "flavors")).toEqual(["b"]);
+});
+
+test("no answer: the message has the address, but nothing that was sent", async () => {
+  const variables = { ...stub.environment, OS_AUTH_URL: "http://127.0.0.1:1/v3" };
+  await expect(OpenStack.login(credentials({}, variables))).rejects.toThrow(
+    /^POST http:\/\/127\.0\.0\.1:1\/v3\/auth\/tokens: connect ECONNREFUSED 127\.0\.0\.1:1: check OS_CLOUD/,
+  );
+});
+
+describe("an answer that is not the one that was asked for", () => {
+  test.each([
+    [300, /300 Multiple Choices, a list of the service's versions; .*openstack\.provider\.endpoints/],
+    [301, /301 a redirect to \/elsewhere; .*openstack\.provider\.endpoints/],
+  ])("%i is named, and is neither an empty list nor a deletion", async (status, said) => {
+    stub.headers = { location: "/elsewhere?token=a" };
+    stub.answers.set("/compute/things", status);
+    const cloud = await login();
+    await expect(cloud.list("compute", "/things", "things")).rejects.toThrow(said);
+    await expect(cloud.find("compute", "/things")).rejects.toThrow(said);
+    await expect(cloud.request("DELETE", "compute", "/things")).rejects.toThrow(said);
+  });
+
+  test("308 is followed on the same host, but not in a circle, and a token goes to no other host", async () => {
+    stub.answers.set("/compute/things", 308).set("/moved", { things: ["a"] });
+    const cloud = await login();
+    stub.headers = { location: "/moved" };
+    expect(await cloud.list("compute", "/things", "things")).toEqual(["a"]);
+    for (const location of ["/compute/things", `${stub.url.replace("127.0.0.1", "localhost")}/moved`]) {
+      stub.headers = { location };
+      await expect(cloud.list("compute", "/things", "things")).rejects.toThrow(`308 a redirect to ${location}`);
+    }
+  });
+
+  test("a redirected login names Keystone's address as the remedy", async () => {
+    stub.headers = { location: "/keystone/v3/auth/tokens" };
+    stub.answers.set("/identity/v3/auth/tokens", 301);
+    await expect(login()).rejects.toThrow("301 a redirect to /keystone/v3/auth/tokens: set auth_url");
+  });
+
+  test("a list of versions with status 200 is not an empty list", async () => {
+    stub.answers.set("/compute/things", { versions: [] });
+    await expect((await login()).list("compute", "/things", "things")).rejects.toThrow("has no list things");
+  });
+
+  test("a web page is named, and not quoted", async () => {
+    const cloud = await login();
+    jest.spyOn(stub, "respond").mockReturnValue({ status: 200, headers: {}, text: "<html>Sign in</html>" });
+    await expect(cloud.get("compute", "/limits")).rejects.toThrow(/^GET compute\/limits: the answer is a web page/);
+    await expect(login()).rejects.toThrow("the answer is a web page");
+  });
+
+  test("a refusal that quotes the password is not passed on", async () => {
+    const text = JSON.stringify({ error: { message: "Invalid input: {'password': 'a secret'}" } });
+    jest.spyOn(stub, "respond").mockReturnValue({ status: 400, headers: {}, text });
+    await expect(login()).rejects.toThrow(/tokens: 400 \(the reason quotes the secret\): check/);
+  });
+});

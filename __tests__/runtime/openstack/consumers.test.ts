@@ -1,0 +1,159 @@
+import { OpenStack } from "../../../runtime/openstack/client";
+import { credentials } from "../../../runtime/openstack/clouds";
+import { leastCredential, stillWorks } from "../../../runtime/openstack/consumers";
+import { CloudStub } from "../../support/cloud-stub";
+import { Operator } from "../../support/operator";
+
+const PATH = "/identity/v3/users/u1/application_credentials";
+
+let stub: CloudStub;
+let operator: Operator;
+beforeEach(async () => {
+  stub = await new CloudStub().start();
+  operator = new Operator();
+  stub.answers.set(PATH, { application_credential: { id: "a", name: "n", secret: "s" } });
+  stub.answers.set(`${PATH}/a`, {});
+});
+afterEach(() => {
+  operator.leave();
+  stub.close();
+});
+
+const login = () => OpenStack.login(credentials({}, stub.environment));
+
+interface Asked {
+  readonly application_credential?: {
+    readonly roles: readonly { readonly id: string }[];
+    readonly access_rules?: readonly object[];
+  };
+}
+
+/** Rights that were asked for, one after the other. */
+const asked = () =>
+  stub.bodies.flatMap((body) => {
+    const { application_credential: one } = JSON.parse(body || "{}") as Asked;
+    return one?.roles === undefined ? [] : [{ roles: one.roles.map(({ id }) => id), rules: one.access_rules }];
+  });
+
+test("a credential has no role of administrators, and only the requests of its program", async () => {
+  await leastCredential(await login(), "demo", "cinder-csi");
+  const [first, ...rest] = asked();
+  expect([first?.roles, rest]).toEqual([["r1"], []]);
+  expect(first?.rules).toContainEqual({ service: "volumev3", method: "DELETE", path: "/**" });
+  expect(first?.rules).toContainEqual({
+    service: "compute",
+    method: "POST",
+    path: "/**/servers/*/os-volume_attachments",
+  });
+  expect(first?.rules).not.toContainEqual(expect.objectContaining({ service: "compute", path: "/**" }));
+});
+
+const make = (consumer: "cinder-csi" | "cloud-controller" = "cinder-csi") =>
+  operator.run(async () => {
+    await leastCredential(await login(), "demo", consumer);
+  });
+const rolesCalled = (...names: readonly string[]) => names.map((name) => ({ id: name, name }));
+const deletions = () => stub.requests.filter((request) => request === `DELETE ${PATH}/a`).length;
+
+// keystonemiddleware answers 401 if the service does not know its own type.
+test("where a service refuses access rules, the credential has none, and a warning names the service", async () => {
+  stub.answers.set("/volume/volumes", () => (asked().at(-1)?.rules === undefined ? { volumes: [] } : 401));
+  expect((await make()).said).toMatch(
+    /^warning: n has no access rules, .* deleting servers\. With them, it was refused: GET volumev3\/volumes.*: 401 .*\n$/,
+  );
+  expect([asked().at(-1), deletions()]).toEqual([{ roles: ["r1"], rules: undefined }, 1]);
+});
+
+test("where the usual roles are not enough, it keeps its rules and gets the others but admin, with a warning", async () => {
+  stub.roles = rolesCalled("admin", "member", "storage");
+  stub.answers.set("/volume/volumes", () => (asked().at(-1)?.roles.includes("storage") ? { volumes: [] } : 403));
+  expect((await make()).said).toMatch(/^warning: n has the roles member, storage: GET volumev3\/volumes.*: 403 .*\n$/);
+  expect(asked().at(-1)).toEqual({ roles: ["member", "storage"], rules: expect.any(Array) as unknown });
+});
+
+test("a login without the usual roles hands on its others, with a warning", async () => {
+  stub.roles = rolesCalled("admin", "tenant");
+  expect((await make()).said).toBe("warning: n has the roles tenant: the login has none of the usual ones\n");
+});
+
+test.each(["admin", "Admin", "load-balancer_admin"])(
+  "where only %s would do, no credential is left, and the missing role is named",
+  async (admin) => {
+    stub.roles = rolesCalled(admin, "member", "reader");
+    stub.answers.set("/lb/v2.0/lbaas/loadbalancers", () => (asked().at(-1)?.roles.includes(admin) ? undefined : 403));
+    expect((await make("cloud-controller")).failure).toContain(
+      `and the role ${admin} never goes into a cluster: ask the cloud's operator for the role load-balancer_member in project prod`,
+    );
+    expect(asked().flatMap(({ roles }) => roles)).not.toContain(admin);
+    expect(deletions()).toBe(asked().length);
+  },
+);
+
+test.each([[["admin"]], [["admin", "reader"]]])("a login with only the roles %j makes no credential", async (names) => {
+  stub.roles = rolesCalled(...names);
+  expect((await make()).failure).toMatch(/^this login has only the roles admin.* for the role member in project prod/);
+  expect(asked()).toEqual([]);
+});
+
+test("a credential whose role implies admin is deleted", async () => {
+  stub.answers.set("/identity/v3/auth/tokens", () => void stub.grants.delete("a"));
+  expect((await make()).failure).toContain("one of them implies the role admin");
+  expect(deletions()).toBe(asked().length);
+});
+
+test("a service that fails costs no access rules", async () => {
+  stub.answers.set("/volume/volumes", 503);
+  expect((await make()).failure).toContain(": 503 ");
+  expect([asked().length, deletions()]).toEqual([1, 1]);
+});
+
+test("a credential that Keystone refuses no longer works; without an answer, that is unknown", async () => {
+  const cloud = await login();
+  expect(await stillWorks(cloud, { id: "a", secret: "s" })).toBe(true);
+  stub.answers.set("/identity/v3/auth/tokens", 401);
+  expect(await stillWorks(cloud, { id: "a", secret: "s" })).toBe(false);
+  stub.answers.set("/identity/v3/auth/tokens", 500);
+  await expect(stillWorks(cloud, { id: "a", secret: "s" })).rejects.toThrow(/: 500 /);
+});
+
+test.each(["cinder-csi", "cloud-controller"] as const)(
+  "%s gets reader, which Keystone may not add to member",
+  async (consumer) => {
+    stub.roles = rolesCalled("member", "reader", "other");
+    expect((await make(consumer)).said).toBe("");
+    expect(asked().map(({ roles }) => roles)).toEqual([["member", "reader"]]);
+  },
+);
+
+test("reader is not tried alone, although it would pass every test", async () => {
+  stub.roles = rolesCalled("reader", "tenant");
+  expect((await make()).said).toBe("warning: n has the roles reader, tenant: the login lacks the role member\n");
+});
+
+test("Nova may ask Neutron for the security groups of a server with the credential of Cinder CSI", async () => {
+  await make();
+  expect(asked()[0]?.rules).toContainEqual({ service: "network", method: "GET", path: "/**/security-groups" });
+});
+
+describe("a credential is tested with a node", () => {
+  const isCredential = () => JSON.stringify(stub.logins.at(-1)).includes("application_credential");
+  const withNode = (consumer: "cinder-csi" | "cloud-controller") =>
+    operator.run(async () => {
+      await leastCredential(await login(), "demo", consumer, { id: "port", device_id: "node" });
+    });
+
+  test("whose server Nova refuses to show without reader", async () => {
+    stub.answers.set("/compute/servers/node", () => (isCredential() ? 403 : {}));
+    expect((await withNode("cinder-csi")).failure).toMatch(/GET compute\/servers\/node: 403 .* for the role reader in/);
+  });
+
+  test("whose port Neutron hides from it, and shows to the operator", async () => {
+    let asks = 0;
+    stub.answers.set("/network/v2.0/ports/port", () => (++asks % 2 === 1 ? 404 : {}));
+    expect((await withNode("cloud-controller")).failure).toContain("ports/port: 404, although it exists");
+  });
+
+  test("unless its server is gone", async () => {
+    expect(await withNode("cinder-csi")).toEqual({ said: "", failure: undefined });
+  });
+});

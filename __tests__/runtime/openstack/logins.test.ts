@@ -1,0 +1,51 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { OpenStack } from "../../../runtime/openstack/client";
+import { credentials } from "../../../runtime/openstack/clouds";
+import { LOGIN_CASES } from "../../support/logins/cases";
+import { onStage, readRecording, type Stage } from "../../support/logins/record";
+import { ROOT } from "../../support/root";
+
+const { provider, outcomes } = readRecording();
+
+/** What is asked of each service; the recording asks the same. */
+const QUESTIONS = {
+  compute: "/os-availability-zone",
+  network: "/v2.0/networks",
+  image: "/v2/images",
+  volumev3: "/os-availability-zone",
+  "load-balancer": "/v2.0/lbaas/flavors",
+  dns: "/v2/zones",
+};
+
+const NO_KEYSTONE =
+  "Error creating OpenStack identity client: No suitable endpoint could be found in the service catalog.";
+
+/** Logs in, and asks every service that is there; returns what the provider would miss. */
+async function play({ directory, variables }: Stage, choice: object | undefined): Promise<string | undefined> {
+  const cloud = await OpenStack.login(credentials(choice, variables, directory));
+  const there = Object.entries(QUESTIONS).filter(([service]) => cloud.has(service));
+  await Promise.all(there.map(([service, path]) => cloud.get(service, path)));
+  return cloud.has("identity") ? undefined : NO_KEYSTONE;
+}
+
+test("the recording has every case, and is of the provider that is installed", () => {
+  const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
+    dependencies: Record<string, string>;
+  };
+  expect(provider).toBe(dependencies["@cdktf/provider-openstack"]);
+  expect(Object.keys(outcomes).sort()).toEqual(Object.keys(LOGIN_CASES).sort());
+});
+
+describe("the commands log in as the provider did, and ask the same addresses", () => {
+  test.each(Object.entries(LOGIN_CASES))("%s", async (name, { choice, says, ...one }) => {
+    await onStage(one, async (stage) => {
+      const said = await play(stage, choice).catch((error: unknown) => (error as Error).message);
+      const { error, ...done } = outcomes[name] ?? {};
+      expect(stage.seen()).toEqual(done);
+      if (says === undefined) expect(said).toBe(error);
+      else expect([error, said]).toEqual([expect.any(String), expect.stringMatching(says)]);
+      expect(said ?? "").not.toContain("s3cr3t");
+    });
+  });
+});

@@ -1,0 +1,34 @@
+import child from "node:child_process";
+import { programOf, startOf } from "../../runtime/process";
+
+/** A process of a Mac, which has no /proc; its ps prints dates in the language and time zone of whoever runs it. */
+const STARTED = new Date("2026-03-01T12:00:00Z");
+
+beforeEach(() => {
+  // Each test file has a process object of its own.
+  Object.defineProperty(process, "platform", { value: "darwin", configurable: true });
+  jest.spyOn(child, "spawnSync").mockImplementation((_program, ...rest: readonly unknown[]) => {
+    const [args, { env = process.env }] = rest as [readonly string[], child.SpawnSyncOptions];
+    const isThere = args.at(-1) === "7";
+    const started = STARTED.toLocaleString(env["LC_ALL"] === "C" ? "en" : env["LANG"], { timeZone: env["TZ"] });
+    const stdout = `${args.includes("comm=") ? "/opt/tofu" : started}   \n`;
+    return { stdout: isThere ? stdout : "" } as ReturnType<typeof child.spawnSync>;
+  });
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
+test("on macOS, terminals with another language and time zone see the same process", () => {
+  const seen = (variables: NodeJS.ProcessEnv) => {
+    jest.replaceProperty(process, "env", variables);
+    return startOf(7);
+  };
+  const here = seen({ LANG: "sv-SE", TZ: "Europe/Stockholm" });
+  expect(here).toMatch(/^\w+$/);
+  expect(seen({ LANG: "ja-JP", TZ: "Asia/Tokyo" })).toBe(here);
+});
+
+test("on macOS, the program of a process is known by the name that it was called by", () => {
+  expect([programOf(7), programOf(8), startOf(8)]).toEqual(["/opt/tofu", "", ""]);
+});

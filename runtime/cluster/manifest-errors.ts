@@ -1,0 +1,79 @@
+import { placeOfUrl } from "../common/text";
+import { type Answer, known } from "../result";
+import { withoutValues } from "./api-errors";
+import type { Cluster } from "./cluster";
+import type { ClusterNode } from "./nodes";
+
+/** Why Talos has last failed to fetch, read or create a manifest. */
+export interface ManifestError {
+  /** Talos' reason, without what it quotes of a manifest that may be secret. */
+  readonly reason: string;
+  /** Host and path of the manifest, if its download has failed. Talos does not name a manifest that it cannot read. */
+  readonly place?: string;
+  /** True if the manifest was read, and Kubernetes has refused an object. */
+  readonly isOfObject: boolean;
+  /** False if Talos has begun another try since. */
+  readonly isCurrent: boolean;
+}
+
+/**
+ * Errors of a control plane's manifests, which only its log has. A controller that has failed starts again within 90 seconds.
+ * https://github.com/siderolabs/talos/blob/v1.14.1/internal/app/machined/pkg/controllers/k8s/extra_manifest.go
+ */
+export async function manifestErrors(
+  { talos }: Cluster,
+  { address }: ClusterNode,
+): Promise<Answer<readonly ManifestError[]>> {
+  const log = await talos.call(address, ["logs", "controller-runtime"]);
+  if (!log.known) return log;
+  const runs = log.value.match(/controller (starting|failed) .*/g) ?? [];
+  return known(
+    ["k8s.ExtraManifestController", "k8s.ManifestApplyController"].flatMap((controller) => {
+      const own = runs.filter((line) => line.includes(`"controller": "${controller}"`));
+      const failed = own.filter((line) => line.startsWith("controller failed")).at(-1);
+      const [, error = '""'] = /"error": ("(?:[^"\\]|\\.)*")/.exec(failed ?? "") ?? [];
+      const items = (JSON.parse(error) as string).split("\n\t* ");
+      return items.flatMap((item) => errorIn(item.split("\n")[0] ?? "", failed === own.at(-1)));
+    }),
+  );
+}
+
+/** An object waits for its CRD or its webhook, which may come later; a group without a dot has no CRDs. */
+const COMES_LATER = /^error creating mapping for object [^/]*\.|failed calling webhook/;
+
+function errorIn(text: string, isCurrent: boolean): readonly ManifestError[] {
+  const [, url, why = ""] = /^error downloading "(.*?)": (.*)/.exec(text) ?? [];
+  if (url !== undefined) {
+    const reason = why.replace(/\w+:\/\/[^\s"']+/g, placeOfUrl);
+    return [{ reason, place: placeOfUrl(url), isOfObject: false, isCurrent }];
+  }
+  // Up to the first quotation that is more than a character or the name of a key.
+  const [, unread] = /^error updating manifests: ((?:(?!, key: )[^'"`{[]|'(?:.|Kind|apiVersion)')*)/.exec(text) ?? [];
+  if (unread !== undefined) return [{ reason: unread.replace(/( in|:)? *$/, ""), isOfObject: false, isCurrent }];
+  if (!text.startsWith("error creating ") || COMES_LATER.test(text)) return [];
+  const [object = "", ...rest] = text.split(": ");
+  const reason = withoutValues(object, rest.join(": "), "'talosctl logs controller-runtime'");
+  return [{ reason, isOfObject: true, isCurrent }];
+}
+
+/** Why a control plane lacks a manifest, and what to do. */
+export function whyMissing(name: string, errors: readonly ManifestError[]): string {
+  const download = errors.filter(({ place }) => place === placeOfUrl(name));
+  const found = download.length > 0 ? download : errors.filter((one) => one.place === undefined && !one.isOfObject);
+  const isUrl = URL.canParse(name);
+  const verb = isUrl && (download.length > 0 || found.length === 0) ? "fetch" : "read";
+  const reasons = [...new Set(found.map(({ reason }) => reason))].join("; ");
+  const why = reasons === "" ? "; 'talosctl logs controller-runtime' says why" : `: ${reasons}`;
+  return `control planes cannot ${verb} it${why}. Correct ${isUrl ? "manifests.extra" : "it"}, then apply again`;
+}
+
+/**
+ * Errors that leave no manifest missing: Talos keeps the old objects of a manifest that it can no longer read, and lists those that it
+ * cannot create.
+ */
+export const hiddenErrors = (errors: readonly ManifestError[], missing: readonly string[]): readonly ManifestError[] =>
+  errors.filter(({ place, isOfObject }) => isOfObject || (place === undefined && missing.length === 0));
+
+/** Describes the errors of `hiddenErrors`. */
+export const notInstalled = (reason: string): string =>
+  `control planes cannot install a manifest: ${reason}. Correct it, then apply again`;

@@ -1,0 +1,124 @@
+/** Programs of others in a running cluster that do what `cloudProvider` would do, too. */
+import { isOwned, OWNED_SELECTOR } from "../common/labels";
+import { say } from "../log";
+import { Failure } from "../result";
+import { listed } from "../wait";
+import { type AddressPool, isInPools, POOLS } from "./address-pools";
+import type { Cluster } from "./cluster";
+import { customObjects } from "./foreign-objects";
+import { idOf, type KubernetesObject } from "./kubernetes";
+import { SERVED, type Service } from "./service-balancers";
+import { workloadsWith } from "./workloads";
+
+/** Part of the name of the program's image, and the section of the cluster file, by namespace. */
+export const PROGRAMS = {
+  "cloud-controller": ["openstack-cloud-controller-manager", "loadBalancers"],
+  "cinder-csi": ["cinder-csi-plugin", "volumes"],
+} as const;
+
+/**
+ * Refuses a second program of the same kind: both would create what one Service or claim asks for.
+ *
+ * @param own - the objects that the apply would install
+ * @returns true if they are installed already
+ */
+export async function refuseSecond(
+  { kubernetes }: Cluster,
+  program: keyof typeof PROGRAMS,
+  own: readonly KubernetesObject[],
+): Promise<boolean> {
+  const [image, key] = PROGRAMS[program];
+  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, image));
+  const isOwn = (one: KubernetesObject) => own.some((wanted) => idOf(wanted) === idOf(one));
+  const other = all.find((one) => !isOwn(one));
+  if (other === undefined) return all.length > 0;
+  const { name, namespace = "" } = other.metadata;
+  throw new Failure(
+    `the cluster already has a program for this, ${name} in namespace ${namespace}: remove it, which keeps its load balancers and volumes, or remove cloudProvider.${key} from the cluster file; then apply again`,
+  );
+}
+
+/** Refuses to add a snapshot controller beside another one, whose definitions of resources it would overwrite, too. */
+export async function refuseSecondSnapshotter(
+  { kubernetes }: Cluster,
+  own: readonly KubernetesObject[],
+): Promise<void> {
+  const wanted = own.find(
+    ({ metadata }) => metadata.name === "snapshot-controller" && metadata.namespace !== undefined,
+  );
+  if (wanted === undefined) return;
+  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, "snapshot-controller"));
+  const [other] = all;
+  if (other === undefined || all.some((one) => idOf(one) === idOf(wanted))) return;
+  throw new Failure(
+    `the cluster already has a snapshot controller, ${idOf(other)}: set cloudProvider.volumes.snapshotController to false, then apply again`,
+  );
+}
+
+const forced = (): readonly string[] => (process.env["FORCE_SERVICES"] ?? "").split(/\s+/);
+
+const forcing = (names: readonly string[]): string => `FORCE_SERVICES="${[...forced(), ...names].join(" ").trim()}"`;
+
+/**
+ * Refuses to take over Services of another program, whose clients know their addresses. FORCE_SERVICES names those that may change.
+ *
+ * The cloud controller keeps the load balancers that one of its kind has made. Cilium takes every address outside of its pools from
+ * a Service without a class: `stripOrImportIngresses` in https://github.com/cilium/cilium/blob/main/operator/pkg/lbipam/lbipam.go
+ */
+export async function refuseServed(
+  { kubernetes }: Cluster,
+  taker: "cloud-controller" | "cilium",
+  pools: readonly AddressPool[] = [],
+): Promise<void> {
+  const isCilium = taker === "cilium";
+  const all = await listed("the Services of the cluster", () =>
+    kubernetes.list<Service>(["services", "--all-namespaces"]),
+  );
+  const services = all
+    .filter(({ spec }) => spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined)
+    .filter(({ metadata }) => isCilium || metadata.annotations?.[SERVED] === undefined)
+    .map((one) => {
+      const [first] = one.status?.loadBalancer?.ingress ?? [];
+      return { name: idOf(one), address: first?.ip ?? first?.hostname ?? "" };
+    })
+    .filter(({ address }) => !isInPools(pools, address));
+  const served = services.filter(({ name, address }) => address !== "" && !forced().includes(name));
+  if (served.length > 0) {
+    const words = served.map(({ name, address }) => `${name} (${address})`).join(", ");
+    const [who, how] = isCilium ? ["Cilium", ""] : ["the cloud controller", " which for Cilium is 'addresses: 0',"];
+    throw new Failure(
+      `another program has given addresses to Services, which ${who} would replace: ${words}. To keep them, remove cloudProvider.loadBalancers from the cluster file; to let them change, remove that program first,${how} then: ${forcing(served.map(({ name }) => name))} tofu apply`,
+    );
+  }
+  const names = services.map(({ name }) => name).join(", ");
+  if (names !== "") say(`these Services get ${isCilium ? "addresses" : "load balancers"} now: ${names}`);
+}
+
+/** Refuses to start the cloud controller while Cilium gives Services the addresses of an earlier apply. */
+export async function refuseAddressPools(cluster: Cluster): Promise<void> {
+  const pools = await customObjects(cluster, "the address pools of Cilium", POOLS);
+  if (!pools.some(({ metadata }) => isOwned(metadata.labels))) return;
+  throw new Failure(
+    `Cilium still gives Services the addresses of an earlier apply: run 'kubectl delete ${POOLS} --selector=${OWNED_SELECTOR}', then apply again`,
+  );
+}
+
+/** Refuses to give addresses to Services while the cloud controller of an earlier apply does so, too. */
+export async function refuseCloudController({ kubernetes }: Cluster): Promise<void> {
+  const find = () => kubernetes.find(["deployment", "cloud-controller", "--namespace", "cloud-controller"]);
+  if ((await listed("the programs of the cluster", find)) === undefined) return;
+  throw new Failure(
+    "the cloud controller of an earlier apply still runs: set the type of its Services to ClusterIP, wait until their load balancers are deleted, run 'kubectl delete namespace cloud-controller', apply again, and set the type back",
+  );
+}
+
+/** The same for a cloud controller of the operator's own. Only its Secret says whether it makes load balancers, so the operator may. */
+export async function refuseForeignCloudController({ kubernetes }: Cluster): Promise<void> {
+  const [image] = PROGRAMS["cloud-controller"];
+  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, image));
+  const other = all.map(idOf).find((name) => !forced().includes(name));
+  if (other === undefined) return;
+  throw new Failure(
+    `the cloud controller ${other} would give addresses to the same Services as Cilium: remove it, or cloudProvider.loadBalancers from the cluster file, then apply again. If it makes no load balancers: ${forcing([other])} tofu apply`,
+  );
+}

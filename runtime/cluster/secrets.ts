@@ -1,0 +1,111 @@
+import { createPrivateKey, sign, X509Certificate } from "node:crypto";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { ask } from "../exec";
+import { workBeside } from "../files";
+import { Failure, orFail } from "../result";
+import { parseSecretYaml } from "../secret-yaml";
+
+/** The cluster's secrets.yaml. */
+export interface Secrets {
+  /** Name of the cluster. */
+  readonly cluster: string;
+  /** Path of the file. */
+  readonly file: string;
+}
+
+/** Command that creates secrets.yaml by hand, for messages. */
+export const genSecrets = ({ file }: Secrets, option: string): string =>
+  `(umask 077 && talosctl gen secrets ${option} --output-file ${file})`;
+
+/** Instructions to restore a missing secrets.yaml, for messages. */
+export const restoreSecrets = (secrets: Secrets, config = "CONTROL_PLANE.yaml"): string =>
+  `restore it from your backup, or recreate it from a control plane's machine config: ${genSecrets(secrets, `--from-controlplane-config ${config}`)}`;
+
+const talosctl = (...args: readonly string[]) => ask({ program: "talosctl", args, seconds: 30, wholeReason: true });
+
+/** Fails unless the file exists and is complete. */
+export async function needSecrets(secrets: Secrets): Promise<void> {
+  const { cluster, file } = secrets;
+  if (!existsSync(file)) {
+    throw new Failure(
+      `${file} is missing, and this cluster was made with it: ${restoreSecrets(secrets)}; then apply again. It is not created again, since new secrets would mean another cluster`,
+    );
+  }
+  const args = ["--with-secrets", file, "--output-types", "talosconfig", "--output", "-"];
+  const made = await talosctl("gen", "config", cluster, "https://any:6443", ...args);
+  if (made.known) return;
+  // Other parts of the message may quote the file.
+  const missing = made.reason.match(/line \d+|[a-z0-9.]+ is required/g)?.join(",");
+  throw new Failure(
+    `${file} is not a complete secrets.yaml${missing === undefined ? "" : ` (${missing})`}: ${restoreSecrets(secrets)}; then apply again`,
+  );
+}
+
+interface SecretsFile {
+  readonly certs: { readonly os: { readonly crt: string; readonly key: string } };
+}
+
+/** Endpoints and nodes of a talosconfig, for calls that name none. */
+interface Targets {
+  readonly endpoints: readonly string[];
+  readonly nodes: readonly string[];
+}
+
+/** Writes an administrator's talosconfig. `talosctl gen config` can do this too, but only with a lifetime of a year. */
+export async function writeTalosconfig(
+  { cluster, file }: Secrets,
+  hours: number,
+  path: string,
+  targets: Targets = { endpoints: [], nodes: [] },
+): Promise<void> {
+  const { os } = (parseSecretYaml(readFileSync(file, "utf8"), file) as SecretsFile).certs;
+  const work = workBeside(file);
+  const [ca, admin] = [join(work, "ca"), join(work, "admin")];
+  for (const part of ["crt", "key"] as const)
+    writeFileSync(`${ca}.${part}`, os[part], { encoding: "base64", mode: 0o600 });
+  const commands = [
+    ["key", "--force", "--name", admin],
+    ["csr", "--force", "--key", `${admin}.key`, "--ip", "127.0.0.1", "--roles", "os:admin"],
+    ["crt", "--force", "--ca", ca, "--csr", `${admin}.csr`, "--name", admin, "--hours", String(hours)],
+  ];
+  for (const command of commands) {
+    orFail(await talosctl("gen", ...command), (reason) => `talosctl cannot make a certificate from ${file}: ${reason}`);
+  }
+  const pem = backdate(readFileSync(`${admin}.crt`, "utf8"), Buffer.from(os.key, "base64").toString());
+  const [crt, key] = [Buffer.from(pem).toString("base64"), readFileSync(`${admin}.key`, "base64")];
+  const context = { ...targets, ca: os.crt, crt, key };
+  writeFileSync(path, stringify({ context: cluster, contexts: { [cluster]: context } }, { lineWidth: 0 }), {
+    mode: 0o600,
+  });
+  for (const left of [`${ca}.key`, `${admin}.key`, `${admin}.csr`, `${admin}.crt`]) rmSync(left, { force: true });
+}
+
+/** Seconds by which the clock of this machine may be ahead of the nodes'. */
+const CLOCK_SKEW = 3600;
+
+/** Bytes of an Ed25519 signature, and of all that follows the signed part of a certificate with one: RFC 8410. */
+const SIGNATURE = 64;
+const TRAILER = 7 + 3 + SIGNATURE;
+
+/**
+ * Lets a certificate begin earlier, for which talosctl has no option. With an Ed25519 CA, as Talos makes them, the date and the
+ * signature keep their lengths; a certificate of any other CA stays as it is.
+ */
+export function backdate(pem: string, caKey: string): string {
+  const [, key] = /-----BEGIN ED25519 PRIVATE KEY-----([^-]+)/.exec(caKey) ?? [];
+  if (key === undefined) return pem;
+  const certificate = new X509Certificate(pem);
+  const der = Buffer.from(certificate.raw);
+  const utcTime = (time: number) => new Date(time).toISOString().replace(/^\d\d|[-T:]|\.\d+/g, "");
+  const begins = Date.parse(certificate.validFrom);
+  const at = der.indexOf(utcTime(begins));
+  if (at < 0) return pem;
+  der.write(utcTime(begins - CLOCK_SKEW * 1000), at);
+  // The signed part follows the tag and the length of the certificate.
+  const signed = der.subarray(2 + (der.readUInt8(1) & 0x7f), -TRAILER);
+  const signer = createPrivateKey({ key: Buffer.from(key, "base64"), format: "der", type: "pkcs8" });
+  sign(null, signed, signer).copy(der, der.length - SIGNATURE);
+  return new X509Certificate(der).toString();
+}

@@ -1,0 +1,126 @@
+/** Membership of nodes in the load balancers that the cloud controller has created for Services. */
+import { say } from "../log";
+import { type Answer, known, unknown, YES, type Yes } from "../result";
+import { waitFor } from "../wait";
+import type { Cluster } from "./cluster";
+import {
+  idOf,
+  type Kubernetes,
+  type KubernetesNode,
+  type KubernetesObject,
+  type Pod,
+  reportsReady,
+} from "./kubernetes";
+
+/** Fields of a Service that an apply reads. */
+export interface Service extends KubernetesObject {
+  readonly spec: { readonly type?: string; readonly loadBalancerClass?: string };
+  readonly status?: {
+    readonly loadBalancer?: { readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[] };
+  };
+}
+
+interface Event extends KubernetesObject {
+  readonly involvedObject: KubernetesObject["metadata"];
+}
+
+/** Annotation of Services that the cloud controller serves: `ServiceAnnotationLoadBalancerID` of its loadbalancer.go. */
+export const SERVED = "loadbalancer.openstack.org/load-balancer-id";
+
+/**
+ * Label that takes a node out of these load balancers. A cordoned node stays in them, and so does one that is not Ready:
+ * https://github.com/kubernetes/cloud-provider/blob/v0.36.0/controllers/service/controller.go, `stableNodeSetPredicates`.
+ */
+const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+/** Value of the label if an apply has set it. Every value but `false` excludes a node. */
+const BY_APPLY = "talos-openstack";
+
+/** Limit of each wait. The one for the controller may end without an event: Kubernetes drops those of a Service after 25 in a row. */
+const SECONDS = 60;
+
+/** Number of nodes that are looked at first for one that takes connections. */
+const SAMPLE = 5;
+
+/**
+ * Takes a node out of the load balancers before it goes down; otherwise it gets connections until their health monitors notice.
+ * Never fails, since that is all that is lost without it.
+ */
+export async function leaveBalancers(cluster: Cluster, node: string): Promise<void> {
+  const left = await exclude(cluster, node);
+  if (!left.known) say(`load balancers of Services may still send connections to ${node}: ${left.reason}`);
+}
+
+/**
+ * Lets a node into the load balancers again, if an apply has taken it out. A node that has rebooted is Ready before kube-proxy and
+ * the pod network run, since the CNI's config is still on its disk.
+ */
+export async function rejoinBalancers(kubernetes: Kubernetes, { metadata }: KubernetesNode): Promise<Yes> {
+  if (metadata.labels?.[EXCLUDED] !== BY_APPLY) return YES;
+  const runs = await waitFor(SECONDS, `the network of ${metadata.name}`, () => networkRuns(kubernetes, metadata.name));
+  if (!runs.known) say(`${metadata.name} returns to the load balancers of Services, although ${runs.reason}`);
+  return await kubernetes.do(["label", "nodes", metadata.name, `${EXCLUDED}-`]);
+}
+
+/** Check that a node's pods in the host's network are Ready: those of DaemonSets, as kube-proxy and every CNI have them. */
+async function networkRuns(kubernetes: Kubernetes, node: string): Promise<Yes> {
+  const pods = await kubernetes.list<Pod>(["pods", "--all-namespaces", "--field-selector", `spec.nodeName=${node}`]);
+  if (!pods.known) return unknown(`its pods cannot be listed: ${pods.reason}`);
+  const late = pods.value
+    .filter(({ metadata, spec }) => spec.hostNetwork === true && metadata.ownerReferences?.[0]?.kind === "DaemonSet")
+    .find((pod) => !reportsReady(pod));
+  return late === undefined ? YES : unknown(`${idOf(late)} is not Ready`);
+}
+
+async function exclude({ kubernetes, workers, controlPlanes }: Cluster, node: string): Promise<Yes> {
+  const services = await kubernetes.list<Service>(["services", "--all-namespaces"]);
+  if (!services.known) return services;
+  const served = services.value.filter(isServed).map(idOf);
+  if (served.length === 0) return YES;
+
+  const others = [...workers, ...controlPlanes].flatMap(({ name }) => (name === node ? [] : [name]));
+  const nodes = await kubernetes.nodes([node, ...others.slice(0, SAMPLE)]);
+  if (!nodes.known) return nodes;
+  // A label that is there belongs to Talos or to the operator, or an earlier try has set it.
+  if (nodes.value.get(node)?.metadata.labels?.[EXCLUDED] !== undefined) return YES;
+  const isOther = (one: KubernetesNode) => one.metadata.name !== node && takesConnections(one);
+  let hasOther = [...nodes.value.values()].some(isOther);
+  if (!hasOther && others.length > SAMPLE) {
+    const rest = await kubernetes.nodes(others.slice(SAMPLE));
+    if (!rest.known) return rest;
+    hasOther = [...rest.value.values()].some(isOther);
+  }
+  if (!hasOther) {
+    return unknown("no other node takes them");
+  }
+
+  const before = await updates(kubernetes);
+  if (!before.known) return before;
+  const labelled = await kubernetes.do(["label", "nodes", node, `${EXCLUDED}=${BY_APPLY}`]);
+  if (!labelled.known) return labelled;
+  return await waitFor(SECONDS, `${node} to leave the load balancers of Services`, async () => {
+    const now = await updates(kubernetes);
+    if (!now.known) return now;
+    const updated = new Set([...now.value].flatMap(([version, service]) => (before.value.has(version) ? [] : service)));
+    const pending = served.filter((service) => !updated.has(service));
+    return pending.length === 0 ? YES : unknown(`the cloud controller has reported no update of ${pending.join(", ")}`);
+  });
+}
+
+/** A load balancer that has failed to start has an ID, but no address, and is never updated. */
+const isServed = ({ metadata, spec, status }: Service): boolean =>
+  spec.type === "LoadBalancer" &&
+  metadata.annotations?.[SERVED] !== undefined &&
+  status?.loadBalancer?.ingress?.[0] !== undefined;
+
+const takesConnections = (node: KubernetesNode): boolean =>
+  (node.metadata.labels?.[EXCLUDED] ?? "false") === "false" && reportsReady(node);
+
+/** Services whose load balancers have got other nodes, by the version of the event, which changes when the event is repeated. */
+async function updates(kubernetes: Kubernetes): Promise<Answer<ReadonlyMap<string | undefined, string>>> {
+  const args = ["events", "--all-namespaces", "--field-selector", "reason=UpdatedLoadBalancer"];
+  const events = await kubernetes.list<Event>(args);
+  if (!events.known) return events;
+  return known(
+    new Map(events.value.map((one) => [one.metadata.resourceVersion, idOf({ metadata: one.involvedObject })])),
+  );
+}

@@ -1,0 +1,18 @@
+import { createHash } from "node:crypto";
+
+/** Host and path of a URL, for messages and plans: user and query may be credentials. */
+export function placeOfUrl(url: string): string {
+  if (!URL.canParse(url)) return url;
+  const { host, pathname } = new URL(url);
+  return host + pathname;
+}
+
+/** SHA-256 of text in UTF-8, in lower-case hex. */
+export const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
+
+/** Short fingerprint of a text, with 16 hex digits, which shows whether a config must be rendered again. */
+export const fingerprint = (text: string): string => sha256(text).slice(0, 16);
+
+/** The rows of a table. */
+export const rowsOf = (table: string): readonly (readonly string[])[] =>
+  table.split("\n").flatMap((line) => (line.trim() === "" ? [] : [line.trim().split(" ")]));

@@ -1,0 +1,129 @@
+import { spawn } from "node:child_process";
+import { closeSync, openSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { type Answer, Failure, known, unknown } from "./result";
+
+/** A program to run without a shell. */
+export interface Call {
+  readonly program: string;
+  readonly args: readonly string[];
+  /** Time limit. */
+  readonly seconds: number;
+  readonly input?: string;
+  /** Environment variables to add; undefined removes one. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  readonly directory?: string;
+  /** File for its output. The program then continues if this process is interrupted. */
+  readonly log?: string;
+  /** Called with its PID as soon as it runs. */
+  readonly onStart?: (pid: number) => void;
+  /** Called for each line of output. */
+  readonly onLine?: (line: string) => void;
+  /** Uses the complete output as the reason of a failure instead of its last line. */
+  readonly wholeReason?: boolean;
+}
+
+/** Result of a program. */
+export interface Ended {
+  /** `missing` if it is not installed, `late` if it reached its time limit. */
+  readonly status: number | "missing" | "late";
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Milliseconds between SIGTERM and SIGKILL at the time limit. */
+const GRACE = 5_000;
+
+/** Replaced in tests. */
+export const programs = { run };
+
+/** Runs a program until it ends or reaches its time limit. */
+function run(call: Call): Promise<Ended> {
+  const { program, args, seconds, input, environment, directory, log, onStart, onLine } = call;
+  const channel = log === undefined ? "pipe" : openSync(log, "a", 0o600);
+  return new Promise((resolve, reject) => {
+    const child = spawn(program, args, {
+      cwd: directory,
+      detached: log !== undefined,
+      env: { ...process.env, ...environment },
+      stdio: [input === undefined ? "ignore" : "pipe", channel, channel],
+    });
+    if (child.pid !== undefined) onStart?.(child.pid);
+    if (typeof channel === "number") closeSync(channel);
+    const [printed, complained]: [Buffer[], Buffer[]] = [[], []];
+    child.stdout?.on("data", (part: Buffer) => printed.push(part));
+    child.stderr?.on("data", (part: Buffer) => complained.push(part));
+    if (onLine !== undefined) {
+      for (const output of [child.stdout, child.stderr]) {
+        if (output !== null) createInterface({ input: output }).on("line", onLine);
+      }
+    }
+    // A program may exit before it has read its input.
+    child.stdin?.on("error", () => undefined).end(input);
+    let status: Ended["status"] | undefined;
+    const end = () => {
+      timers.forEach(clearTimeout);
+      child.stdout?.destroy();
+      child.stderr?.destroy();
+      const [stdout, stderr] = [Buffer.concat(printed).toString(), Buffer.concat(complained).toString()];
+      resolve({ status: status ?? 1, stdout, stderr });
+    };
+    const stop = () => {
+      status = "late";
+      child.kill();
+      timers.push(
+        setTimeout(() => {
+          child.kill("SIGKILL");
+          // A child process may keep stdout and stderr open.
+          end();
+        }, GRACE),
+      );
+    };
+    const timers = [setTimeout(stop, seconds * 1000)];
+    child.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code !== "ENOENT") {
+        reject(error);
+        return;
+      }
+      status = "missing";
+      end();
+    });
+    child.on("exit", (code) => {
+      status ??= code ?? 1;
+    });
+    child.on("close", end);
+  });
+}
+
+/** Purposes of the required programs, for messages. */
+const PURPOSES: Readonly<Record<string, string>> = {
+  talosctl: "talk to the Talos API",
+  kubectl: "talk to the Kubernetes API",
+  ssh: "configure the load balancer",
+  nsupdate: "update records of a zone",
+  rclone: "fetch snapshots; https://rclone.org/install",
+};
+
+/** Runs a program and returns its output; the last line is the reason of a failure. */
+export async function ask(call: Call): Promise<Answer<string>> {
+  const { program, seconds, wholeReason = false } = call;
+  const { status, stdout, stderr } = await programs.run(call);
+  if (status === 0) return known(stdout);
+  if (status === "missing") {
+    throw new Failure(
+      `${program} is not installed on this machine; it is needed to ${PURPOSES[program] ?? "continue"}`,
+    );
+  }
+  // What a program had done until its time limit is no reason.
+  const said = stderr.trim() !== "" ? stderr : status === "late" ? "" : stdout;
+  const reason = wholeReason ? said.trim().replace(/\s+/g, " ") : lastLine(said);
+  return unknown(reason || (status === "late" ? `${program} gave no answer in ${seconds}s` : `${program} failed`));
+}
+
+/** Last non-empty line, without a list marker. */
+export const lastLine = (text: string): string =>
+  text
+    .trimEnd()
+    .split("\n")
+    .at(-1)
+    ?.replace(/^\s*(\* )?/, "") ?? "";

@@ -1,0 +1,139 @@
+import { parse, stringify } from "yaml";
+import { type Json, valueAt } from "../common/json";
+import { rowsOf } from "../common/text";
+import type { NodeFacts } from "./spec";
+
+/** Documents that are merged before all patches, so that patches can add to them. */
+export const ownPatches = (facts: NodeFacts, kubernetesVersion: string): readonly Json[] => [
+  ...facts.endpointAddresses.split(" ").filter(Boolean).map(hostOf(facts.endpoint)),
+  ...(facts.blocksMetadata ? [NO_METADATA] : []),
+  ...rowsOf(facts.ownAddress).map(([whom = "", address = ""]) => addressFor(whom, address)),
+  ...interfacePatches(facts),
+  ...(facts.encryptsDisks ? [ENCRYPTION] : []),
+  ...(facts.etcdVolume === "" ? [] : [etcdVolume(facts.etcdVolume)]),
+  ...rowsOf(facts.volumes).map(([name = "", filesystem = "", id = ""]) => dataVolume(name, filesystem, id)),
+  ...rowsOf(facts.images).map(([component = "", image = ""]) => imagePatch(component, image, kubernetesVersion)),
+];
+
+/**
+ * With a static host, a node can join without DNS, without access to a floating IP from its own network, and with any
+ * source address that a router gives to outgoing traffic.
+ */
+const hostOf =
+  (endpoint: string) =>
+  (address: string): Json => ({
+    apiVersion: "v1alpha1",
+    kind: "StaticHostConfig",
+    name: address,
+    hostnames: [endpoint],
+  });
+
+/** Name of the document that blocks the metadata service for nodes and pods; Talos itself reads the config drive. */
+export const METADATA_ROUTE = "169.254.169.254/32";
+
+/** The metric takes precedence over 1024, that of a route to the service from DHCP. */
+const NO_METADATA: Json = { apiVersion: "v1alpha1", kind: "BlackholeRouteConfig", name: METADATA_ROUTE, metric: 1 };
+
+/**
+ * Without it, Kubernetes and etcd use the lowest address of a node, which may be in another network or belong to
+ * kube-vip.
+ */
+const addressFor = (whom: string, address: string): Json =>
+  whom === "kubelet"
+    ? { machine: { kubelet: { nodeIP: { validSubnets: [`${address}/32`] } } } }
+    : { cluster: { etcd: { advertisedSubnets: [`${address}/32`] } } };
+
+/**
+ * Talos gives the routes of every network the metric 1024, so a node in several networks could use any of their
+ * routers. The routes of the additional networks get a higher metric, so that those of the cluster's network are used.
+ * A MAC address that no interface has is ignored.
+ */
+const interfacePatches = ({ interfaces, ownAddress, machineType }: NodeFacts): readonly Json[] =>
+  rowsOf(interfaces).flatMap(([what, value = "", address = ""]) => {
+    if (what === "further") return [interfacePatch(value, { dhcp: true, dhcpOptions: { routeMetric: 2048 } })];
+    if (what === "shared") return [interfacePatch(value, { vip: { ip: address } })];
+    // Programs that create a MachineConfig themselves may set the address only here.
+    if (ownAddress !== "") return [];
+    return [addressFor("kubelet", value), ...(machineType === "controlplane" ? [addressFor("etcd", value)] : [])];
+  });
+
+const interfacePatch = (hardwareAddr: string, settings: Readonly<Record<string, Json>>): Json => ({
+  machine: { network: { interfaces: [{ deviceSelector: { hardwareAddr }, ...settings }] } },
+});
+
+const BY_NODE_ID: Json = { provider: "luks2", keys: [{ slot: 0, nodeID: {} }] };
+const ENCRYPTION: Json = { machine: { systemDiskEncryption: { state: BY_NODE_ID, ephemeral: BY_NODE_ID } } };
+
+/**
+ * A rendered config in which the volume for etcd, which has all Secrets, is encrypted like the root disk, unless a patch
+ * encrypts it. This is no patch, since Talos would append that patch's keys, and refuse two in one slot.
+ */
+export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
+  if (!facts.encryptsDisks || facts.etcdVolume === "" || facts.keepsEtcdPlain === true) return config;
+  const encrypt = (text: string) => {
+    const { kind, name, encryption } = (parse(text) ?? {}) as Readonly<Record<string, unknown>>;
+    const isPlain = kind === "VolumeConfig" && name === "ETCD" && encryption === undefined;
+    return isPlain ? `${text.trimEnd()}\n${stringify({ encryption: BY_NODE_ID })}` : text;
+  };
+  return mapDocuments(config, encrypt);
+}
+
+/**
+ * Nova creates this volume with the server, so only its size is known. With an encrypted volume type the guest sees
+ * less, since the LUKS header takes up to 16 MiB. Other volumes differ by at least one GiB.
+ */
+const etcdVolume = (gib: string): Json => ({
+  apiVersion: "v1alpha1",
+  kind: "VolumeConfig",
+  name: "ETCD",
+  provisioning: onDisk(`!system_disk && disk.size <= ${gib}u * GiB && disk.size >= ${gib}u * GiB - 64u * MiB`),
+});
+
+/**
+ * Nova sets the disk's serial number to the volume's ID, of which virtio-blk shows 20 characters. With virtio-scsi
+ * Talos does not read it, but udev does, and creates links with it; with ESXi the ID in them has no dashes.
+ * https://github.com/kubernetes/cloud-provider-openstack/blob/v1.36.0/pkg/util/mount/mount.go
+ */
+function dataVolume(name: string, filesystem: string, id: string): Json {
+  const serial = id.slice(0, 20);
+  return {
+    apiVersion: "v1alpha1",
+    kind: "UserVolumeConfig",
+    name,
+    filesystem: { type: filesystem },
+    provisioning: onDisk(
+      `disk.serial.contains('${serial}') || disk.symlinks.exists(link, link.contains('${serial}') || link.contains('${id.replaceAll("-", "")}'))`,
+    ),
+  };
+}
+
+/**
+ * A rendered config in which each data volume has its disk and size again. Talos' merge replaces both with nothing if a patch
+ * for the volume leaves them out.
+ */
+export function withOwnDisks(config: string, { volumes }: NodeFacts): string {
+  if (volumes === "") return config;
+  return mapDocuments(config, (text) => {
+    const document = (parse(text) ?? {}) as { kind?: string; name?: string; provisioning?: object };
+    const { kind, provisioning = {} } = document;
+    const [name, filesystem = "", id = ""] = rowsOf(volumes).find(([one]) => one === document.name) ?? [];
+    if (name === undefined || kind !== "UserVolumeConfig" || "diskSelector" in provisioning) return text;
+    const own = valueAt(dataVolume(name, filesystem, id), ["provisioning"]) as object;
+    return `---\n${stringify({ ...document, provisioning: { ...own, ...provisioning } })}`;
+  });
+}
+
+const mapDocuments = (config: string, change: (text: string) => string): string =>
+  config
+    .split(/^(?=---$)/m)
+    .map(change)
+    .join("");
+
+/** The volume uses the complete disk, which Talos partitions only if it is empty. */
+const onDisk = (match: string): Json => ({ diskSelector: { match }, minSize: "100MiB", grow: true });
+
+/** Adds the Kubernetes version of the rendered config: a patch with a fixed tag would undo upgrades of the node. */
+function imagePatch(component: string, image: string, kubernetesVersion: string): Json {
+  const patch = { [component]: { image: `${image}:v${kubernetesVersion.replace(/^v/, "")}` } };
+  return component === "kubelet" ? { machine: patch } : { cluster: patch };
+}

@@ -1,0 +1,33 @@
+import { parse } from "yaml";
+import type { ClusterNode } from "../cluster/nodes";
+import { within } from "./differences";
+import type { WantedNode } from "./spec";
+
+/** A node that keeps its release and its config, except for some volumes. */
+interface Unmounting extends WantedNode {
+  /** Names of the `UserVolumeConfig`s that go. */
+  readonly unmounts: readonly string[];
+}
+
+/** Wanted state of a node that only unmounts volumes. No config is rendered for it, so those settings are empty. */
+export const withoutVolumes = ({ name, machineType }: ClusterNode, unmounts: readonly string[]): Unmounting => ({
+  ...{ node: name, machineType, unmounts },
+  ...{ version: "", schematic: "", installer: "", imageSchematic: "", oldestKubernetes: 0, followsCluster: false },
+  ...{ cluster: "", secrets: "", sans: "", contract: "", kubernetesVersion: "", endpoint: "", endpointAddresses: "" },
+  ...{ rolePatches: "", nodePatches: "", secretPatches: "", pinnedManifests: "", registryCredentials: "" },
+  ...{ ownAddress: "", interfaces: "", etcdVolume: "", volumes: "", images: "", metadataService: "", maxBytes: 0 },
+  ...{ blocksMetadata: false, encryptsDisks: false },
+});
+
+/** True for a result of `withoutVolumes`. */
+export const isUnmounting = (wanted: WantedNode): wanted is Unmounting => "unmounts" in wanted;
+
+/** A config without the volumes that go; the text of the other documents stays. */
+export const unmounted = ({ unmounts }: Unmounting, config: string): string =>
+  config
+    .split(/^(?=---$)/m)
+    .filter((text) => {
+      const document: unknown = parse(text);
+      return within(document, "kind") !== "UserVolumeConfig" || !unmounts.includes(String(within(document, "name")));
+    })
+    .join("");

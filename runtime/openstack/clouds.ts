@@ -1,0 +1,219 @@
+import { existsSync, readFileSync } from "node:fs";
+import { userInfo } from "node:os";
+import { isAbsolute, join, resolve } from "node:path";
+import { machineAuthorities } from "../ca-certificates";
+import { stacksDirectory } from "../files";
+import type { Trust } from "../http";
+import { entriesIn, type Entry, entryOf, quotesFor, UnknownProfile } from "./entry";
+import { authOf, type Login, LoginError, loginOf, overruling, refuseOtherTypes } from "./login";
+
+/** Cloud settings of a stack; all others come from the environment. */
+export interface CloudChoice {
+  /** Entry of clouds.yaml; undefined to use `OS_CLOUD` or the other `OS_*` variables. */
+  readonly cloud?: string | undefined;
+  readonly region?: string | undefined;
+  /** URLs of services by type, which take precedence over the catalogue. */
+  readonly endpoints?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Placeholder for the directory of a stack, from which relative paths are resolved. */
+const STACK = join(stacksDirectory(), "any");
+
+/** Interface of a catalogue's endpoints. */
+export type Interface = "public" | "internal" | "admin";
+
+/** URL, login and trusted CAs, as OpenTofu uses them. */
+export interface Credentials extends Trust {
+  /** URL of Keystone, with or without its version. */
+  readonly url: string;
+  readonly login: Login;
+  /** Selected region; undefined to use the first one in the catalogue. */
+  readonly region: string | undefined;
+  readonly interface: Interface;
+  readonly endpoints: Readonly<Record<string, string>>;
+  /** Entry of clouds.yaml, if there is one. */
+  readonly entry?: Entry & { readonly name: string };
+  /** Variables that override the entry, or each other. */
+  readonly overruling: readonly string[];
+}
+
+/**
+ * Finds the credentials of a stack in the same way as the OpenStack provider.
+ *
+ * The steps and their order are those of LoadAndValidate:
+ * https://github.com/terraform-provider-openstack/utils/blob/6ca14d74255d/auth/config.go
+ *
+ * @param stack - the directory of the stack, where OpenTofu runs.
+ * @throws {LoginError} if the provider could not log in.
+ */
+export function credentials(
+  choice: CloudChoice = {},
+  variables: NodeJS.ProcessEnv = process.env,
+  stack = STACK,
+): Credentials {
+  const ends = Object.keys(variables).filter(
+    (name) => name.startsWith("OS_") && /^[^\n]*\r$/.test(variables[name] ?? ""),
+  );
+  try {
+    const found = credentialsOf(choice, variables, stack);
+    // A variable that the login does not use does no harm.
+    if (ends.length === 0 || !JSON.stringify([found.url, found.login, found.region]).includes('\\r"')) return found;
+  } catch (error) {
+    if (ends.length === 0) throw error;
+  }
+  throw new LoginError(
+    `there is a carriage return at the end of ${ends.join(", ")}, as from a file with Windows' line ends`,
+    `unset ${ends.join(" ")}, and read the file without them: eval "$(tr -d '\\r' < FILE)"`,
+  );
+}
+
+function credentialsOf(choice: CloudChoice, variables: NodeJS.ProcessEnv, stack: string): Credentials {
+  const given = (name: string) => variables[`OS_${name}`] || undefined;
+  const name = choice.cloud ?? given("CLOUD");
+  if (name === undefined && given("AUTH_URL") === undefined) {
+    throw new LoginError(
+      "neither OS_CLOUD nor OS_AUTH_URL is set",
+      "export OS_CLOUD, or source the project's openrc file",
+    );
+  }
+  const region = choice.region ?? given("REGION_NAME");
+  const entry = name === undefined ? { auth: authOf(variables) } : namedEntry(name, region, variables, stack);
+  const url = entry.auth?.auth_url ?? given("AUTH_URL");
+  if (url === undefined) {
+    throw new LoginError(
+      `the entry ${name ?? ""} of clouds.yaml has no auth_url`,
+      "add it, or export OS_AUTH_URL; values below a region apply only if openstack.region or OS_REGION_NAME selects that region",
+    );
+  }
+  refuseOtherTypes(entry, variables);
+  const rivals = overruling(entry, variables, name === undefined);
+  return {
+    url,
+    login: loginFor(entry, variables, rivals),
+    region: region ?? entry.region_name,
+    interface: interfaceOf(given("ENDPOINT_TYPE")),
+    endpoints: choice.endpoints ?? {},
+    ...(name === undefined ? {} : { entry: { ...entry, name } }),
+    overruling: rivals,
+    authorities: () => machineAuthorities(variables),
+    cacert: pemOf("cacert", given("CACERT") ?? entry.cacert, variables, stack),
+    cert: pemOf("cert", given("CERT") ?? entry.cert, variables, stack),
+    key: pemOf("key", given("KEY") ?? entry.key, variables, stack),
+    verify: entry.verify ?? true,
+  };
+}
+
+/** Login of an entry. The remedy of a failure names conflicting variables, or a secure.yaml that OpenTofu does not find. */
+function loginFor(entry: Entry, variables: NodeJS.ProcessEnv, rivals: readonly string[]): Login {
+  try {
+    return loginOf(entry, variables);
+  } catch (error) {
+    if (!(error instanceof LoginError)) throw error;
+    const quotes = quotesFor(entry);
+    if (quotes !== undefined) throw new LoginError(error.text, quotes);
+    if (rivals.length > 0) throw new LoginError(error.text, `unset ${rivals.join(" ")}`);
+    const secure = fileIn(["."], "secure");
+    if (secure === undefined || entry.auth?.password !== undefined) throw error;
+    throw new LoginError(error.text, `${unseen(secure)}, or export OS_PASSWORD`);
+  }
+}
+
+/** Interface in OS_ENDPOINT_TYPE. The provider reads no other variable for it, and ignores clouds.yaml. */
+function interfaceOf(type = "public"): Interface {
+  const found = /^(public|internal|admin)(URL)?$/.exec(type)?.[1];
+  if (found === undefined) {
+    throw new LoginError(`OS_ENDPOINT_TYPE is ${type}`, "set it to public, internal or admin, or unset it");
+  }
+  return found as Interface;
+}
+
+function namedEntry(name: string, region: string | undefined, variables: NodeJS.ProcessEnv, stack: string): Entry {
+  const clouds = cloudsFile(variables, stack);
+  if (clouds === undefined) {
+    throw new LoginError(
+      `there is no clouds.yaml in ${[".", ...seenDirectories(variables)].join(", ")}`,
+      "put it there, or export OS_CLIENT_CONFIG_FILE",
+    );
+  }
+  const seen = [stack, ...seenDirectories(variables)];
+  const files = { clouds, public: fileIn(seen, "clouds-public"), secure: fileIn(seen, "secure") };
+  try {
+    return entryOf(name, region, files);
+  } catch (error) {
+    if (!(error instanceof UnknownProfile)) throw error;
+    const here = files.public === undefined ? fileIn(["."], "clouds-public") : undefined;
+    throw new LoginError(error.message, here === undefined ? error.remedy : unseen(here));
+  }
+}
+
+/** Remedy for a file whose path cannot be set by a variable. */
+const unseen = (file: string): string =>
+  `OpenTofu does not find ${file} in this directory: move it to ~/.config/openstack`;
+
+/** Home directory as found by Go programs: that of the user's account; HOME only if the user ID has no account. */
+function homeOf(variables: NodeJS.ProcessEnv): string | undefined {
+  try {
+    return userInfo().homedir;
+  } catch {
+    return variables["USER"] ? variables["HOME"] : undefined;
+  }
+}
+
+const configOf = (home: string) => join(home, ".config", "openstack");
+
+/** Directories in which OpenTofu searches for clouds.yaml, in addition to that of the stack. */
+export function seenDirectories(variables: NodeJS.ProcessEnv): readonly string[] {
+  const home = homeOf(variables);
+  return [...(home === undefined ? [] : [configOf(home)]), "/etc/openstack"];
+}
+
+/** First file with a name; `.yaml` takes precedence over `.yml` across all directories. */
+export const fileIn = (directories: readonly string[], name: string): string | undefined =>
+  ["yaml", "yml"]
+    .flatMap((ending) => directories.map((directory) => join(directory, `${name}.${ending}`)))
+    .find((file) => existsSync(file));
+
+/** Path of clouds.yaml, including one that OpenTofu finds only by OS_CLIENT_CONFIG_FILE. */
+export function cloudsFile(variables: NodeJS.ProcessEnv, stack = STACK): string | undefined {
+  const given = variables["OS_CLIENT_CONFIG_FILE"];
+  if (given && existsSync(given)) return given;
+  const home = variables["HOME"] ? [configOf(variables["HOME"])] : [];
+  return fileIn([stack, ".", ...home, ...seenDirectories(variables)], "clouds");
+}
+
+/** True if the environment selects a cloud. */
+export const isCloudGiven = (variables: NodeJS.ProcessEnv = process.env): boolean =>
+  Boolean(variables["OS_CLOUD"] || variables["OS_AUTH_URL"]);
+
+/** Names of the clouds in clouds.yaml; none if there is no such file. */
+export function cloudNames(variables: NodeJS.ProcessEnv = process.env): readonly string[] {
+  const file = cloudsFile(variables);
+  return file === undefined ? [] : [...entriesIn(file).keys()];
+}
+
+/** A certificate or key in PEM. The provider accepts the text itself, or a path relative to the stack's directory. */
+function pemOf(
+  key: "cacert" | "cert" | "key",
+  given: string | undefined,
+  variables: NodeJS.ProcessEnv,
+  stack: string,
+): string | undefined {
+  if (given === undefined || given.includes("-----BEGIN")) return given;
+  const home = homeOf(variables) ?? "";
+  const path = given.replace(/^~(?=\/|$)/, home);
+  const file = isAbsolute(path) ? path : join(stack, path);
+  if (existsSync(file)) {
+    const text = readFileSync(file, "utf8");
+    if (text.includes("-----BEGIN")) return text;
+    throw new LoginError(
+      `${given} has no ${key === "key" ? "key" : "certificate"}`,
+      `correct ${key} in clouds.yaml or OS_${key.toUpperCase()}`,
+    );
+  }
+  // A private key without its first line, or in base64, looks like a path.
+  const isPath = key !== "key" || !/[\w+/=]{60}|\n/.test(given);
+  throw new LoginError(
+    `the file ${isPath ? `${given} ` : ""}of ${key} does not exist${isAbsolute(path) ? "" : " in the stack's directory, where OpenTofu runs"}`,
+    `write an absolute path${existsSync(path) && !isAbsolute(path) ? `, ${resolve(path)},` : ""} into clouds.yaml or OS_${key.toUpperCase()}`,
+  );
+}

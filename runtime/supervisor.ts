@@ -1,0 +1,109 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { hostname } from "node:os";
+import { removeWork } from "./files";
+import { programOf, startOf } from "./process";
+import { Failure } from "./result";
+
+/** Environment variable of the second process: name of the apply. */
+const APPLY = "TALOS_OPENSTACK_APPLY";
+
+/** Environment variable of the second process: PID of OpenTofu. */
+const OPENTOFU = "TALOS_OPENSTACK_OPENTOFU";
+
+/** Milliseconds that programs get to end by themselves after OpenTofu has gone. */
+const GRACE = 2_000;
+
+let apply = `${hostname()}-${process.pid}`;
+/** Name shared by all steps of one OpenTofu process, and by no others. */
+export const applyName = (): string => apply;
+
+let opentofuProcess = process.ppid;
+/** The running OpenTofu, which need not be in PATH or be called `tofu`. */
+export const opentofu = (): string => programOf(opentofuProcess) || "tofu";
+
+/**
+ * Runs a step that ends together with OpenTofu, even if OpenTofu is killed.
+ *
+ * An interrupted OpenTofu kills its provisioners by SIGKILL, and a killed one leaves them running; the programs started by a step
+ * would continue in both cases. So there are two processes. OpenTofu starts the first one, which watches whether OpenTofu is
+ * still running. The second one runs the step in its own process group, and loses its IPC channel when the first one ends.
+ */
+export async function guarded(work: () => Promise<void>): Promise<void> {
+  const name = process.env[APPLY];
+  if (name === undefined) {
+    await watch();
+    return;
+  }
+  apply = name;
+  opentofuProcess = Number(process.env[OPENTOFU] ?? opentofuProcess);
+  for (const own of [APPLY, OPENTOFU]) Reflect.deleteProperty(process.env, own);
+  process.on("disconnect", endAll);
+  // Programs started by a step write files with keys too.
+  process.umask(0o077);
+  await work();
+  removeWork();
+  process.exit();
+}
+
+function watch(): Promise<void> {
+  const parent = process.ppid;
+  // An orphaned process gets a new parent.
+  const lives = () => process.ppid === parent;
+  const step = spawn(process.execPath, process.argv.slice(1), {
+    detached: true,
+    stdio: ["ignore", "inherit", "inherit", "ipc"],
+    env: {
+      ...process.env,
+      [APPLY]: `${hostname()}-${parent}-${startOf(parent)}`.replace(/[^\w.-]/g, "_"),
+      [OPENTOFU]: String(parent),
+    },
+  });
+  step.on("message", () => step.send(lives()));
+  const look = setInterval(() => {
+    if (!lives() && step.connected) step.disconnect();
+  }, 1000);
+  return new Promise((resolve, reject) => {
+    step.on("error", reject);
+    step.on("exit", (status) => {
+      clearInterval(look);
+      killGroupOf(step);
+      process.exitCode = status ?? 1;
+      resolve();
+    });
+  });
+}
+
+/** Ends processes that a step has left running. */
+function killGroupOf({ pid }: ChildProcess): void {
+  if (pid === undefined) return;
+  try {
+    process.kill(-pid, "SIGKILL");
+  } catch {
+    // The group is empty.
+  }
+}
+
+/**
+ * Ends the step after OpenTofu has gone: SIGTERM for the programs it started, then SIGKILL for all. `Atomics.wait` blocks the
+ * step itself in between, so that it changes nothing more.
+ */
+function endAll(): void {
+  process.on("SIGTERM", () => undefined);
+  process.kill(-process.pid, "SIGTERM");
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, GRACE);
+  try {
+    removeWork();
+  } finally {
+    process.kill(-process.pid, "SIGKILL");
+  }
+}
+
+/** Called right before a permanent change, so that a killed apply makes none. */
+export async function needOpentofu(what: string): Promise<void> {
+  if (!process.connected || process.send === undefined) return;
+  const lives = new Promise((resolve) => process.once("message", resolve));
+  process.send("lives");
+  if ((await lives) === false) {
+    throw new Failure(`${what} is not touched: the OpenTofu process of this apply has ended; apply again`);
+  }
+}
