@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import * as ts from "typescript";
 import { ROOT } from "./support/root";
+import * as ts from "typescript";
 
 const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
 
@@ -12,7 +12,9 @@ const filesIn = (directory: string): readonly string[] =>
     .map((file) => `${directory}/${file}`)
     .sort();
 const constructs = filesIn("constructs");
-const files = [...constructs, ...filesIn("steps")];
+const steps = [...filesIn("runtime"), ...filesIn("steps")];
+const files = [...constructs, ...steps];
+const commands = filesIn("bin");
 
 /** What a file imports or exports again: modules as written, own files by path from the repository's root. */
 const importsOf = (file: string): string[] =>
@@ -30,20 +32,15 @@ const CONFIG = /^constructs\/config\//;
 const MACHINE = /^constructs\/machine\//;
 const CORE = /^constructs\/core\//;
 const STEPS = /^steps(\/|$)/;
+const RUNTIME = /^runtime\//;
+const COMMON = /^runtime\/common\//;
+const LIBRARIES = /^(yaml|proxy-from-env|https?-proxy-agent)$/;
 
 /** Who may import what; the first layer that fits a file is its layer. */
 const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonly RegExp[]])[] = [
-  [
-    "steps",
-    STEPS,
-    [
-      STEPS,
-      MACHINE,
-      /^constructs\/config\/(json|place-of-url|reader\/(key-path|nearest))$/,
-      NODE,
-      /^(yaml|proxy-from-env|https?-proxy-agent)$/,
-    ],
-  ],
+  ["common", COMMON, [COMMON, NODE]],
+  ["runtime", RUNTIME, [RUNTIME, NODE, LIBRARIES]],
+  ["steps", STEPS, [STEPS, RUNTIME, NODE, LIBRARIES]],
   ["assets", /^constructs\/assets\.ts$/, [NODE]],
   ["config", CONFIG, [CONFIG, NODE, /^(yaml|zod|semver|ip-address)$/]],
   ["machine", MACHINE, [MACHINE, CONFIG, ASSETS, NODE, /^yaml$/]],
@@ -53,7 +50,7 @@ const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonl
     [/^constructs\/review\//, /^constructs\/openstack\/firewall\/rules$/, MACHINE, CONFIG],
   ],
   ["load", /^constructs\/load\.ts$/, [CONFIG, MACHINE, NODE]],
-  ["core", CORE, [CORE, CONFIG, ASSETS, STEPS, NODE, CDKTF]],
+  ["core", CORE, [CORE, CONFIG, ASSETS, NODE, CDKTF]],
   [
     "openstack",
     /^constructs\/openstack\//,
@@ -62,18 +59,18 @@ const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonl
   [
     "dns",
     /^constructs\/dns\//,
-    [/^constructs\/dns\//, CONTRACTS, CORE, CONFIG, ASSETS, STEPS, CDKTF, /^@cdktf\/provider-(null|openstack)\/./],
+    [/^constructs\/dns\//, CONTRACTS, CORE, CONFIG, ASSETS, CDKTF, /^@cdktf\/provider-(null|openstack)\/./],
   ],
   [
     "talos",
     /^constructs\/talos\//,
-    [/^constructs\/talos\//, CONTRACTS, CORE, MACHINE, CONFIG, ASSETS, STEPS, NODE, CDKTF, /^@cdktf\/provider-null\/./],
+    [/^constructs\/talos\//, CONTRACTS, CORE, MACHINE, CONFIG, ASSETS, NODE, CDKTF, /^@cdktf\/provider-null\/./],
   ],
   ["guard", /^constructs\/guard\//, [/^constructs\/guard\//, CONTRACTS, CORE, CONFIG, CDKTF, BINDINGS]],
   [
     "talos-cluster",
-    /talos-cluster\.ts$/,
-    [/^constructs\/(talos|openstack|dns|guard)(\/|$)/, CONTRACTS, CORE, CONFIG, CDKTF],
+    /(talos-cluster|phases)\.ts$/,
+    [/^constructs\/(phases|talos|openstack|dns|guard)(\/|$)/, CONTRACTS, CORE, CONFIG, CDKTF],
   ],
   ["contracts", /contracts\.ts$/, [CONFIG, CDKTF]],
   [
@@ -87,7 +84,9 @@ const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonl
 const layerOf = (file: string) => LAYERS.find(([, pattern]) => pattern.test(file));
 
 test.each(files)("%s imports only what its layer may", (file) => {
-  const [, , allowed = []] = layerOf(file) ?? [];
+  const [, , ofLayer = []] = layerOf(file) ?? [];
+  // Another test checks what constructs take from there.
+  const allowed = constructs.includes(file) ? [...ofLayer, RUNTIME, STEPS] : ofLayer;
   expect(importsOf(file).filter((from) => !allowed.some((pattern) => pattern.test(from)))).toEqual([]);
 });
 
@@ -98,25 +97,43 @@ test("main.ts imports the config, the stack and nothing of a cloud", () => {
 
 test("nothing in constructs imports a test, a tool or main.ts", () => {
   const own = constructs.flatMap(importsOf).filter((from) => !/^(node:|@|[a-z-]+$)/.test(from));
-  expect(own.filter((from) => !/^(constructs|steps)\//.test(from))).toEqual([]);
+  expect(own.filter((from) => !/^(constructs|runtime|steps)(\/|$)/.test(from))).toEqual([]);
 });
 
 // A synth writes the steps beside the JSON as one program, and runs none.
 test("constructs know the types of steps, and nothing else of them", () => {
-  const lines = constructs.flatMap((file) => read(file).match(/^.* from "[./]*\/steps(\/[^"]*)?";$/gm) ?? []);
+  const lines = constructs.flatMap((file) => read(file).match(/^import [^;]* from "[./]*\/(steps|runtime(?!\/common))\b[^"]*";$/gm) ?? []);
   expect(lines.length).toBeGreaterThan(0);
   expect(lines.filter((line) => !line.startsWith("import type "))).toEqual([]);
 });
 
-// Files in a circle are one idea that was cut in two, also where they share only types.
-test("steps start nothing that Alpine or macOS lacks, such as bash or a tool of GNU", () => {
-  const calls = filesIn("steps").flatMap((file) => [...read(file).matchAll(/\b(?:program: |\w*spawn\w*\()"([^"]+)"/g)]);
-  const programs = new Set(calls.map(([, program]) => program));
-  expect([...programs].sort().join(" ")).toBe("/bin/ps dig git kubectl nsupdate rclone sh ssh talosctl");
+test("no command imports a step", () => {
+  expect(commands.filter((file) => importsOf(file).some((from) => STEPS.test(from)))).toEqual([]);
 });
 
+/** Directories of `bin/lib` that several commands use; each imports only from those before it. Every other one is a command's. */
+const SHARED = ["cli", "tofu", "openstack", "cluster", "s3"];
+
+test("a directory of bin/lib imports only from shared ones below it", () => {
+  const getDirectory = (file: string) => /^bin\/lib\/([^/]+)\//.exec(file)?.[1] ?? "";
+  const wrong = filesIn("bin/lib").flatMap((file) => {
+    const own = getDirectory(file);
+    const allowed = [own, ...(SHARED.includes(own) ? SHARED.slice(0, SHARED.indexOf(own)) : SHARED)];
+    const others = importsOf(file).filter((from) => from.startsWith("bin/") && !allowed.includes(getDirectory(from)));
+    return own === "" ? [`${file} is in no directory`] : others.map((other) => `${file} imports ${other}`);
+  });
+  expect(wrong).toEqual([]);
+});
+
+test("steps start nothing that Alpine or macOS lacks, such as bash or a tool of GNU", () => {
+  const calls = steps.flatMap((file) => [...read(file).matchAll(/\b(?:program: |\w*spawn\w*\()"([^"]+)"/g)]);
+  const programs = new Set(calls.map(([, program]) => program));
+  expect([...programs].sort().join(" ")).toBe("/bin/ps dig git kubectl nsupdate sh ssh talosctl tofu");
+});
+
+// Files in a circle are one idea that was cut in two, also where they share only types.
 test("no file imports itself by way of others", () => {
-  const imports = new Map(files.map((file) => [file.replace(/\.ts$/, ""), ownImportsOf(file)]));
+  const imports = new Map([...files, ...commands].map((file) => [file.replace(/\.ts$/, ""), importsOf(file)]));
   const reach = (from: string, seen: Set<string>): Set<string> => {
     for (const next of imports.get(from) ?? imports.get(`${from}/index`) ?? []) {
       if (!seen.has(next)) reach(next, seen.add(next));
@@ -125,11 +142,6 @@ test("no file imports itself by way of others", () => {
   };
   expect([...imports.keys()].filter((file) => reach(file, new Set()).has(file))).toEqual([]);
 });
-
-const ownImportsOf = (file: string): string[] =>
-  [...read(file).matchAll(/\bfrom "(\.[^"]+)"/g)].map(([, from = ""]) =>
-    relative(ROOT, join(ROOT, dirname(file), from)),
-  );
 
 test("the index exports by name", () => {
   const statements = read("constructs/index.ts").match(/^export .*/gm) ?? [];
@@ -150,7 +162,7 @@ test("fails on a file with two ideas: none has more than 400 lines", () => {
 test.each(files)("every export of %s has a doc comment", (file) => {
   const exported = exportsOf(file);
   const classes = exported.map(({ name }) => name);
-  const isInput = (name: string) => file.startsWith("steps/") && name.endsWith("Input");
+  const isInput = (name: string) => steps.includes(file) && name.endsWith("Input");
   const needed = exported.filter(
     ({ name }) => !(name.endsWith("Props") && classes.includes(name.slice(0, -5))) && !isInput(name),
   );

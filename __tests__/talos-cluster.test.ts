@@ -2,12 +2,12 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { TerraformStack, Testing } from "cdktf";
 import { Construct } from "constructs";
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { OpenstackProvider } from "@cdktf/provider-openstack/provider";
 import { DEFAULT_VERSIONS } from "../constructs/config/releases";
 import { parseConfig } from "../constructs/load";
 import { HaproxyServer } from "../constructs/openstack/load-balancer/haproxy-server";
 import { CreatedNetwork } from "../constructs/openstack/network/created";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import { OpenstackProvider } from "@cdktf/provider-openstack/provider";
 import { TalosCluster } from "../constructs/talos-cluster";
 import { readSchema, SCHEMAS_DIRECTORY } from "../tools/bindings/schema";
 import { good } from "./config/good";
@@ -24,6 +24,7 @@ import {
   nameOf,
   newApp,
   only,
+  readLocal,
   resolve,
   type StackJson,
   synth,
@@ -203,9 +204,7 @@ describe("what others may use of a cluster", () => {
     });
     const { sans } = inputOf(only(named, "null_resource", "configs_control-plane_0"), "render-machine-config");
     expect(inputOf(only(named, "null_resource", "rollout"), "roll-out", named).roles.controlplane?.sans).toBe(sans);
-    const [, local = ""] = /^\$\{local\.(.*)\}$/.exec(sans) ?? [];
-    const names = (named["locals"] as Readonly<Record<string, string>>)[local];
-    expect(names?.split(",").slice(-3)).toEqual(["demo.k8s.example.org", "api.k8s.example.org", "api.example.net"]);
+    expect(readLocal(named, sans).slice(-3)).toEqual(["demo.k8s.example.org", "api.k8s.example.org", "api.example.net"]);
   });
 
   test("everything that can have tags carries the cluster's", () => {
@@ -299,9 +298,9 @@ test("a node in several networks is told which of its ports is whose", () => {
   const port = (of: string) => `openstack_networking_port_v2.${nameOf(json, "openstack_networking_port_v2", of)}`;
   const rendered = (node: string) =>
     inputOf(only(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
-  const [address, further] = rendered("db_1").split("\n");
-  expect(address).toMatch(/^address \$\{\[for ip in /);
-  expect(address).toContain(`${port("pools_db_1_port")}.all_fixed_ips`);
-  expect(further).toBe(`further \${${port("pools_db_1_networks_storage")}.mac_address}`);
-  expect(rendered("control-plane_0")).toBe("");
+  const [address, further] = rendered("db_1");
+  expect(address).toEqual({ kind: "address", address: expect.stringMatching(/^\$\{\[for ip in /) as string });
+  expect(JSON.stringify(address)).toContain(`${port("pools_db_1_port")}.all_fixed_ips`);
+  expect(further).toEqual({ kind: "further", macAddress: `\${${port("pools_db_1_networks_storage")}.mac_address}` });
+  expect(rendered("control-plane_0")).toEqual([]);
 });

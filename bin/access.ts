@@ -5,13 +5,13 @@ import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { quoted } from "./lib/cli/quoted";
 import { daysUntil, kubeconfigExpiry, talosconfigExpiry } from "./lib/cluster/certificate";
-import { controlPlaneRows, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
+import { findControlPlanes, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
 
 const expiry = (end: Date): string => `${end.toISOString()} (${daysUntil(end)} days)`;
 
 async function main(): Promise<void> {
   const { config } = loadConfig(clusterFile());
-  const reach = await reachOf(config, await controlPlaneRows(config));
+  const reach = await reachOf(config, await findControlPlanes(config));
   await restoreAccess(reach);
   console.log(`talosconfig expires ${expiry(talosconfigExpiry(readFileSync(reach.talosconfig, "utf8")))}`);
   console.log(`kubeconfig expires ${expiry(kubeconfigExpiry(readFileSync(reach.kubeconfig, "utf8")))}`);

@@ -1,22 +1,23 @@
 import { resolve } from "node:path";
 import { loadConfig } from "../constructs/load";
+import { Failure } from "../runtime/result";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { controlPlaneRows, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
+import { findControlPlanes, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
 import { takeSnapshot } from "./lib/cluster/snapshots";
 
 async function main([file]: readonly string[]): Promise<void> {
   // npm drops an -f in front of its dashes, and the snapshot would take the place of the cluster file.
   if (file !== undefined && /\.ya?ml$/i.test(file)) {
-    throw new Error(
+    throw new Failure(
       `${file} has the name of a cluster file, and a snapshot would replace it: npm run backup -- -f ${file}`,
     );
   }
   const { config } = loadConfig(clusterFile());
   if (file === undefined && config.backup.etcd === undefined) {
-    throw new Error("the cluster file has no backup.etcd; name a file for the snapshot: npm run backup -- FILE");
+    throw new Failure("the cluster file has no backup.etcd; name a file for the snapshot: npm run backup -- FILE");
   }
-  const reach = await reachOf(config, await controlPlaneRows(config));
+  const reach = await reachOf(config, await findControlPlanes(config));
   await takeSnapshot(reach, file === undefined ? undefined : resolve(file), config.timeouts.nodesReady);
 }
 

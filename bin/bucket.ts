@@ -1,4 +1,5 @@
 import "../startup";
+import { Failure } from "../runtime/result";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { loadConfig } from "../constructs/load";
@@ -23,12 +24,12 @@ async function makeReady(state: S3State): Promise<void> {
 
 async function main([verb, file = ""]: readonly string[]): Promise<void> {
   const { state } = loadConfig(clusterFile()).settings;
-  if (state.kind !== "s3") throw new Error(`the state of ${clusterFile()} is a local file: set state.kind to s3`);
+  if (state.kind !== "s3") throw new Failure(`the state of ${clusterFile()} is a local file: set state.kind to s3`);
   if (verb === undefined) await makeReady(state);
   else if (verb === "put" && file !== "") {
     console.log(`stored ${await putEncrypted(state, basename(file), readFileSync(file, "utf8"))}`);
   } else if (verb === "get" && file !== "") process.stdout.write(await getEncrypted(state, file));
-  else throw new Error(`npm run bucket takes no argument, put FILE or get NAME; got ${verb}`);
+  else throw new Failure(`npm run bucket takes no argument, put FILE or get NAME; got ${verb}`);
 }
 
 void command(

@@ -1,14 +1,14 @@
 import { nodeNames } from "../constructs/config/nodes";
 import { loadConfig } from "../constructs/load";
 import { Cluster } from "../runtime/cluster/cluster";
+import { UsageError } from "../runtime/result";
 import { checkCluster, screen } from "./lib/check/check";
 import { targetsOf } from "./lib/check/targets";
 import { asCalled } from "./lib/cli/as-called";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { EXIT_STATUS } from "./lib/cli/exit-status";
-import { UsageError } from "./lib/cli/failure";
-import { controlPlaneRows, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
+import { findControlPlanes, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
 
 const HOST = "[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?";
 
@@ -48,7 +48,7 @@ Works in a namespace of its own, and removes it with everything that it has crea
     const targets = targetsOf(config, value("outside"), value("egress"));
     const image = value("image") ?? "docker.io/library/busybox:1";
     const seconds = Number(value("timeout") ?? 180);
-    const { kubernetes } = await Cluster.open(await reachOf(config, await controlPlaneRows(config)));
+    const { kubernetes } = await Cluster.open(await reachOf(config, await findControlPlanes(config)));
     const nodes = nodeNames(config);
     const metrics = config.manifests.metricsServer;
     const check = await checkCluster(config, kubernetes, { targets, image, seconds, nodes, metrics });

@@ -1,3 +1,4 @@
+import { Failure } from "../runtime/result";
 import { command } from "./lib/cli/command";
 import { COMPLETIONS } from "./lib/cli/completion";
 import { PACKAGE } from "./lib/cli/package";
@@ -12,7 +13,7 @@ It needs ${PACKAGE} in the PATH, for example by npm install --global.`,
   },
   ([shell = ""]) => {
     if (!Object.hasOwn(COMPLETIONS, shell)) {
-      throw new Error(`SHELL must be one of ${Object.keys(COMPLETIONS).join(", ")}; got ${shell}`);
+      throw new Failure(`SHELL must be one of ${Object.keys(COMPLETIONS).join(", ")}; got ${shell}`);
     }
     console.log(COMPLETIONS[shell]);
   },

@@ -1,12 +1,12 @@
 import { loadConfig } from "../constructs/load";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { nodeRows, reachOf } from "./lib/cluster/reach";
+import { findNodes, reachOf } from "./lib/cluster/reach";
 import { defragmentEtcd } from "./lib/defragment/defragment";
 
 async function main(): Promise<void> {
   const { config } = loadConfig(clusterFile());
-  await defragmentEtcd(await reachOf(config, await nodeRows(config)), config.timeouts.nodesReady);
+  await defragmentEtcd(await reachOf(config, await findNodes(config)), config.timeouts.nodesReady);
 }
 
 void command(

@@ -1,4 +1,5 @@
 import "../startup";
+import { Failure } from "../runtime/result";
 import { writeFileSync } from "node:fs";
 import { loadConfig } from "../constructs/load";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
@@ -26,7 +27,7 @@ With --diff, marks the differences from the file OLD. Needs no cloud.`,
     const beside = `${file.replace(/\.ya?ml$/, "")}${old === undefined ? "" : ".diff"}.svg`;
     const output = option("output").at(-1) ?? beside;
     // An existing file is overwritten, which must not happen to a cluster file.
-    if (!output.endsWith(".svg")) throw new Error(`--output must end with .svg; got ${output}`);
+    if (!output.endsWith(".svg")) throw new Failure(`--output must end with .svg; got ${output}`);
     const now = diagramOf(loadConfig(file));
     writeFileSync(output, picture(old === undefined ? now : difference(diagramOf(loadConfig(old)), now)));
     console.log(`${output} is written`);

@@ -4,6 +4,7 @@ import { ConfigError } from "../constructs/config/reader/errors";
 import { configWarnings, stackWarnings } from "../constructs/config/warnings";
 import { loadText } from "../constructs/load";
 import { type CloudChoice, isCloudGiven } from "../runtime/openstack/clouds";
+import { Failure } from "../runtime/result";
 import { clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { INTERRUPTED } from "./lib/cli/exit-status";
@@ -64,7 +65,7 @@ Names of flavors, networks and the like are examples: replace them with those of
 async function main([place]: readonly string[], option: (name: string) => readonly string[]): Promise<void> {
   const file = fileFor(place);
   if (existsSync(file)) {
-    throw new Error(`${file} exists already and stays unchanged; for another cluster: npx ${PACKAGE} init DIRECTORY`);
+    throw new Failure(`${file} exists already and stays unchanged; for another cluster: npx ${PACKAGE} init DIRECTORY`);
   }
   const given: Partial<Answers> = Object.fromEntries(
     names.flatMap((name) =>
@@ -85,7 +86,7 @@ async function main([place]: readonly string[], option: (name: string) => readon
     const objections = (answers: Answers) => problemsOf(textOf(answers), file);
     const refuse = (problems: readonly string[]) => {
       if (problems.length > 0)
-        throw new Error(`nothing is written, since these answers are not valid:\n${problems.join("\n")}`);
+        throw new Failure(`nothing is written, since these answers are not valid:\n${problems.join("\n")}`);
     };
     refuse(unknownAnswers(given, offer));
     const answers =

@@ -1,4 +1,5 @@
 import "../startup";
+import { Failure } from "../runtime/result";
 import { loadConfig } from "../constructs/load";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
@@ -31,7 +32,7 @@ Changes nothing, except for test objects in S3, which it writes and removes agai
   },
   async (_, option) => {
     const isGiven = (name: string) => option(name).length > 0;
-    if (isGiven("dry-run") && !isGiven("write")) throw new Error("--dry-run needs --write: use both");
+    if (isGiven("dry-run") && !isGiven("write")) throw new Failure("--dry-run needs --write: use both");
     const file = clusterFile();
     const ask = () => preflight(loadConfig(file));
     let result = await ask();

@@ -3,13 +3,14 @@ import { dirname, join, resolve } from "node:path";
 import type { ResolvedClusterConfig } from "../constructs/config/cluster";
 import { loadConfig } from "../constructs/load";
 import { workBeside } from "../runtime/files";
+import { Failure } from "../runtime/result";
+import { runTofu } from "../runtime/tofu";
 import { asCalled } from "./lib/cli/as-called";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { INTERRUPTED } from "./lib/cli/exit-status";
 import { quoted } from "./lib/cli/quoted";
 import { fetchSnapshot } from "./lib/cluster/snapshots";
-import { runOnTerminal } from "./lib/io/process";
 import { raiseRevision } from "./lib/restore/raise";
 import { storeOf } from "./lib/restore/store";
 import type { Stack } from "./lib/tofu/stack";
@@ -36,7 +37,7 @@ const workOf = ({ directories }: ResolvedClusterConfig): string =>
 async function fetched(config: ResolvedClusterConfig, name: string): Promise<string> {
   const store = storeOf(config);
   if (store === undefined) {
-    throw new Error(`${name} does not exist here, and the cluster file has no backup.etcd to fetch it from`);
+    throw new Failure(`${name} does not exist here, and the cluster file has no backup.etcd to fetch it from`);
   }
   return await fetchSnapshot(store, name, workOf(config));
 }
@@ -65,13 +66,15 @@ async function main([snapshot = ""]: readonly string[], to: string | undefined):
   const { path, stack } = new StackDirectory(config.name);
   if (stack.resource?.["null_resource"]?.["talos_bootstrap"] === undefined) {
     const way = `npm run restore -- --to FILE ${snapshot}, then apply your own stack with RESTORE_FROM=FILE`;
-    throw new Error(`${path} is not the stack of a single cluster: ${way}`);
+    throw new Failure(`${path} is not the stack of a single cluster: ${way}`);
   }
   const file = join(workOf(config), "raised.snapshot");
   await prepare(snapshot, file);
   const args = [`-chdir=${path}`, "apply", `-replace=${BOOTSTRAP}`, ...missingConfigs(stack, config)];
   isApplying = true;
-  const status = await runOnTerminal({ command: "tofu", args, environment: { RESTORE_FROM: file } });
+  const environment = { RESTORE_FROM: file };
+  const { status, reason } = await runTofu({ args, environment, seconds: Infinity, isInteractive: true });
+  if (typeof status !== "number") throw new Failure(reason);
   process.exitCode = status;
   if (status === 0) console.log(asCalled("Next: npm run status"));
   else {

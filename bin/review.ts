@@ -1,4 +1,5 @@
 import "../startup";
+import { Failure } from "../runtime/result";
 import { readFileSync } from "node:fs";
 import { printable } from "../constructs/config/reader/characters";
 import { loadConfig } from "../constructs/load";
@@ -16,7 +17,7 @@ function read(path: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new Error(`${path} is not JSON; create it from a saved plan: tofu show -json plan > plan.json`);
+    throw new Failure(`${path} is not JSON; create it from a saved plan: tofu show -json plan > plan.json`);
   }
 }
 
@@ -39,7 +40,7 @@ cluster file does not ask for, such as the replacement of a server. Needs no clo
   },
   ([path = ""], option) => {
     const isGiven = (name: string) => option(name).length > 0;
-    if (isGiven("json") && isGiven("markdown")) throw new Error("--json and --markdown exclude each other: use one");
+    if (isGiven("json") && isGiven("markdown")) throw new Failure("--json and --markdown exclude each other: use one");
     const print = isGiven("json") ? json : isGiven("markdown") ? reviewMarkdown : screen;
     const file = loadConfig(clusterFile());
     const review = reviewPlan(read(path), file, { stack: synthesized(file) });

@@ -1,14 +1,15 @@
 import { loadConfig } from "../constructs/load";
+import { Failure } from "../runtime/result";
 import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { nodeRows, reachOf } from "./lib/cluster/reach";
+import { findNodes, reachOf } from "./lib/cluster/reach";
 import type { Addon } from "./lib/rotate/restart";
 import { rotateAuthorities } from "./lib/rotate/rotate";
 
 async function main([cluster]: readonly string[]): Promise<void> {
   const { config } = loadConfig(clusterFile());
   if (cluster !== config.name) {
-    throw new Error(
+    throw new Failure(
       `the cluster of this file is ${config.name}, not ${cluster ?? ""}; confirm the rotation with its name`,
     );
   }
@@ -22,7 +23,7 @@ async function main([cluster]: readonly string[]): Promise<void> {
   if (cni.kind !== "cilium") without.push("cilium");
   if (!manifests.metricsServer) without.push("metrics-server");
   if (!manifests.kubeletServingCertApprover) without.push("approver");
-  await rotateAuthorities({ ...(await reachOf(config, await nodeRows(config))), without });
+  await rotateAuthorities({ ...(await reachOf(config, await findNodes(config))), without });
 }
 
 void command(

@@ -97,29 +97,29 @@ test("OpenTofu reads every text of the stacks as it was written, and evaluates n
 test("talosctl puts each text of a patch into the machine config as it was written", async () => {
   const secrets = join(directory, "secrets.yaml");
   execFileSync("talosctl", ["gen", "secrets", "--output-file", secrets]);
-  const { locals } = JSON.parse(values.json) as { readonly locals: Readonly<Record<string, string>> };
-  const patches = Object.entries(locals).find(([name]) => name.includes("role-patches-worker"))?.[1] ?? "";
+  const { locals } = JSON.parse(values.json) as { readonly locals: Readonly<Record<string, readonly string[]>> };
+  const patches = Object.entries(locals).find(([name]) => name.includes("role-patches-worker"))?.[1] ?? [];
   const config = await render({
     node: "full-storage-0",
     machineType: "worker",
     cluster: "full",
     endpoint: "full.example.org",
-    endpointAddresses: "",
-    sans: "full.example.org",
+    endpointAddresses: [],
+    sans: ["full.example.org"],
     kubernetesVersion: NEW_CLUSTERS.kubernetes,
     contract: contractOf(NEW_CLUSTERS.talos),
     secrets,
-    rolePatches: unescaped(patches),
-    nodePatches: "",
-    secretPatches: "",
-    pinnedManifests: "",
-    volumes: "",
-    ownAddress: "",
-    interfaces: "",
-    images: "",
-    registryCredentials: "",
+    rolePatches: patches.map(unescaped),
+    nodePatches: [],
+    secretPatches: [],
+    pinnedManifests: [],
+    volumes: [],
+    ownAddresses: [],
+    interfaces: [],
+    images: [],
+    registryCredentials: [],
     encryptsDisks: false,
-    etcdVolume: "",
+   
     blocksMetadata: false,
     maxBytes: 1000000,
   });

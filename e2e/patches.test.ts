@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { configOf, PATCH_CASES, type Patched } from "../__tests__/support/patch-cases";
-import { registryCredentials } from "../constructs/machine/registry-credentials";
+import { patchedNodes } from "../constructs/config/rules/patch-order";
+import { buildNodeInput, type NodeValues } from "../constructs/machine/node-input";
 import { samplesOf } from "../constructs/machine/samples";
 import { removeWork } from "../runtime/files";
 import { documentsIn } from "../runtime/node/differences";
@@ -29,16 +30,19 @@ afterAll(() => {
 /** Validated configs of a control plane and a worker; the step fails if talosctl refuses one. */
 async function rendered(patched: Patched): Promise<readonly string[]> {
   const config = configOf(patched, directory);
-  const samples = samplesOf(config);
   const output = join(directory, "node.yaml");
   const configs: string[] = [];
-  for (const node of samples.nodes) {
-    await renderMachineConfig({
-      ...{ ...samples, ...node, secrets, output, sans: node.endpoint, maxBytes: 65_535 },
-      secretPatches: samples.secretPatches.join("\n"),
-      ...{ rolePatches: samples.roles[node.machineType].lines, nodePatches: node.patches.lines },
-      registryCredentials: registryCredentials(config, (path) => path),
-    });
+  const addresses = { address: "192.0.2.1", endpointAddresses: ["192.0.2.1"], macAddress: "fa:16:3e:00:00:01" };
+  const values: NodeValues = {
+    ...addresses,
+    endpoint: config.fqdn,
+    sans: [config.fqdn],
+    secrets,
+    getMacAddress: () => addresses.macAddress,
+    getVolumeId: () => "00000000-0000-4000-8000-000000000000",
+  };
+  for (const { pool, node } of patchedNodes(config)) {
+    await renderMachineConfig({ ...buildNodeInput(config, [pool, node], values), output });
     configs.push(readFileSync(output, "utf8"));
   }
   return configs;

@@ -7,7 +7,7 @@ import { type Answer, Failure, known, unknown } from "./result";
 export interface Call {
   readonly program: string;
   readonly args: readonly string[];
-  /** Time limit. */
+  /** Timeout; `Infinity` for none. */
   readonly seconds: number;
   readonly input?: string;
   /** Environment variables to add; undefined removes one. */
@@ -15,6 +15,8 @@ export interface Call {
   readonly directory?: string;
   /** File for its output. The program then continues if this process is interrupted. */
   readonly log?: string;
+  /** True to give it the terminal; its output is not read then. */
+  readonly isInteractive?: boolean;
   /** Called with its PID as soon as it runs. */
   readonly onStart?: (pid: number) => void;
   /** Called for each line of output. */
@@ -46,7 +48,7 @@ function run(call: Call): Promise<Ended> {
       cwd: directory,
       detached: log !== undefined,
       env: { ...process.env, ...environment },
-      stdio: [input === undefined ? "ignore" : "pipe", channel, channel],
+      stdio: call.isInteractive === true ? "inherit" : [input === undefined ? "ignore" : "pipe", channel, channel],
     });
     if (child.pid !== undefined) onStart?.(child.pid);
     if (typeof channel === "number") closeSync(channel);
@@ -79,9 +81,10 @@ function run(call: Call): Promise<Ended> {
         }, GRACE),
       );
     };
-    const timers = [setTimeout(stop, seconds * 1000)];
+    const timers = seconds === Infinity ? [] : [setTimeout(stop, seconds * 1000)];
     child.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOENT") {
+        timers.forEach(clearTimeout);
         reject(error);
         return;
       }
@@ -118,6 +121,15 @@ export async function ask(call: Call): Promise<Answer<string>> {
   const said = stderr.trim() !== "" ? stderr : status === "late" ? "" : stdout;
   const reason = wholeReason ? said.trim().replace(/\s+/g, " ") : lastLine(said);
   return unknown(reason || (status === "late" ? `${program} gave no answer in ${seconds}s` : `${program} failed`));
+}
+
+/** Why a program has failed, for programs that mark their errors: the first line that begins with "error:", otherwise the last one. */
+export function explainFailure({ program, seconds }: Pick<Call, "program" | "seconds">, ended: Ended): string {
+  if (ended.status === "missing") return `${program} is not installed on this machine`;
+  if (ended.status === "late") return `${program} took longer than ${seconds} seconds`;
+  const lines = `${ended.stderr}\n${ended.stdout}`.split("\n").map((line) => line.replace(/^[│╷╵\s]+/, "").trim());
+  const error = lines.find((line) => /^error: /i.test(line)) ?? lines.filter((line) => line !== "").at(-1);
+  return (error ?? "it printed no reason").replace(/^error: /i, "");
 }
 
 /** Last non-empty line, without a list marker. */

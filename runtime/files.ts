@@ -11,6 +11,7 @@ import {
   mkdtempSync,
   openSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -137,3 +138,7 @@ export const outputDirectory = (): string => process.env["CDKTF_OUTDIR"] ?? "cdk
 
 /** Directory of the stacks, one for each cluster. */
 export const stacksDirectory = (): string => join(outputDirectory(), "stacks");
+
+/** Text of a file; undefined if it does not exist. */
+export const readIfExists = (path: string): string | undefined =>
+  existsSync(path) ? readFileSync(path, "utf8") : undefined;

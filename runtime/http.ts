@@ -171,7 +171,7 @@ export async function fetchText(url: string, limit: number, redirects = 5): Prom
   if (status >= 300 && status < 400 && location !== undefined && redirects > 0) {
     return await fetchText(new URL(location, url).href, limit, redirects - 1);
   }
-  if (status !== 200) throw new Error(`HTTP ${status}`);
-  if (Buffer.byteLength(text) > limit) throw new Error(`it has more than ${limit} bytes`);
+  if (status !== 200) throw new Failure(`HTTP ${status}`);
+  if (Buffer.byteLength(text) > limit) throw new Failure(`it has more than ${limit} bytes`);
   return text;
 }

@@ -61,3 +61,6 @@ export function messageOf(error: unknown): string {
 /** Stack trace of an error without its message and properties, which may quote a secret. */
 export const framesOf = (error: unknown): string =>
   (Object(error) as Partial<Error>).stack?.match(/^ {4}at .*/gm)?.join("\n") ?? "";
+
+/** Wrong usage of a command: the message is followed by the usage, and the exit status is 2. */
+export class UsageError extends Failure {}

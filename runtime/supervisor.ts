@@ -17,9 +17,8 @@ let apply = `${hostname()}-${process.pid}`;
 /** Name shared by all steps of one OpenTofu process, and by no others. */
 export const applyName = (): string => apply;
 
-let opentofuProcess = process.ppid;
-/** The running OpenTofu, which need not be in PATH or be called `tofu`. */
-export const opentofu = (): string => programOf(opentofuProcess) || "tofu";
+/** The OpenTofu that runs this step, which need not be in PATH or be called `tofu`. A command has none. */
+export const runningTofu: { program: string } = { program: "" };
 
 /**
  * Runs a step that ends together with OpenTofu, even if OpenTofu is killed.
@@ -35,7 +34,7 @@ export async function guarded(work: () => Promise<void>): Promise<void> {
     return;
   }
   apply = name;
-  opentofuProcess = Number(process.env[OPENTOFU] ?? opentofuProcess);
+  runningTofu.program = programOf(Number(process.env[OPENTOFU] ?? process.ppid));
   for (const own of [APPLY, OPENTOFU]) Reflect.deleteProperty(process.env, own);
   process.on("disconnect", endAll);
   // Programs started by a step write files with keys too.

@@ -1,6 +1,16 @@
-import { programs } from "./exec";
+import { type Call, type Ended, explainFailure, programs } from "./exec";
 import { type Answer, known, unknown } from "./result";
-import { opentofu } from "./supervisor";
+import { runningTofu } from "./supervisor";
+
+/** Runs OpenTofu: the one in PATH or, if that fails in a step, the one that runs the step. `reason` says why it has failed. */
+export async function runTofu(call: Omit<Call, "program">): Promise<Ended & { readonly reason?: string }> {
+  let ended = await programs.run({ ...call, program: "tofu" });
+  if (ended.status !== 0 && runningTofu.program !== "") {
+    const other = await programs.run({ ...call, program: runningTofu.program });
+    if (other.status !== "missing") ended = other;
+  }
+  return ended.status === 0 ? ended : { ...ended, reason: explainFailure({ ...call, program: "tofu" }, ended) };
+}
 
 /** Reason of `isInState` while there is no state, or a local one is being written. */
 export const NO_STATE = /No state file was found/;
@@ -18,13 +28,10 @@ export async function isInState(address: string): Promise<Answer<boolean>> {
 async function queryState(command: "list" | "pull"): Promise<Answer<string>> {
   // Replaces the operator's options for every command, since some, such as -input=false, are errors in this one.
   const call = { args: ["state", command], environment: { TF_CLI_ARGS: "-no-color" }, seconds: 60 };
-  let reason = "there is no OpenTofu";
-  for (const program of ["tofu", opentofu()]) {
-    const { status, stdout, stderr } = await programs.run({ program, ...call });
-    if (status === 0) return known(stdout);
-    if (status !== "missing") reason = `'tofu state ${command}' fails: ${stderr.trim().replace(/\s+/g, " ")}`;
-  }
-  return unknown(reason);
+  const { status, stdout, stderr } = await runTofu(call);
+  if (status === 0) return known(stdout);
+  if (status === "missing") return unknown("there is no OpenTofu");
+  return unknown(`'tofu state ${command}' fails: ${stderr.trim().replace(/\s+/g, " ")}`);
 }
 
 /** Attributes that steps read, of several types of resources. */

@@ -47,7 +47,7 @@ export async function addressPools({ addresses, seconds, ...input }: AddressPool
   const present = orFail(
     await waitFor(seconds, "Cilium to know address pools", () => kubernetes.list<AddressPool>([POOLS])),
     (reason) =>
-      `the address pools of Cilium cannot be listed: ${reason}. See whether its pods run, then apply again; timeouts.nodesReady is the bound`,
+      `the address pools of Cilium cannot be listed: ${reason}. See whether its pods run, then apply again; timeouts.nodesReady sets the timeout`,
   );
   const own = present.filter(({ metadata }) => isOwned(metadata.labels));
   const policy = await listed("the announcements of Cilium", () =>

@@ -78,7 +78,7 @@ export async function awaitNames({ names, addresses, hint, seconds }: NamesInput
         compare("this machine's resolver", (family) => dns.resolve(name, family)),
       ),
       (reason) =>
-        `${name} does not resolve to ${wanted} after ${seconds}s: ${reason}. Correct the record if it is wrong. If a resolver still caches an older answer, apply again later; timeouts.dns is the bound`,
+        `${name} does not resolve to ${wanted} after ${seconds}s: ${reason}. Correct the record if it is wrong. If a resolver still caches an older answer, apply again later; timeouts.dns sets the timeout`,
     );
     // Nothing removes a record that was made by hand when the load balancer gives up its family.
     if (hint === "" || families.length !== 1) continue;

@@ -53,7 +53,7 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
         bootstrapEtcd(cluster, first, recovery, input.talosApiSeconds),
       ),
       (reason) =>
-        `etcd cannot be bootstrapped on ${first.name} after ${input.talosApiSeconds}s: ${reason}. See 'talosctl --talosconfig ${input.talosconfig} -n ${first.address} dmesg', then apply again; timeouts.talosApi is the bound`,
+        `etcd cannot be bootstrapped on ${first.name} after ${input.talosApiSeconds}s: ${reason}. See 'talosctl --talosconfig ${input.talosconfig} -n ${first.address} dmesg', then apply again; timeouts.talosApi sets the timeout`,
     );
     if (recovery.length > 0) warning = noteRestore(said, input.talosconfig);
   }
@@ -65,7 +65,7 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
   orFail(
     serving,
     (reason) =>
-      `${url} does not answer 200 or 401 after ${seconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi is the bound`,
+      `${url} does not answer 200 or 401 after ${seconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi sets the timeout`,
   );
 }
 
@@ -94,7 +94,7 @@ async function findMember(
     orFail(
       await waitFor(seconds, `the Talos API of ${name} through ${through}`, () => talos.answers(address)),
       (reason) =>
-        `the Talos API of ${name} does not answer through ${through}:50000 after ${seconds}s: ${reason}. See the server's console and access.talosApi, then apply again; timeouts.talosApi is the bound`,
+        `the Talos API of ${name} does not answer through ${through}:50000 after ${seconds}s: ${reason}. See the server's console and access.talosApi, then apply again; timeouts.talosApi sets the timeout`,
     );
     const isMember = orFail(
       await waitFor(seconds, `${name} to say whether it is a member of etcd`, () => isEtcdMember(cluster, node)),

@@ -8,8 +8,8 @@ import { type Answer, Failure, known, messageOf, orFail, unknown } from "../runt
 export interface RecordInput {
   readonly name: string;
   readonly type: string;
-  /** Separated by spaces; empty if the state of an earlier version does not record them. */
-  readonly addresses: string;
+  /** None if the state of an earlier version does not record them. */
+  readonly addresses: readonly string[];
 }
 
 /** Settings for dynamic updates (RFC 2136) or for the operator's own program. */
@@ -35,8 +35,6 @@ export interface DnsRecordsInput {
   readonly service: ServiceInput;
 }
 
-const addressesOf = ({ addresses }: RecordInput): readonly string[] => addresses.split(" ").filter(Boolean);
-
 /** Creates a record, unless another owner has one of that name. */
 export const createRecord = ({ record, service }: DnsRecordInput): Promise<void> =>
   service.program === "" ? createByUpdate(record, service) : createByProgram(record, service);
@@ -51,7 +49,7 @@ export async function updateRecords({ records, service }: DnsRecordsInput): Prom
     orFail(
       await call("update", record, service),
       (reason) =>
-        `${service.program} did not update the ${record.type} record of ${record.name} to ${record.addresses}: ${reason}. Then apply again`,
+        `${service.program} did not update the ${record.type} record of ${record.name} to ${record.addresses.join(" ")}: ${reason}. Then apply again`,
     );
   }
 }
@@ -93,12 +91,12 @@ function update({ zone, server, keyFile }: ServiceInput, lines: readonly string[
 }
 
 const additionsOf = (record: RecordInput, { ttl }: ServiceInput): readonly string[] =>
-  addressesOf(record).map((address) => `update add ${record.name}. ${ttl} ${record.type} ${address}`);
+  record.addresses.map((address) => `update add ${record.name}. ${ttl} ${record.type} ${address}`);
 
 const deletionsOf = (record: RecordInput): readonly string[] =>
-  addressesOf(record).length === 0
+  record.addresses.length === 0
     ? [`update delete ${record.name}. A`]
-    : addressesOf(record).map((address) => `update delete ${record.name}. ${record.type} ${address}`);
+    : record.addresses.map((address) => `update delete ${record.name}. ${record.type} ${address}`);
 
 const refused = (name: string, { server, zone }: ServiceInput, reason: string): string =>
   `${server} refused the record of ${name} in zone ${zone}: ${reason}; check dns.server, dns.zone and the key in dns.keyFile`;
@@ -108,7 +106,7 @@ async function createByUpdate(record: RecordInput, service: ServiceInput): Promi
   const { name, type } = record;
   const isNew = [`prereq nxrrset ${name}. ${type}`, `prereq nxrrset ${name}. CNAME`];
   // Left by an interrupted apply, or already pointed here by hand.
-  const saysTheSame = addressesOf(record).map((address) => `prereq yxrrset ${name}. ${type} ${address}`);
+  const saysTheSame = record.addresses.map((address) => `prereq yxrrset ${name}. ${type} ${address}`);
   for (const condition of [isNew, saysTheSame]) {
     const made = await update(service, [...condition, ...additionsOf(record, service)]);
     if (made.known) {
@@ -118,7 +116,7 @@ async function createByUpdate(record: RecordInput, service: ServiceInput): Promi
     if (!made.reason.includes("XRRSET")) throw new Failure(refused(name, service, made.reason));
   }
   throw new Failure(
-    `${name} has a record that this cluster did not make${await whose(record, service)}. It stays unchanged. If the name is free, delete that record; if it moves to this cluster, set it to ${record.addresses}; then apply again`,
+    `${name} has a record that this cluster did not make${await whose(record, service)}. It stays unchanged. If the name is free, delete that record; if it moves to this cluster, set it to ${record.addresses.join(" ")}; then apply again`,
   );
 }
 
@@ -155,7 +153,7 @@ async function createByProgram(record: RecordInput, service: ServiceInput): Prom
   orFail(
     await call("create", record, service),
     (reason) =>
-      `${service.program} did not create the ${record.type} record of ${record.name} with ${record.addresses}: ${reason}. Then apply again`,
+      `${service.program} did not create the ${record.type} record of ${record.name} with ${record.addresses.join(" ")}: ${reason}. Then apply again`,
   );
 }
 
@@ -189,7 +187,7 @@ async function call(action: string, record: RecordInput, service: ServiceInput):
       DNS_ACTION: action,
       DNS_NAME: record.name,
       DNS_TYPE: record.type,
-      DNS_ADDRESSES: record.addresses,
+      DNS_ADDRESSES: record.addresses.join(" "),
       DNS_TTL: service.ttl,
       DNS_ZONE: service.zone,
     },

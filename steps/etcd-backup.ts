@@ -1,15 +1,16 @@
 import { readFileSync } from "node:fs";
-import { applyJson } from "../runtime/cluster/apply";
+import { applyJson, applyObjects } from "../runtime/cluster/apply";
 import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
 import type { KubernetesObject } from "../runtime/cluster/kubernetes";
 import { BACKUP, backUp } from "../runtime/cluster/snapshot";
+import type { Json } from "../runtime/common/json";
 import { say } from "../runtime/log";
 import { Failure, orFail, unknown, YES, type Yes } from "../runtime/result";
 import { listed, waitFor } from "../runtime/wait";
 
 export interface EtcdBackupInput extends ClusterInput {
-  /** Kubernetes objects of the backup, a List in JSON; empty if the cluster takes none. */
-  readonly objects: string;
+  /** Kubernetes objects of the backup; none if the cluster takes no backups. */
+  readonly objects: readonly Json[];
   /** Paths of the store's credentials and of the snapshots' password; the second may be empty. */
   readonly credentials: string;
   readonly encryptionKey: string;
@@ -25,7 +26,7 @@ export async function etcdBackup(input: EtcdBackupInput): Promise<void> {
   const cluster = await Cluster.open(input);
   const { kubernetes } = cluster;
   await cluster.needKubeconfig(120);
-  if (objects === "") {
+  if (objects.length === 0) {
     if (await isForeign(cluster)) {
       say(`the cluster file has no backup.etcd; the namespace ${BACKUP} stays, since it has no backup of this program`);
       return;
@@ -39,7 +40,7 @@ export async function etcdBackup(input: EtcdBackupInput): Promise<void> {
   }
   const keys = secretOf(input);
   const cannot = (reason: string) => `the objects of the backup cannot be applied: ${reason}. Apply again`;
-  orFail(await waitFor(120, "the objects of the backup", () => applyJson(cluster, objects)), cannot);
+  await applyObjects(cluster, "the objects of the backup", objects);
   orFail(await waitFor(60, "the keys of the backup", () => applyJson(cluster, keys)), cannot);
   orFail(
     await waitFor(seconds, "Talos to let the backup read etcd", () => mayReadEtcd(cluster)),

@@ -131,7 +131,7 @@ export async function configureHaproxy(input: HaproxyInput): Promise<void> {
   orFail(await waitFor(seconds, `SSH of the load balancer ${host}`, reachable), (reason) =>
     REFUSED.test(reason)
       ? forKey
-      : `the load balancer ${host} cannot be reached by SSH after ${seconds}s: ${reason}. Check access.ssh, ${isIPv6(host) ? "that this machine has IPv6," : "the floating IP"} and the server's console, then apply again; timeouts.loadBalancer is the bound`,
+      : `the load balancer ${host} cannot be reached by SSH after ${seconds}s: ${reason}. Check access.ssh, ${isIPv6(host) ? "that this machine has IPv6," : "the floating IP"} and the server's console, then apply again; timeouts.loadBalancer sets the timeout`,
   );
   orFail(
     await waitFor(seconds, "cloud-init of the load balancer", () => isInitialised(server)),

@@ -6,13 +6,28 @@ import type { KubernetesNode } from "../runtime/cluster/kubernetes";
 import { volumesOnRootDisk } from "../runtime/cluster/local-volumes";
 import { Lock } from "../runtime/cluster/lock";
 import { labelReturned } from "../runtime/cluster/node-labels";
-import { type ClusterNode, isControlPlane, nodesIn } from "../runtime/cluster/nodes";
+import { type ClusterNode, isControlPlane } from "../runtime/cluster/nodes";
 import { isOnlyVoter, mayStop } from "../runtime/cluster/quorum";
 import { say } from "../runtime/log";
 import { all, type Check, Failure, isNo, no, orFail, unknown, YES, type Yes } from "../runtime/result";
 import { needOpentofu } from "../runtime/supervisor";
 import { clock, listed, waitFor } from "../runtime/wait";
 import { isBeingDestroyed } from "./destroying";
+
+/** Nodes of a pool whose names differ only in a final index. Every node has the list of all, which ranges keep short. */
+export interface NodeRange extends Pick<ClusterNode, "machineType" | "pool"> {
+  readonly prefix: string;
+  /** First and last index; none if the prefix is the complete name. */
+  readonly indexes?: readonly [number, number];
+}
+
+/** The nodes of ranges, without addresses. */
+export const expandRanges = (ranges: readonly NodeRange[]): readonly ClusterNode[] =>
+  ranges.flatMap(({ prefix, indexes, ...node }) => {
+    const [first, last] = indexes ?? [0, 0];
+    const names = Array.from({ length: last - first + 1 }, (_, i) => (indexes ? `${prefix}${first + i}` : prefix));
+    return names.map((name) => ({ ...node, name, address: "" }));
+  });
 
 export interface LeaveInput {
   readonly node: string;
@@ -25,8 +40,8 @@ export interface LeaveInput {
   readonly podNetwork: boolean;
   /** True if a new server replaces the node. */
   readonly returns: boolean;
-  /** Nodes of the cluster file, without addresses: see `nodesIn`. */
-  readonly nodes: string;
+  /** Nodes of the cluster file, without addresses, which a step in a destroy cannot get. */
+  readonly nodes: readonly NodeRange[];
   /** Number of other nodes that may be missing or unhealthy at the same time. */
   readonly besides: number;
   /** Names of the data volumes that its new server takes over. */
@@ -60,7 +75,7 @@ class Leaving {
     this.#cluster = cluster;
     const machineType = input.machineType === "controlplane" ? "controlplane" : "worker";
     this.#node = { name: input.node, address: input.address, pool: "", machineType };
-    this.#others = nodesIn(input.nodes).filter(({ name }) => name !== input.node);
+    this.#others = expandRanges(input.nodes).filter(({ name }) => name !== input.node);
     this.#lock = new Lock(cluster, input.seconds);
   }
 
@@ -361,7 +376,7 @@ export async function leave(input: LeaveInput): Promise<void> {
   if (isWhole.known && isWhole.value) return;
   // Placeholder until the Kubernetes API has listed the nodes: the load balancer picks a control plane, which answers for itself
   // at 127.0.0.1.
-  const nodes = "any controlplane any 127.0.0.1";
+  const nodes = [{ name: "any", machineType: "controlplane", pool: "any", address: "127.0.0.1" } as const];
   const cluster = await Cluster.open({ ...input, nodes, sharedAddress: false });
   await new Leaving(input, cluster).leave();
 }

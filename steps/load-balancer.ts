@@ -7,8 +7,8 @@ import { waitFor } from "../runtime/wait";
 
 export interface LoadBalancerInput {
   readonly addresses: readonly string[];
-  /** Ports of an external load balancer, each followed by its backends; empty if the cluster has its own. */
-  readonly backends: readonly string[];
+  /** Ports of an external load balancer, with their backends; none if the cluster has its own. */
+  readonly backends: readonly { readonly port: number; readonly to: readonly string[] }[];
   /** Settings to check if it does not answer, for messages. */
   readonly lookAt: string;
   readonly seconds: number;
@@ -25,10 +25,7 @@ export async function awaitLoadBalancer({ addresses, backends, lookAt, seconds }
     say(
       `the load balancer at ${addresses.join(" ")} is not managed by this cluster; it must forward these ports by TCP:`,
     );
-    for (const line of backends) {
-      const [port = "", ...to] = line.split(" ");
-      say(`  port ${port} to ${to.join(", ")}`);
-    }
+    for (const { port, to } of backends) say(`  port ${port} to ${to.join(", ")}`);
     say(
       "health check of port 6443: GET /readyz over TLS, answered by 200 or 401; of the other ports: a TCP connection",
     );
@@ -42,7 +39,7 @@ export async function awaitLoadBalancer({ addresses, backends, lookAt, seconds }
     orFail(
       await waitFor(seconds, `the load balancer ${address} to forward the Talos API`, () => agreesOnTls(address)),
       (reason) =>
-        `the load balancer ${address} does not forward port ${TALOS_API} after ${seconds}s: ${reason}. Check ${lookAt}, then apply again; timeouts.loadBalancer is the bound`,
+        `the load balancer ${address} does not forward port ${TALOS_API} after ${seconds}s: ${reason}. Check ${lookAt}, then apply again; timeouts.loadBalancer sets the timeout`,
     );
   }
 }

@@ -27,7 +27,7 @@ async function checkMachineConfig(input: MachineConfigInput, config: string): Pr
     if (reason.includes("VolumeConfig/ETCD: only")) {
       return "talosctl does not support a separate etcd volume: it is older than 1.14; install the version in talos.version";
     }
-    return secretPatches === ""
+    return secretPatches.length === 0
       ? `the machine config of ${node} is not valid: ${reason}`
       : `the machine config of ${node} is not valid, for a reason that may quote patches.secret; npm run preflight names the patch`;
   });

@@ -11,8 +11,8 @@ import { waitFor } from "../runtime/wait";
 
 export interface NodesReadyInput extends ClusterInput {
   readonly cni: string;
-  /** Nodes with an availability zone, one per line: name and zone of the server. */
-  readonly zones: string;
+  /** Nodes that get a label with the availability zone of their server. */
+  readonly zones: readonly { readonly name: string; readonly zone: string }[];
   /** Path of the operator's talosconfig. */
   readonly talosconfig: string;
   readonly seconds: number;
@@ -33,7 +33,7 @@ export async function nodesReady(input: NodesReadyInput): Promise<void> {
     orFail(
       await waitWithAlarm("the workers to register", () => areRegistered(cluster)),
       (reason) =>
-        `not every worker has registered after ${seconds}s: ${reason}. See its console and whether it reaches https://${endpoint}:6443, then apply again; timeouts.nodesReady is the bound`,
+        `not every worker has registered after ${seconds}s: ${reason}. See its console and whether it reaches https://${endpoint}:6443, then apply again; timeouts.nodesReady sets the timeout`,
     );
     orFail(
       await waitFor(seconds, "the workers to be labelled", () => labelWorkers(cluster, workers)),
@@ -45,13 +45,13 @@ export async function nodesReady(input: NodesReadyInput): Promise<void> {
   orFail(
     await waitWithAlarm("etcd to be healthy on every control plane", () => everyControlPlaneVotes(cluster)),
     (reason) =>
-      `etcd is not healthy on every control plane after ${seconds}s: ${reason}. See 'talosctl etcd status', then apply again; timeouts.nodesReady is the bound`,
+      `etcd is not healthy on every control plane after ${seconds}s: ${reason}. See 'talosctl etcd status', then apply again; timeouts.nodesReady sets the timeout`,
   );
   // The API server starts after etcd.
   orFail(
     await waitWithAlarm("the API server on every control plane", () => servesApi(cluster, controlPlanes)),
     (reason) =>
-      `not every control plane serves the Kubernetes API after ${seconds}s: ${reason}. See 'kubectl -n kube-system get pods', then apply again; timeouts.nodesReady is the bound`,
+      `not every control plane serves the Kubernetes API after ${seconds}s: ${reason}. See 'kubectl -n kube-system get pods', then apply again; timeouts.nodesReady sets the timeout`,
   );
   await labelZones(cluster, input.zones, seconds);
   if (cni === "none") say("cni.kind is none: nodes become Ready when you install a pod network; not waiting for it");
@@ -60,7 +60,7 @@ export async function nodesReady(input: NodesReadyInput): Promise<void> {
     orFail(
       await waitWithAlarm("every node to be Ready", () => areReady(cluster, nodes)),
       (reason) =>
-        `not every node is Ready after ${seconds}s: ${reason}. See 'kubectl describe node' and the pods of kube-system, then apply again; timeouts.nodesReady is the bound`,
+        `not every node is Ready after ${seconds}s: ${reason}. See 'kubectl describe node' and the pods of kube-system, then apply again; timeouts.nodesReady sets the timeout`,
     );
     if (cni === "cilium") await endCiliumRights(cluster, seconds);
   }
@@ -84,10 +84,8 @@ async function areRegistered({ kubernetes, workers }: Cluster): Promise<Yes> {
  * Zones are read from the servers, since the cluster file only sets those of new nodes. The machine config cannot hold them: it
  * is rendered before the server exists.
  */
-async function labelZones(cluster: Cluster, table: string, seconds: number): Promise<void> {
-  const zoneOf = new Map(
-    table.split("\n").map((line) => [line.split(" ")[0] ?? "", line.split(" ").slice(1).join(" ")] as const),
-  );
+async function labelZones(cluster: Cluster, zones: NodesReadyInput["zones"], seconds: number): Promise<void> {
+  const zoneOf = new Map(zones.map(({ name, zone }) => [name, zone]));
   for (const zone of [...new Set(zoneOf.values())].sort()) {
     const members = cluster.nodes.filter(({ name }) => zoneOf.get(name) === zone);
     orFail(

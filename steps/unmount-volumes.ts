@@ -47,11 +47,12 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
   if (first === undefined || (await isDestroy(input, DESTROY_SECONDS))) return;
   const { endpoint = "", secrets = "" } = first.attributes.input?.value ?? {};
   // With the nodes that leave in this apply: they are still members of etcd.
-  const rows = members.flatMap(({ key = "", attributes }) => {
-    const { machine_type: type, address, ...of } = attributes.input?.value ?? {};
-    return of.endpoint === endpoint ? [`${key} ${type} ${input.pools[key] ?? "leaving"} ${address}`] : [];
+  const nodes = members.flatMap(({ key: name = "", attributes }): ClusterNode[] => {
+    const { machine_type: type, address = "", ...member } = attributes.input?.value ?? {};
+    const machineType = type === "controlplane" ? type : "worker";
+    return member.endpoint === endpoint ? [{ name, machineType, pool: input.pools[name] ?? "leaving", address }] : [];
   });
-  const cluster = await Cluster.open({ ...input, endpoint, secrets, nodes: rows.join("\n") });
+  const cluster = await Cluster.open({ ...input, endpoint, secrets, nodes });
   const work: (readonly [ClusterNode, readonly string[]])[] = [];
   for (const node of cluster.nodes) {
     const volumes = await mountedOn(cluster, node, detached.get(node.name) ?? [], seconds);

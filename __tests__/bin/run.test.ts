@@ -19,7 +19,7 @@ beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "run-"));
   mkdirSync(join(directory, "bin"));
   mkdirSync(join(directory, "constructs"));
-  mkdirSync(join(directory, "steps"));
+  for (const name of ["runtime", "steps"]) mkdirSync(join(directory, name));
   for (const file of ["bin/run.mjs", "steps/bundle.mjs"]) cpSync(join(ROOT, file), join(directory, file));
   writeFileSync(join(directory, "steps", "main.ts"), "");
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));

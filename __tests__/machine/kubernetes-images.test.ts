@@ -5,10 +5,8 @@ const images = { kubelet: "registry.example.org/kubelet", apiServer: "registry.e
 const cluster = config({ kubernetes: { images } });
 
 test("a worker is told of the kubelet's image alone, a control plane of all", () => {
-  expect(kubernetesImages(cluster, "worker")).toBe("kubelet registry.example.org/kubelet");
-  expect(kubernetesImages(cluster, "controlplane")).toBe(
-    "kubelet registry.example.org/kubelet\napiServer registry.example.org/kube-apiserver",
-  );
+  expect(kubernetesImages(cluster, "worker")).toEqual([{ component: "kubelet", image: "registry.example.org/kubelet" }]);
+  expect(kubernetesImages(cluster, "controlplane")).toEqual([{ component: "kubelet", image: "registry.example.org/kubelet" }, { component: "apiServer", image: "registry.example.org/kube-apiserver" }]);
 });
 
 // https://github.com/siderolabs/talos/blob/v1.14.1/cmd/talosctl/cmd/talos/upgrade-k8s.go
@@ -17,5 +15,5 @@ test("an upgrade is given the same images", () => {
 });
 
 test("a file that names none leaves them to Talos", () => {
-  expect([kubernetesImages(config(), "controlplane"), upgradeImages(config())]).toEqual(["", []]);
+  expect([kubernetesImages(config(), "controlplane"), upgradeImages(config())]).toEqual([[], []]);
 });

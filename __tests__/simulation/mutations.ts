@@ -27,9 +27,9 @@ export const MUTATIONS: Readonly<Record<string, Readonly<Record<string, readonly
     ],
   },
   HEAD: {
-    "no-boot-check": [{ file: "steps/cluster/boot.ts", from: 'stage === "running"', to: "true" }],
-    "no-drain": [{ file: "steps/cluster/drain.ts", from: "if (await listed(", to: "if (false && await listed(" }],
-    "volumes-by-prefix": [VOLUMES_BY_PREFIX],
-    "member-by-prefix": [MEMBER_BY_PREFIX],
+    "no-boot-check": [{ file: "runtime/cluster/boot.ts", from: 'stage === "running"', to: "true" }],
+    "no-drain": [{ file: "runtime/cluster/drain.ts", from: "if (await listed(", to: "if (false && await listed(" }],
+    "volumes-by-prefix": [{ ...VOLUMES_BY_PREFIX, file: "runtime/openstack/made-by-kubernetes.ts" }],
+    "member-by-prefix": [{ ...MEMBER_BY_PREFIX, file: "runtime/cluster/etcd.ts" }],
   },
 };

@@ -12,7 +12,7 @@ import { markOf } from "./world";
 /** Shorter than the defaults, as the model's nodes are quicker than real ones. */
 const TIMEOUTS = { seconds: 150, drainSeconds: 60, kubernetesApiSeconds: 150, talosApiSeconds: 150 };
 
-const VOLUME = "data xfs 6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11";
+const VOLUME = { name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" };
 
 /** Something that an apply does, once those before it have succeeded. */
 type Task = Promise<boolean>;
@@ -150,10 +150,9 @@ export class OpenTofu {
     return this.#queues.get(name) ?? -1;
   }
 
-  #clusterInput(file: ClusterFile, withAddresses = true) {
-    const row = (name: string) =>
-      [name, typeOf(name), poolOf(name), ...(withAddresses ? [this.#calls.world.addressOf(name)] : [])].join(" ");
-    const nodes = nodesOf(file).map(row).join("\n");
+  #clusterInput(file: ClusterFile) {
+    const { world } = this.#calls;
+    const nodes = nodesOf(file).map((name) => ({ name, machineType: typeOf(name), pool: poolOf(name), address: world.addressOf(name) }));
     return {
       cluster: "demo",
       endpoint: "demo.example.org",
@@ -164,11 +163,11 @@ export class OpenTofu {
     };
   }
 
-  /** With `wanted`, which the step of c3bdb107 has in place of `nodes`. */
-  #leaveInput(file: ClusterFile, node: string, returns: boolean): LeaveInput & { readonly wanted: number } {
+  #leaveInput(file: ClusterFile, node: string, returns: boolean): LeaveInput {
     const isWorker = typeOf(node) === "worker";
     return {
-      ...this.#clusterInput(file, false),
+      ...this.#clusterInput(file),
+      nodes: nodesOf(file).map((name) => ({ prefix: name, machineType: typeOf(name), pool: poolOf(name) })),
       ...TIMEOUTS,
       node,
       address: this.#calls.world.addressOf(node),
@@ -176,7 +175,6 @@ export class OpenTofu {
       returns,
       ...(returns ? { volumes: isWorker ? ["data"] : [] } : {}),
       besides: returns && isWorker ? file.maxUnavailable - 1 : 0,
-      wanted: nodesOf(file).length,
       whole: WHOLE,
     };
   }
@@ -184,16 +182,16 @@ export class OpenTofu {
   #inputOf(step: StepName, file: ClusterFile): object {
     const common = { ...this.#clusterInput(file), ...TIMEOUTS, talosconfig: "talos/talosconfig" };
     if (step === "bootstrap") return { ...common, loadBalancer: "demo.example.org", whole: WHOLE };
-    if (step === "nodes-ready") return { ...common, cni: "flannel", zones: "", rolloutFollows: true };
+    if (step === "nodes-ready") return { ...common, cni: "flannel", zones: [], rolloutFollows: true };
     const wanted = { ...WANTED, version: file.talos, blocksMetadata: false };
     return {
       ...common,
-      roles: { controlplane: wanted, worker: { ...wanted, volumes: VOLUME } },
+      roles: { controlplane: wanted, worker: { ...wanted, volumes: [VOLUME] } },
       changes: nodesOf(file).map((node) => ({
         node,
         machineType: typeOf(node),
         mark: markOf(file, node),
-        rolePatches: patchOf(file, node),
+        rolePatches: [patchOf(file, node)].filter(Boolean),
       })),
       maxUnavailable: { w: file.maxUnavailable, db: file.maxUnavailable },
       allowReboots: true,

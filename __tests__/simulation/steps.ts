@@ -1,22 +1,27 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { runInThisContext } from "node:vm";
 import { build } from "esbuild";
 import type { programs } from "../../runtime/exec";
 import { ROOT } from "../support/root";
+import { RELEASED_ENTRIES, RELEASED_IMPORTS, toReleasedInput } from "./released";
 
 /** The steps and commands that the simulation runs: their files and functions. */
 const ENTRIES = {
-  leave: ["leave", "leave"],
-  bootstrap: ["bootstrap", "bootstrap"],
-  "nodes-ready": ["nodes-ready", "nodesReady"],
-  rollout: ["rollout/rollout", "rollOut"],
-  rotate: ["rotate", "rotateAuthorities"],
-  "note-destroying": ["destroying", "noteDestroying"],
-  "made-by-kubernetes": ["made-by-kubernetes", "removeMadeByKubernetes"],
+  leave: ["steps/leave", "leave"],
+  bootstrap: ["steps/bootstrap", "bootstrap"],
+  "nodes-ready": ["steps/nodes-ready", "nodesReady"],
+  rollout: ["steps/rollout/rollout", "rollOut"],
+  rotate: ["bin/lib/rotate/rotate", "rotateAuthorities"],
+  "note-destroying": ["steps/destroying", "noteDestroying"],
+  "made-by-kubernetes": ["steps/made-by-kubernetes/made-by-kubernetes", "removeMadeByKubernetes"],
 } as const;
+
+const IMPORTS = `import { guarded as supervise } from "./runtime/supervisor";
+  import { programs } from "./runtime/exec";
+  import { removeWork } from "./runtime/files";`;
 
 export type StepName = keyof typeof ENTRIES;
 
@@ -54,21 +59,20 @@ export async function loadSteps(commit?: string, mutations: readonly Mutation[] 
   const root = commit === undefined ? ROOT : mkdtempSync(join(tmpdir(), "simulation-"));
   try {
     if (commit !== undefined) {
-      const input = execFileSync("git", ["archive", commit, "steps", "constructs"], { cwd: ROOT, maxBuffer: 2 ** 28 });
+      const input = execFileSync("git", ["archive", commit], { cwd: ROOT, maxBuffer: 2 ** 28 });
       execFileSync("tar", ["-x", "-C", root], { input });
     }
+    const isReleased = !existsSync(join(root, "runtime"));
     const mutated = new Map<string, string>();
     for (const { file, from, to } of mutations) {
       const text = mutated.get(file) ?? readFileSync(join(root, file), "utf8");
       if (text.replace(from, to) === text) throw new Error(`${file} does not have ${String(from)}`);
       mutated.set(file, text.replace(from, to));
     }
-    const compiled = Object.entries(ENTRIES).map(async ([name, [file, step]]) => {
-      const contents = `import { ${step} } from "./steps/${file}";
-        import { guarded } from "./steps/guard";
-        import { programs } from "./steps/program";
-        import { removeWork } from "./steps/files";
-        loaded = { step: ${step}, guarded, programs, removeWork };`;
+    const compiled = Object.entries(isReleased ? RELEASED_ENTRIES : ENTRIES).map(async ([name, [file, step]]) => {
+      const contents = `import { ${step} as run } from "./${file}";
+        ${isReleased ? RELEASED_IMPORTS : IMPORTS}
+        loaded = { step: (input) => run(convert(input)), guarded: supervise, programs, removeWork };`;
       const { outputFiles } = await build({
         stdin: { contents, resolveDir: root },
         bundle: true,
@@ -89,8 +93,9 @@ export async function loadSteps(commit?: string, mutations: readonly Mutation[] 
           },
         ],
       });
-      const code = `({ ${GLOBALS.join(", ")} }) => { let loaded; ${outputFiles[0]?.text ?? ""}; return loaded; }`;
-      return [name, runInThisContext(code, { filename: `${name}.js` }) as Steps[StepName]] as const;
+      const code = `(convert) => ({ ${GLOBALS.join(", ")} }) => { let loaded; ${outputFiles[0]?.text ?? ""}; return loaded; }`;
+      const load = runInThisContext(code, { filename: `${name}.js` }) as (convert: typeof toReleasedInput) => Steps[StepName];
+      return [name, load(isReleased ? toReleasedInput : (input) => input)] as const;
     });
     return Object.fromEntries(await Promise.all(compiled)) as Steps;
   } finally {

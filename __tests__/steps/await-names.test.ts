@@ -50,7 +50,7 @@ test.each([
 ])("fails at its bound when the name resolves to %s, in one clear line", async (_name, answer, seen) => {
   resolver[NAME] = answer;
   expect((await wait()).failure).toBe(
-    `${NAME} does not resolve to 192.0.2.10 after 60s: this machine's resolver returns ${seen}. Correct the record if it is wrong. If a resolver still caches an older answer, apply again later; timeouts.dns is the bound`,
+    `${NAME} does not resolve to 192.0.2.10 after 60s: this machine's resolver returns ${seen}. Correct the record if it is wrong. If a resolver still caches an older answer, apply again later; timeouts.dns sets the timeout`,
   );
   expect(operator.seconds).toBe(60);
 });

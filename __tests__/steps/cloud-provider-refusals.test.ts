@@ -42,7 +42,7 @@ afterEach(() => {
 });
 
 const loadBalancers = {
-  objects: JSON.stringify(cloudController(RESOLVED)),
+  objects: cloudController(RESOLVED),
   credentialsFile: "",
   floatingIpPool: "",
   floatingSubnet: "",
@@ -51,9 +51,9 @@ const loadBalancers = {
   zone: "",
 };
 const volumes = {
-  objects: JSON.stringify(cinderCsi(RESOLVED)),
+  objects: cinderCsi(RESOLVED),
   credentialsFile: "",
-  classes: JSON.stringify(volumeClasses(RESOLVED)),
+  classes: volumeClasses(RESOLVED),
   isPaired: false,
 };
 const apply = (changes: Partial<Parameters<typeof cloudProvider>[0]>) =>
@@ -245,7 +245,7 @@ describe("objects of others", () => {
   });
 
   test("stop nothing if they say the same, or are the default class of another driver", async () => {
-    const same = (JSON.parse(volumes.objects) as FakeObject[]).filter(({ metadata }) => !("namespace" in metadata));
+    const same = (volumes.objects as unknown as FakeObject[]).filter(({ metadata }) => !("namespace" in metadata));
     cluster.objects.push(
       ...same,
       named("VolumeSnapshotClass", "longhorn", { driver: "driver.longhorn.io" }, asDefault),

@@ -1,3 +1,4 @@
+import type { Json } from "../../runtime/common/json";
 import { cloudProvider } from "../../steps/cloud-provider/cloud-provider";
 import { CloudStub } from "../support/cloud-stub";
 import { FakeCluster, type FakeObject } from "../support/fake-cluster";
@@ -44,11 +45,10 @@ afterEach(() => {
 });
 
 const template = { metadata: { labels: { app: "it" } }, spec: { containers: [] } };
-const objectsOf = (namespace: string) =>
-  JSON.stringify([
+const objectsOf = (namespace: string): readonly Json[] => [
     { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
     { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "it", namespace }, spec: { template } },
-  ]);
+  ];
 const LABELS = { "app.kubernetes.io/managed-by": "talos-openstack" };
 const storageClass = (name: string, parameters = {}) => ({
   ...{ kind: "StorageClass", metadata: { name, labels: LABELS } },
@@ -64,7 +64,7 @@ const LOAD_BALANCERS = {
 };
 const volumes = (...classes: readonly object[]) => ({
   ...{ objects: objectsOf("cinder-csi"), credentialsFile: "", isPaired: false },
-  classes: JSON.stringify([...(classes.length === 0 ? [storageClass("cinder")] : classes), SNAPSHOTS]),
+  classes: [...(classes.length === 0 ? [storageClass("cinder")] : classes), SNAPSHOTS] as readonly Json[],
 });
 
 const run = (changes: Partial<Parameters<typeof cloudProvider>[0]>) =>

@@ -3,9 +3,9 @@ import { createRecord, removeRecord, type ServiceInput, updateRecords } from "..
 import { Operator, refusal } from "../support/operator";
 
 const NAME = "demo.k8s.example.org";
-const RECORD = { name: NAME, type: "A", addresses: "192.0.2.10" };
-const TWO = { ...RECORD, addresses: "192.0.2.10 192.0.2.11" };
-const WILDCARD = { name: `*.apps.${NAME}`, type: "AAAA", addresses: "2001:db8::1" };
+const RECORD = { name: NAME, type: "A", addresses: ["192.0.2.10"] };
+const TWO = { ...RECORD, addresses: ["192.0.2.10", "192.0.2.11"] };
+const WILDCARD = { name: `*.apps.${NAME}`, type: "AAAA", addresses: ["2001:db8::1"] };
 
 let operator: Operator;
 beforeEach(() => {
@@ -60,7 +60,7 @@ describe("by dynamic updates", () => {
     // The apply that made it may have been killed before the state knew it.
     test("is the cluster's if the name says the same already", async () => {
       server((message) => (message.includes("nxrrset") ? refusal("update failed: YXRRSET", 2) : ""));
-      expect(await create({ ...WILDCARD, addresses: "2001:db8::1 2001:db8::2" })).toMatchObject({ failure: undefined });
+      expect(await create({ ...WILDCARD, addresses: ["2001:db8::1", "2001:db8::2"] })).toMatchObject({ failure: undefined });
       expect(lines(/^prereq yx.*/gm)).toEqual([
         `prereq yxrrset *.apps.${NAME}. AAAA 2001:db8::1`,
         `prereq yxrrset *.apps.${NAME}. AAAA 2001:db8::2`,
@@ -133,7 +133,7 @@ describe("by dynamic updates", () => {
     });
 
     test("of a record that an earlier version made takes all of them, since its state says no address", async () => {
-      await remove({ name: NAME, type: "", addresses: "" });
+      await remove({ name: NAME, type: "", addresses: [] });
       expect(lines(/^update .*/gm)).toEqual([`update delete ${NAME}. A`]);
     });
 

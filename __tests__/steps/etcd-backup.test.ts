@@ -18,7 +18,7 @@ afterEach(() => {
 const run = (changes: Partial<Parameters<typeof etcdBackup>[0]> = {}) =>
   cluster.operator.run(() =>
     etcdBackup({
-      ...{ ...cluster.input, objects: JSON.stringify({ kind: "List", items: [CRON_JOB] }) },
+      ...{ ...cluster.input, objects: [CRON_JOB] },
       ...{ credentials: "backup.ini", encryptionKey: "", seconds: 60, ...changes },
     }),
   );
@@ -104,7 +104,7 @@ test("control planes that do not allow the backup to read etcd are reported as t
 });
 
 test("without backup.etcd, an existing backup is removed", async () => {
-  expect(await run({ objects: "", credentials: "" })).toMatchObject({ failure: undefined });
+  expect(await run({ objects: [], credentials: "" })).toMatchObject({ failure: undefined });
   expect(cluster.changes).toEqual(["delete namespace etcd-backup --ignore-not-found --wait=false"]);
 });
 
@@ -115,5 +115,5 @@ test.each([
   const template = { spec: { volumes: [{ secret: { secretName } }] } };
   cluster.objects.push({ kind: "Namespace", metadata: { name: "etcd-backup" } });
   cluster.objects.push({ ...CRON_JOB, spec: { jobTemplate: { spec: { template } } } });
-  expect([(await run({ objects: "" })).failure, cluster.changes.length]).toEqual([undefined, deletions]);
+  expect([(await run({ objects: [] })).failure, cluster.changes.length]).toEqual([undefined, deletions]);
 });

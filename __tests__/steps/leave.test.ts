@@ -1,4 +1,5 @@
-import { opentofu } from "../../runtime/supervisor";
+import { toRanges } from "../../constructs/talos/lifecycle/leave";
+import { runningTofu } from "../../runtime/supervisor";
 import { noteDestroying } from "../../steps/destroying";
 import { leave } from "../../steps/leave";
 import { FakeCluster, type FakeNode, fakeNode, ILL } from "../support/fake-cluster";
@@ -27,6 +28,7 @@ function inputOf(name: string, changes: Changes): Parameters<typeof leave>[0] {
   const timeouts = { seconds: 60, drainSeconds: 60, kubernetesApiSeconds: 60 };
   return {
     ...cluster.input,
+    nodes: without(),
     node: name,
     address,
     machineType,
@@ -43,10 +45,7 @@ const run = (name = "w-0", changes: Changes = {}) => cluster.operator.run(() => 
 
 /** The nodes of a file that lacks these. */
 const without = (...names: readonly string[]) =>
-  cluster.input.nodes
-    .split("\n")
-    .filter((line) => !names.includes(line.split(" ")[0] ?? ""))
-    .join("\n");
+  toRanges(cluster.input.nodes.filter(({ name }) => !names.includes(name)));
 
 /** A node that has just registered with a new server. */
 function returnedNode(name: string, changes: Partial<FakeNode> = {}): FakeNode {
@@ -284,7 +283,7 @@ describe("a node that gets a new server", () => {
     ["w-0", "cp-2"],
     ["cp-1", "cp-2"],
   ])("%s waits until %s has come back, also beside a Node that the file does not have", async (name, before) => {
-    const { nodes } = cluster.input;
+    const nodes = without();
     cluster.nodes.push(fakeNode("by-hand", "worker", "10.0.0.90"));
     expect((await run(before, { returns: true, nodes })).failure).toBeUndefined();
     expect((await run(name, { returns: true, nodes })).failure).toContain(`missing or not Ready: ${before}`);
@@ -365,7 +364,8 @@ describe("when the cluster is destroyed", () => {
 
   test("which an OpenTofu of another name says too", async () => {
     cluster.operator.install("tofu", () => ({ status: "missing" }));
-    cluster.operator.install(opentofu(), () => "terraform_data.other\n");
+    jest.replaceProperty(runningTofu, "program", "/opt/opentofu");
+    cluster.operator.install("/opt/opentofu", () => "terraform_data.other\n");
     await run();
     expect(cluster.changes).toEqual([]);
   });

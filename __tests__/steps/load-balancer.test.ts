@@ -1,8 +1,8 @@
 import { createServer, type Server } from "node:net";
-import tls from "node:tls";
 import { awaitLoadBalancer, type LoadBalancerInput, routes } from "../../steps/load-balancer";
 import { PKI } from "../support/logins/cloud";
 import { Operator } from "../support/operator";
+import tls from "node:tls";
 
 let operator: Operator;
 /** The servers behind each address, and those that were asked. */
@@ -45,7 +45,7 @@ const run = (changes: Partial<LoadBalancerInput> = {}) =>
   operator.run(() =>
     awaitLoadBalancer({
       addresses: ["192.0.2.20", "192.0.2.21"],
-      backends: ["6443 10.0.0.11:6443 10.0.0.12:6443", "50000 10.0.0.11:50000 10.0.0.12:50000"],
+      backends: [6443, 50000].map((port) => ({ port, to: [`10.0.0.11:${port}`, `10.0.0.12:${port}`] })),
       ...{ lookAt: "its backends", seconds: 4 },
       ...changes,
     }),
@@ -78,7 +78,7 @@ test.each([
   servers["192.0.2.20"] = await listening(server());
   patience = 100;
   expect((await run()).failure).toBe(
-    "the load balancer 192.0.2.20 does not forward port 50000 after 4s: no TLS on 192.0.2.20:50000. Check its backends, then apply again; timeouts.loadBalancer is the bound",
+    "the load balancer 192.0.2.20 does not forward port 50000 after 4s: no TLS on 192.0.2.20:50000. Check its backends, then apply again; timeouts.loadBalancer sets the timeout",
   );
 });
 

@@ -32,11 +32,11 @@ const run = (changes: Partial<Parameters<typeof renderMachineConfig>[0]> = {}) =
   operator.run(() =>
     renderMachineConfig({
       ...{ node: "demo-general-0", cluster: "demo", secrets: "talos/secrets.yaml", machineType: "worker" },
-      ...{ endpoint: "demo.example.org", endpointAddresses: "", sans: "192.0.2.10,demo.example.org" },
-      ...{ kubernetesVersion: "v1.36.3", contract: "v1.13", secretPatches: "", pinnedManifests: "" },
-      rolePatches: '{"machine":{"type":"worker"}}\n{"cluster":{"text":"a\\nb \\"c\\""}}',
-      nodePatches: '{"machine":{"env":{"A":"$HOME `b`"}}}',
-      ...{ ownAddress: "", interfaces: "", volumes: "", images: "", registryCredentials: "", etcdVolume: "" },
+      ...{ endpoint: "demo.example.org", endpointAddresses: [], sans: ["192.0.2.10", "demo.example.org"] },
+      ...{ kubernetesVersion: "v1.36.3", contract: "v1.13", secretPatches: [], pinnedManifests: [] },
+      rolePatches: ['{"machine":{"type":"worker"}}', '{"cluster":{"text":"a\\nb \\"c\\""}}'],
+      nodePatches: ['{"machine":{"env":{"A":"$HOME `b`"}}}'],
+      ...{ ownAddresses: [], interfaces: [], volumes: [], images: [], registryCredentials: [] },
       ...{ encryptsDisks: false, blocksMetadata: false, maxBytes: 65_535, output: OUTPUT, ...changes },
     }),
   );
@@ -58,7 +58,7 @@ test("passes each patch to talosctl as a separate file, in order and unchanged",
 });
 
 test("the program's own patches come before those of the operator, which may add to them", async () => {
-  await run({ blocksMetadata: true, endpointAddresses: "10.0.0.10" });
+  await run({ blocksMetadata: true, endpointAddresses: ["10.0.0.10"] });
   expect(patches.map((text) => (JSON.parse(text) as { kind?: string }).kind)).toEqual([
     ...["StaticHostConfig", "BlackholeRouteConfig"],
     ...[undefined, undefined, undefined],
@@ -66,7 +66,7 @@ test("the program's own patches come before those of the operator, which may add
 });
 
 test("works without any patch", async () => {
-  expect(await run({ rolePatches: "", nodePatches: "" })).toMatchObject({ failure: undefined });
+  expect(await run({ rolePatches: [], nodePatches: [] })).toMatchObject({ failure: undefined });
   expect(patches).toEqual([]);
 });
 
@@ -85,7 +85,7 @@ test("prints nothing of what it renders", async () => {
 });
 
 describe("a registry with a password", () => {
-  const registryCredentials = "registry.example.org:5000 keys/of a registry";
+  const registryCredentials = [{ host: "registry.example.org:5000", file: "keys/of a registry" }];
 
   test("gets it from its file, which only the apply reads, and nothing of it is said", async () => {
     operator.write("keys/of a registry", 'robot$ci:hunter"2\n');
@@ -117,10 +117,11 @@ describe("a registry with a password", () => {
 });
 
 describe("a file of patches.secret", () => {
-  const secretPatches = "keys/registry.yaml";
+  const file = "keys/registry.yaml";
+  const secretPatches = [file];
 
   test("is merged last, read by talosctl alone, and nothing of it is said when it is wrong", async () => {
-    operator.write(secretPatches, "password: hunter2\n");
+    operator.write(file, "password: hunter2\n");
     expect(await run({ secretPatches })).toMatchObject({ failure: undefined });
     expect(patches.at(-1)).toBe("password: hunter2\n");
     expect(operator.calls.join("\n")).not.toContain("hunter2");
@@ -131,7 +132,7 @@ describe("a file of patches.secret", () => {
   });
 
   test("is not quoted when the merged config is invalid", async () => {
-    operator.write(secretPatches, "password: hunter2\n");
+    operator.write(file, "password: hunter2\n");
     validation = refusal('1 error occurred:\n\t* invalid key "hunter2"\n');
     expect((await run({ secretPatches })).failure).toBe(
       "the machine config of demo-general-0 is not valid, for a reason that may quote patches.secret; npm run preflight names the patch",
@@ -164,7 +165,7 @@ describe("a manifest of manifests.pinned", () => {
   afterEach(() => {
     site.close();
   });
-  const render = () => run({ pinnedManifests: `${sum} ${site.url}/a.yaml?b=$c` });
+  const render = () => run({ pinnedManifests: [{ sha256: sum, url: `${site.url}/a.yaml?b=$c` }] });
 
   test("is fetched, compared, and applied as it is", async () => {
     expect(await render()).toMatchObject({ failure: undefined });
@@ -191,7 +192,7 @@ describe("a manifest of manifests.pinned", () => {
   test("that cannot be fetched is named without the login in its URL", async () => {
     const url = `${site.url.replace("//", "//ci:token@")}/a.yaml?key=secret`;
     site.close();
-    const { failure } = await run({ pinnedManifests: `${sum} ${url}` });
+    const { failure } = await run({ pinnedManifests: [{ sha256: sum, url }] });
     expect(failure).toMatch(/cannot be fetched: GET http:\/\/127\.0\.0\.1:\d+\/a\.yaml: .*ECONNREFUSED/);
     expect(failure).not.toMatch(/token|secret/);
   });
@@ -208,7 +209,7 @@ test("a talosctl that is too old is named: for the metadata service, and for a v
   config = refusal('"BlackholeRouteConfig" "v1alpha1": not registered');
   expect((await run({ blocksMetadata: true })).failure).toMatch(/it is older than 1\.13; install the version/);
   [config, validation] = ["", refusal("VolumeConfig/ETCD: only EPHEMERAL is known")];
-  expect((await run({ etcdVolume: "20" })).failure).toMatch(/it is older than 1\.14; install the version/);
+  expect((await run({ etcdVolumeGiB: 20 })).failure).toMatch(/it is older than 1\.14; install the version/);
 });
 
 test("fails on a config that talosctl refuses, and keeps the one before", async () => {

@@ -14,7 +14,7 @@ const run = (changes: Partial<Parameters<typeof nodesReady>[0]> = {}) =>
     nodesReady({
       ...cluster.input,
       cni: "flannel",
-      zones: "",
+      zones: [],
       talosconfig: "talos/talosconfig",
       seconds: 60,
       ...changes,
@@ -52,7 +52,7 @@ test("labels a few nodes in each call", async () => {
 });
 
 test("labels nodes with the zones that their servers are in, where a zone's name can be a label", async () => {
-  await run({ zones: "cp-0 az1\nw-0 az2\nw-1 az1\nw-2 Rack 7" });
+  await run({ zones: [{ name: "cp-0", zone: "az1" }, { name: "w-0", zone: "az2" }, { name: "w-1", zone: "az1" }, { name: "w-2", zone: "Rack 7" }] });
   const zones = cluster.nodes.map(({ labels }) => labels["topology.kubernetes.io/zone"]);
   expect(zones).toEqual(["az1", undefined, undefined, "az2", "az1", undefined]);
 });

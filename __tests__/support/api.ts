@@ -1,7 +1,8 @@
 import type { TerraformStack } from "cdktf";
-import type { INode } from "../../constructs/contracts";
 import type { ResolvedClusterConfig } from "../../constructs/config/cluster";
+import type { INode } from "../../constructs/contracts";
 import { ClusterApi } from "../../constructs/talos/cluster-api";
+import { MachineConfig, type MachineConfigProps } from "../../constructs/talos/machine-config";
 import { MachineConfigs } from "../../constructs/talos/machine-configs";
 import { TalosSecrets } from "../../constructs/talos/talos-secrets";
 
@@ -33,8 +34,41 @@ export function machineConfigs(stack: TerraformStack, config: ResolvedClusterCon
     config,
     secrets: new TalosSecrets(stack, "config-secrets", { cluster: "demo", directory, contract: "v1.13" }),
     endpointHost: "api.example.org",
+    endpointAddresses: [],
     certificateNames: [],
     nodes: () => [],
     directory,
   });
+}
+
+/** The machine config of the worker demo-general-0, as programs of released versions create it. */
+export function deprecatedMachineConfig(stack: TerraformStack, changes: Partial<MachineConfigProps> = {}): MachineConfig {
+  const { directory = "talosconfig" } = changes;
+  return new MachineConfig(stack, "config", {
+      cluster: "demo",
+      endpointHost: "demo.example.org",
+      endpointAddress: "10.0.0.10",
+      additionalSans: ["192.0.2.10", "demo.example.org"],
+      kubernetesVersion: "v1.36.3",
+      contract: "v1.13",
+      secrets: new TalosSecrets(stack, "secrets_of_config", { cluster: "demo", directory, contract: "v1.13" }),
+      directory,
+      secretPatches: [],
+      blocksMetadata: true,
+      metadataService: "",
+      maxBytes: 65535,
+      node: "demo-general-0",
+      machineType: "worker",
+      rolePatches: '{"machine":{"type":"worker"}}',
+      rolePatchesHash: "abc",
+      pinnedManifests: "",
+      volumes: "",
+      interfaces: "",
+      registryCredentials: "",
+      encryptsDisks: false,
+      etcdVolumeGiB: undefined,
+      patches: [{ machine: { env: { A: "b" } } }],
+      generation: {},
+      ...changes,
+    });
 }

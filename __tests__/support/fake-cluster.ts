@@ -269,11 +269,7 @@ export class FakeCluster<Machine extends Host = Operator> {
       cluster: "demo",
       endpoint: "demo.example.org",
       secrets: "talos/secrets.yaml",
-      nodes: this.nodes
-        .map(({ name, machineType, address }) =>
-          [name, machineType, machineType === "worker" ? "w" : "control-plane", address].join(" "),
-        )
-        .join("\n"),
+      nodes: this.nodes.map(({ name, machineType, address }) => ({ name, machineType, pool: machineType === "worker" ? "w" : "control-plane", address })),
       podNetwork: true,
       sharedAddress: false,
     };

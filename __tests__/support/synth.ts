@@ -130,6 +130,10 @@ export function inputOf<Name extends StepName>(
   return input as StepInput<Name>;
 }
 
+/** Value of the local that a part of a step's input refers to. */
+export const readLocal = <T>({ locals = {} }: StackJson, reference: T): T =>
+  locals[/^\$\{local\.([\w-]+)\}$/.exec(String(reference))?.[1] ?? ""] as T;
+
 /** Triggers of a resource, with what locals stand for. Those of a rollout are locals: in place of a node's hash stands what it is made of. */
 export function triggersOf({ locals = {} }: StackJson, { triggers = {} }: Body): Readonly<Record<string, string>> {
   const [, marks = "", others = ""] = /^\$\{merge\(local\.([\w-]+), (.*)\)\}$/.exec(String(triggers)) ?? [];

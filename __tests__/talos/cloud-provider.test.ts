@@ -1,6 +1,7 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CloudProvider } from "../../constructs/talos/cloud-provider";
+import { type Json, valueAt } from "../../runtime/common/json";
 import { clusterApi, node } from "../support/api";
 import { addresses, fileWith, inputOf, only, synth, synthCluster } from "../support/synth";
 
@@ -66,12 +67,10 @@ test("a restore, which brings back old credentials or none, installs the program
 });
 
 test("the step logs in like the provider, and gets the objects of what is wanted", () => {
-  const input = inputOf(programs({ volumes: {} }), "cloud-provider") as {
-    readonly volumes: { readonly objects: string; readonly classes: string };
-  };
+  const input = inputOf(programs({ volumes: {} }), "cloud-provider");
   expect(input).toMatchObject({ cloud: "prod", region: "north", project: "p1", port: "port" });
   expect(input).not.toHaveProperty("loadBalancers");
-  const kinds = (text: string) => (JSON.parse(text) as { kind: string }[]).map(({ kind }) => kind);
-  expect(kinds(input.volumes.objects)[0]).toBe("Namespace");
-  expect(kinds(input.volumes.classes)).toEqual(["StorageClass", "VolumeSnapshotClass"]);
+  const kinds = (objects: readonly Json[] = []) => objects.map((object) => valueAt(object, ["kind"]));
+  expect(kinds(input.volumes?.objects)[0]).toBe("Namespace");
+  expect(kinds(input.volumes?.classes)).toEqual(["StorageClass", "VolumeSnapshotClass"]);
 });

@@ -1,5 +1,5 @@
 import { TerraformStack } from "cdktf";
-import { apiEnvironment, nodeRow } from "../../constructs/talos/cluster-api";
+import { clusterInput } from "../../constructs/talos/cluster-api";
 import { clusterApi, node } from "../support/api";
 import { newApp, resolve, synth } from "../support/synth";
 
@@ -12,8 +12,8 @@ test("the table of nodes stands in the JSON once, a line for each node", () => {
   const tables = Object.entries(locals).filter(([name]) => name.startsWith("nodes_"));
   expect(tables.map(([, table]) => table)).toEqual([
     [
-      "demo-control-plane-0 controlplane control-plane demo-control-plane-0-address",
-      "demo-general-0 worker general demo-general-0-address",
+      { name: "demo-control-plane-0", machineType: "controlplane", pool: "control-plane", address: "demo-control-plane-0-address" },
+      { name: "demo-general-0", machineType: "worker", pool: "general", address: "demo-general-0-address" },
     ],
   ]);
 });
@@ -25,23 +25,15 @@ test("scripts get the table by a reference, and how to reach the cluster", () =>
     API_ENDPOINT: "demo.example.org",
     SECRETS: "talosconfig/secrets.yaml",
     TALOS_CONTRACT: "v1.13",
-    NODES: expect.stringMatching(/^\$\{join\("\\n", local\.nodes_\w+\)\}$/) as string,
+    NODES: expect.stringMatching(/^\$\{join\("\\n", \[for node in local\.nodes_\w+ : /) as string,
     POD_NETWORK: "false",
   });
 });
 
-// Linux passes 128 KiB of one variable to a program.
-test("a thousand nodes with the longest names fit into one variable", () => {
-  const name = "n".repeat(63);
-  const row = nodeRow({ name, machineType: "worker", pool: "p".repeat(40), address: "255.255.255.255" });
-  const table = Array.from({ length: 1000 }, () => row).join("\n");
-  const { NODES: value = "" } = apiEnvironment({
-    cluster: "demo",
-    endpoint: "demo.example.org",
-    secretsFile: "secrets.yaml",
-    contract: "v1.13",
-    table,
-    podNetwork: true,
-  });
-  expect(value.length).toBeLessThan(128 * 1024);
+test("an IClusterApi of another program gives steps the nodes of its variables", () => {
+  const environment = { CLUSTER: "demo", NODES: "cp-0 controlplane control-plane 10.0.0.10\nw-0 worker w 10.0.0.20\n" };
+  expect(clusterInput({ cluster: "demo", endpoint: "", nodes: [], environment }).nodes).toEqual([
+    { name: "cp-0", machineType: "controlplane", pool: "control-plane", address: "10.0.0.10" },
+    { name: "w-0", machineType: "worker", pool: "w", address: "10.0.0.20" },
+  ]);
 });

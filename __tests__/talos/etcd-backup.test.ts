@@ -36,7 +36,7 @@ test("runs again when the backup changes, or the files of its keys have other na
 // Otherwise a CronJob would go on that nobody wants, and fail for ever.
 test("a section that is gone is a change too, which removes the backup", () => {
   expect(etcdBackup({})["triggers"]).toEqual({ wanted: "none" });
-  expect(inputOf(etcdBackup({}), "etcd-backup")).toMatchObject({ objects: "", credentials: "" });
+  expect(inputOf(etcdBackup({}), "etcd-backup")).toMatchObject({ objects: [], credentials: "" });
 });
 
 test("the step gets the paths of the keys, as OpenTofu sees them, and not what is in them", () => {

@@ -1,6 +1,6 @@
 import { type TerraformStack, TerraformVariable } from "cdktf";
-import { MachineConfig, type MachineConfigProps, renderPatches } from "../../constructs/talos/machine-config";
-import { TalosSecrets } from "../../constructs/talos/talos-secrets";
+import type { MachineConfigProps } from "../../constructs/talos/machine-config";
+import { deprecatedMachineConfig } from "../support/api";
 import { inputOf, only, resolve, type StackJson, synth } from "../support/synth";
 
 function machineConfig(
@@ -10,33 +10,7 @@ function machineConfig(
   let userData: unknown;
   const json = synth((stack) => {
     const directory = directoryOf(stack);
-    const made = new MachineConfig(stack, "config", {
-      cluster: "demo",
-      endpointHost: "demo.example.org",
-      endpointAddress: "10.0.0.10",
-      additionalSans: ["192.0.2.10", "demo.example.org"],
-      kubernetesVersion: "v1.36.3",
-      contract: "v1.13",
-      secrets: new TalosSecrets(stack, "secrets", { cluster: "demo", directory, contract: "v1.13" }),
-      directory,
-      secretPatches: [],
-      blocksMetadata: true,
-      metadataService: "",
-      maxBytes: 65535,
-      node: "demo-general-0",
-      machineType: "worker",
-      rolePatches: '{"machine":{"type":"worker"}}',
-      rolePatchesHash: "abc",
-      pinnedManifests: "",
-      volumes: "",
-      interfaces: "",
-      registryCredentials: "",
-      encryptsDisks: false,
-      etcdVolumeGiB: undefined,
-      patches: [{ machine: { env: { A: "b" } } }],
-      generation: {},
-      ...changes,
-    });
+    const made = deprecatedMachineConfig(stack, { directory, ...changes });
     userData = resolve(stack, made.userData);
   });
   return { json, userData: userData as string };
@@ -62,24 +36,24 @@ test("what becomes of the metadata service is a trigger only when the file says 
 test("what Talos is told of a node in several networks is a trigger, and only there", () => {
   const interfaces = "address 10.0.0.5\nfurther fa:16:3e:00:00:01";
   expect(triggers({ interfaces })).toMatchObject({ interfaces });
-  expect(told({ interfaces }).interfaces).toBe(interfaces);
+  expect(told({ interfaces }).interfaces).toEqual([{ kind: "address", address: "10.0.0.5" }, { kind: "further", macAddress: "fa:16:3e:00:00:01" }]);
   expect(triggers()).not.toHaveProperty("interfaces");
-  expect(told().interfaces).toBe("");
+  expect(told().interfaces).toEqual([]);
 });
 
 // Of a cluster that lives, no node is rendered anew because this program has learned to tell it.
 test("a node's own address is no trigger, and a config goes with the port that the address belongs to", () => {
   const own = { ownAddress: "kubelet 10.0.0.20", portId: "${openstack_networking_port_v2.port.id}" };
   expect(triggers(own)).toEqual(triggers());
-  expect(told(own).ownAddress).toBe("kubelet 10.0.0.20");
+  expect(told(own).ownAddresses).toEqual([{ component: "kubelet", address: "10.0.0.20" }]);
   expect(rendered(own)["lifecycle"]).toEqual({ replace_triggered_by: ["openstack_networking_port_v2.port.id"] });
 });
 
 test("images of Kubernetes are a trigger only when the file names them", () => {
   const kubernetesImages = "kubelet registry.example.org/kubelet";
   expect(triggers({ kubernetesImages })).not.toEqual(triggers());
-  expect(told({ kubernetesImages }).images).toBe(kubernetesImages);
-  expect(told().images).toBe("");
+  expect(told({ kubernetesImages }).images).toEqual([{ component: "kubelet", image: "registry.example.org/kubelet" }]);
+  expect(told().images).toEqual([]);
 });
 
 test("data volumes that Talos mounts are a trigger only when there are some", () => {
@@ -160,20 +134,19 @@ describe("the step", () => {
       node: "demo-general-0",
       cluster: "demo",
       endpoint: "demo.example.org",
-      endpointAddresses: "10.0.0.10",
-      sans: "192.0.2.10,demo.example.org",
+      endpointAddresses: ["10.0.0.10"],
+      sans: ["192.0.2.10", "demo.example.org"],
       kubernetesVersion: "v1.36.3",
       contract: "v1.13",
       machineType: "worker",
       secrets: "talosconfig/demo/secrets.yaml",
-      rolePatches: '{"machine":{"type":"worker"}}',
-      nodePatches: '{"machine":{"env":{"A":"b"}}}',
-      secretPatches: "",
-      pinnedManifests: "",
-      volumes: "",
-      registryCredentials: "",
+      rolePatches: ['{"machine":{"type":"worker"}}'],
+      nodePatches: ['{"machine":{"env":{"A":"b"}}}'],
+      secretPatches: [],
+      pinnedManifests: [],
+      volumes: [],
+      registryCredentials: [],
       encryptsDisks: false,
-      etcdVolume: "",
       blocksMetadata: true,
       maxBytes: 65535,
     });
@@ -185,5 +158,5 @@ describe("the step", () => {
 });
 
 test("patches are lines of JSON, one each, literal text escaped", () => {
-  expect(renderPatches([{ a: "one\ntwo" }, { b: "${c}" }])).toBe('{"a":"one\\ntwo"}\n{"b":"$${c}"}');
+  expect(told({ patches: [{ a: "one\ntwo" }, { b: "${c}" }] }).nodePatches).toEqual(['{"a":"one\\ntwo"}', '{"b":"$${c}"}']);
 });

@@ -1,7 +1,7 @@
 import { MachineConfigs } from "../../constructs/talos/machine-configs";
 import { TalosSecrets } from "../../constructs/talos/talos-secrets";
 import { pool } from "../support/clusters";
-import { all, config, inputOf, only, type StackJson, synth } from "../support/synth";
+import { all, config, inputOf, only, readLocal, type StackJson, synth } from "../support/synth";
 
 function machineConfigs(node?: string) {
   const cluster = config({ workers: { controlplane: pool(), general: pool({ labels: { "example.org/a": "b" } }) } });
@@ -12,6 +12,7 @@ function machineConfigs(node?: string) {
       config: cluster,
       secrets,
       endpointHost: "demo.k8s.example.org",
+      endpointAddresses: [],
       certificateNames: ["192.0.2.10", "demo.k8s.example.org"],
       nodes: () => [],
       directory,
@@ -30,7 +31,8 @@ test("there is one for each node, also of a pool that is called like a role", ()
 });
 
 test("certificates carry the names and addresses that were given", () => {
-  expect(told(machineConfigs(), "general_0").sans).toBe("192.0.2.10,demo.k8s.example.org");
+  const json = machineConfigs();
+  expect(readLocal(json, told(json, "general_0").sans)).toEqual(["192.0.2.10", "demo.k8s.example.org"]);
 });
 
 test("what the nodes of a role share stands in the JSON once", () => {
@@ -45,8 +47,8 @@ test("what the nodes of a role share stands in the JSON once", () => {
 
 test("what is a pool's own reaches its nodes only", () => {
   const json = machineConfigs();
-  expect(told(json, "general_1").nodePatches).toContain('"nodeLabels":{"example.org/a":"b"}');
-  expect(told(json, "controlplane_1").nodePatches).not.toContain("nodeLabels");
+  expect(told(json, "general_1").nodePatches.join()).toContain('"nodeLabels":{"example.org/a":"b"}');
+  expect(told(json, "controlplane_1").nodePatches.join()).not.toContain("nodeLabels");
 });
 
 test("fails when asked for a node that the cluster has not", () => {

@@ -1,5 +1,5 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import { NodesReady, type NodesReadyProps, zoneRow } from "../../constructs/talos/nodes-ready";
+import { NodesReady, type NodesReadyProps } from "../../constructs/talos/nodes-ready";
 import { clusterApi, node } from "../support/api";
 import { fileWith, inputOf, nameOf, only, synth, synthCluster } from "../support/synth";
 
@@ -35,12 +35,17 @@ test("runs again when the cluster has other nodes or servers, and for nothing el
 });
 
 test("tells the zones of nodes, and runs once for those that have no label of it yet", () => {
-  const nodes = [{ ...node("general", 0), zone: "az1" }, node("general", 1)];
-  const made = json({ zones: nodes.flatMap(zoneRow) });
-  expect(Object.values(made.locals ?? {})).toContainEqual(["demo-general-0 az1"]);
+  const nodeZones = [{ name: "demo-general-0", zone: "az1" }];
+  const made = json({ nodeZones });
+  expect(Object.values(made.locals ?? {})).toContainEqual(nodeZones);
   expect(only(made, "null_resource", "ready")["triggers"]).toMatchObject({ labels: "zone" });
   expect(inputOf(only(made, "null_resource", "ready"), "nodes-ready").zones).toContain("local.ready_zones");
-  expect(inputOf(nodesReady(), "nodes-ready").zones).toBe("");
+  expect(inputOf(nodesReady(), "nodes-ready").zones).toEqual([]);
+});
+
+test("zones in the released form, as text, reach the step as objects", () => {
+  const { zones } = inputOf(nodesReady({ zones: ["demo-general-0 Rack 7"] }), "nodes-ready");
+  expect(zones).toEqual([{ name: "demo-general-0", zone: "Rack 7" }]);
 });
 
 test("comes after the bootstrap", () => {

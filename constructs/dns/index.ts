@@ -40,8 +40,8 @@ export class ClusterDns extends Construct {
   public readonly host: string;
   /** Host of the API for nodes: the cluster's name, or its address within their network. May be a token. */
   public readonly nodeHost: string;
-  /** Addresses of `nodeHost`, which nodes get as static hosts, separated by spaces; empty if it is an address. */
-  public readonly nodeAddresses: string;
+  /** Addresses of `nodeHost`, which nodes get as static hosts; none if it is an address. */
+  public readonly nodeAddresses: readonly string[];
   /** All names and addresses of the API, for its certificates. */
   public readonly certificateNames: readonly string[];
   /** Resources of the records. */
@@ -62,7 +62,7 @@ export class ClusterDns extends Construct {
     this.host = dns.hasName ? name : (addresses[0] ?? "");
     const { nodeAddress, otherNodeAddresses = [] } = endpoint;
     this.nodeHost = dns.hasName ? name : nodeAddress;
-    this.nodeAddresses = dns.hasName ? [nodeAddress, ...otherNodeAddresses].join(" ") : "";
+    this.nodeAddresses = dns.hasName ? [nodeAddress, ...otherNodeAddresses] : [];
     this.certificateNames = [...new Set([...addresses, this.nodeHost, ...dns.names])];
     this.records = made.records;
     this.done = waits === undefined ? [] : [waits];

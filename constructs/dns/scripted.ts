@@ -1,10 +1,10 @@
 import type { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ServiceInput } from "../../steps/dns-records";
+import type { IDnsRecords } from "../contracts";
 import { addressOf } from "../core/expression";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
-import type { IDnsRecords } from "../contracts";
 import type { DnsRecord } from "./kind";
 
 /** Settings of records that steps of the apply create. */
@@ -44,8 +44,10 @@ export function scriptedRecords(scope: Construct, { records, zone, ttl, way }: S
       return [keyOf(record), { NAME: name, TYPE: type, ADDRESSES: addresses.join(" "), ...common }] as const;
     }),
   );
+  // States have the addresses as one text.
+  const addresses = `\${compact(split(" ", ${fromState("ADDRESSES").slice(2, -1)}))}` as unknown as readonly string[];
   const stored = {
-    record: { name: fromState("NAME"), type: fromState("TYPE"), addresses: fromState("ADDRESSES") },
+    record: { name: fromState("NAME"), type: fromState("TYPE"), addresses },
     service: serviceInput((key) => (key in common ? fromState(key) : "")),
   };
   const each = new TerraformData(scope, "records", {
@@ -64,7 +66,7 @@ export function scriptedRecords(scope: Construct, { records, zone, ttl, way }: S
     triggers: { RECORDS: lines.join("\n"), ...common },
     provisioners: [
       step(scope, "update-dns-records", {
-        records: records.map(({ name, type, addresses }) => ({ name, type, addresses: addresses.join(" ") })),
+        records: records.map(({ name, type, addresses }) => ({ name, type, addresses })),
         service: serviceInput((key) => (common as Readonly<Record<string, string>>)[key] ?? ""),
       }),
     ],

@@ -1,3 +1,4 @@
+import type { NodeFacts } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import type { MachineType } from "../config/sections/pool";
 
@@ -20,15 +21,9 @@ const named = ({ kubernetes }: Images) =>
     return image === undefined ? [] : [{ component, image }];
   });
 
-/**
- * Kubernetes images of the cluster file for `ownPatches`: one per line, with the key in the machine config and the
- * image without a tag. Workers run only the kubelet.
- */
-export const kubernetesImages = (config: Images, machineType: MachineType): string =>
-  named(config)
-    .filter(({ component }) => machineType === "controlplane" || component === "kubelet")
-    .map(({ component, image }) => `${component} ${image}`)
-    .join("\n");
+/** Kubernetes images of the cluster file for a role; workers run only the kubelet. */
+export const kubernetesImages = (config: Images, machineType: MachineType): NodeFacts["images"] =>
+  named(config).filter(({ component }) => machineType === "controlplane" || component === "kubelet");
 
 /** The same images as arguments of `talosctl upgrade-k8s`. */
 export const upgradeImages = (config: Images): readonly string[] =>

@@ -1,4 +1,3 @@
-import { rowsOf } from "../../runtime/common/text";
 import { DEFAULT_VERSIONS, upgradeNotes } from "../config/releases";
 import { changedKeys, isSet, mappingOf, type PlannedChange, textOf } from "./changes";
 import type { Plan, Values } from "./plan";
@@ -76,7 +75,7 @@ export function nodeRollout(
 /** Texts for the data volumes that a node no longer mounts; none while the IDs of its volumes are unknown. */
 function unmounted(config: PlannedChange): readonly string[] {
   const { before, after, unknown } = triggersOf(config);
-  const namesIn = ({ volumes }: Values) => rowsOf(textOf(volumes)).map(([name = ""]) => name);
+  const namesIn = ({ volumes }: Values) => Array.from(textOf(volumes).matchAll(/^\S+/gm), ([name]) => name);
   const gone = isSet(unknown["volumes"]) ? [] : namesIn(before).filter((name) => !namesIn(after).includes(name));
   return gone.map((name) => `unmounts ${name}, which needs a reboot`);
 }

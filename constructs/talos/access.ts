@@ -4,8 +4,7 @@ import type { Resource } from "@cdktf/provider-null/lib/resource";
 import { addressOf } from "../core/expression";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
-import type { IClusterApi } from "./cluster-api";
-import { clusterInput } from "./step-inputs";
+import { clusterInput, type IClusterApi } from "./cluster-api";
 
 /** `cluster.adminKubeconfig.certLifetime` of patches/controlplane.yaml, and the lifetime of each talosconfig. */
 const USUAL_HOURS = 90 * 24;

@@ -4,8 +4,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { IServiceAddress } from "../contracts";
 import { addressOf } from "../core/expression";
 import { step } from "../core/step";
-import type { IClusterApi } from "./cluster-api";
-import { clusterInput } from "./step-inputs";
+import { clusterInput, type IClusterApi } from "./cluster-api";
 
 export interface AddressPoolsProps {
   readonly api: IClusterApi;

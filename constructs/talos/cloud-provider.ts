@@ -7,14 +7,13 @@ import type { StepInput } from "../../steps";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { allNodes, poolZones } from "../config/nodes";
 import type { ICloud, INode, ProviderSettings } from "../contracts";
-import { escapeTemplate, renderJson } from "../core/escape";
+import { escapeJson, escapeTemplate } from "../core/escape";
 import { addressOf } from "../core/expression";
 import { fromStack } from "../core/paths";
 import { step } from "../core/step";
 import { cinderCsi, cloudController, volumeClasses } from "../machine/cloud-provider";
 import { bundleOf } from "../machine/system-patches";
-import type { IClusterApi } from "./cluster-api";
-import { clusterInput } from "./step-inputs";
+import { clusterInput, type IClusterApi } from "./cluster-api";
 
 /** Version of the rights in `runtime/openstack/consumers.ts`: with a higher one, every cluster tests its credentials again. */
 const RIGHTS = 2;
@@ -46,10 +45,11 @@ export class CloudProvider extends Construct {
     const { config, cloud, provider } = props;
     const { loadBalancers, volumes, renewal } = config.cloudProvider;
     const path = (file = "") => (file === "" ? "" : escapeTemplate(fromStack(this, file)));
-    const list = (items: readonly Json[]) => renderJson([...items]);
+    const list = (items: readonly Json[]) => items.map(escapeJson);
     type Wanted = "loadBalancers" | "volumes" | "rights" | "renewal" | "trustedCAs";
     const wanted: Pick<StepInput<"cloud-provider">, Wanted> = {
-      ...{ rights: RIGHTS, renewal },
+      rights: RIGHTS,
+      renewal,
       trustedCAs: escapeTemplate(bundleOf(config.talos.trustedCAs)),
       ...(loadBalancers && {
         loadBalancers: {
@@ -73,8 +73,12 @@ export class CloudProvider extends Construct {
     };
     // The step compares them with the zones of Cinder.
     const zones = volumes && [...new Set(allNodes(config).flatMap(({ zone }) => zone ?? []))].sort();
+    // The hash in states is of a text that has these lists as JSON inside JSON.
+    const text = JSON.stringify({ ...wanted, zones }, (key, value: unknown) =>
+      ["objects", "classes"].includes(key) ? JSON.stringify(value) : value,
+    );
     this.done = new Resource(this, "Resource", {
-      triggers: { wanted: fingerprint(JSON.stringify({ ...wanted, zones })) },
+      triggers: { wanted: fingerprint(text) },
       lifecycle: { replaceTriggeredBy: [addressOf("null_resource", props.bootstrap)] },
       provisioners: [
         step(this, "cloud-provider", {

@@ -1,10 +1,9 @@
-import { Fn, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
+import type { ClusterInput } from "../../runtime/cluster/cluster";
 import type { INode } from "../contracts";
+import { bare, toLocal } from "../core/expression";
+import { parseTable } from "./tables";
 import type { ITalosSecrets } from "./talos-secrets";
-
-/** Node in the environment of a step. */
-export type NodeRow = Pick<INode, "name" | "machineType" | "pool" | "address">;
 
 /** Access of steps to a cluster, and its nodes. */
 export interface IClusterApi {
@@ -31,14 +30,14 @@ export interface ClusterApiProps {
   /** True if a node needs a pod network to count as Ready. */
   readonly podNetwork: boolean;
   /**
-   * True if `endpoint` is an address that control planes share, see `apiEnvironment`.
+   * True if `endpoint` is an address that control planes share; steps then use their own addresses for the Talos API.
    *
    * @default false
    */
   readonly shared?: boolean;
 }
 
-/** Access of steps to a cluster. The table of nodes is a local, so that the JSON contains it only once. */
+/** Access of steps to a cluster. The list of nodes is a local, so that the JSON contains it only once. */
 export class ClusterApi extends Construct implements IClusterApi {
   public readonly cluster: string;
   public readonly endpoint: string;
@@ -50,49 +49,39 @@ export class ClusterApi extends Construct implements IClusterApi {
     this.cluster = props.cluster;
     this.endpoint = props.endpoint;
     this.nodes = props.nodes;
-    // A list, since cdktf is slow with a thousand tokens in one text.
-    const table = new TerraformLocal(this, "Resource", props.nodes.map(nodeRow));
-    this.environment = apiEnvironment({
+    const nodes = props.nodes.map(({ name, machineType, pool, address }) => ({ name, machineType, pool, address }));
+    const input: ClusterInput = {
       cluster: props.cluster,
       endpoint: props.endpoint,
-      secretsFile: props.secrets.file,
-      contract: props.contract,
-      table: Fn.join("\n", table.asList),
+      secrets: props.secrets.file,
+      nodes: toLocal(this, "Resource", nodes),
       podNetwork: props.podNetwork,
-      shared: props.shared,
-    });
+      sharedAddress: props.shared ?? false,
+    };
+    const row = '"${node.name} ${node.machineType} ${node.pool} ${node.address}"';
+    this.environment = {
+      CLUSTER: props.cluster,
+      API_ENDPOINT: props.endpoint,
+      SECRETS: props.secrets.file,
+      TALOS_CONTRACT: props.contract,
+      NODES: `\${join("\\n", [for node in ${bare(input.nodes)} : ${row}])}`,
+      POD_NETWORK: String(props.podNetwork),
+      ...(props.shared ? { SHARED_ADDRESS: "true" } : {}),
+    };
+    INPUTS.set(this, input);
   }
 }
 
-/** Line of the table of nodes, for `nodesIn` in runtime/cluster/nodes.ts. */
-export const nodeRow = ({ name, machineType, pool, address }: NodeRow): string =>
-  [name, machineType, pool, address].join(" ");
+/** Beside the class, since the released `IClusterApi` has only variables. */
+const INPUTS = new WeakMap<IClusterApi, ClusterInput>();
 
-/** Arguments of `apiEnvironment`; all of them may be tokens. */
-export interface ApiEnvironment {
-  readonly cluster: string;
-  readonly endpoint: string;
-  readonly secretsFile: string;
-  readonly contract: string;
-  /** Lines of `nodeRow`. */
-  readonly table: string;
-  readonly podNetwork: boolean;
-  /**
-   * True if control planes share the address of the endpoint; steps then use the nodes' own addresses for the Talos
-   * API.
-   *
-   * @default false
-   */
-  readonly shared?: boolean | undefined;
-}
-
-/** Environment variables that describe a cluster; `clusterInput` converts them to the input of a step. */
-export const apiEnvironment = (api: ApiEnvironment): Record<string, string> => ({
-  CLUSTER: api.cluster,
-  API_ENDPOINT: api.endpoint,
-  SECRETS: api.secretsFile,
-  TALOS_CONTRACT: api.contract,
-  NODES: api.table,
-  POD_NETWORK: String(api.podNetwork),
-  ...(api.shared ? { SHARED_ADDRESS: "true" } : {}),
-});
+/** Input of steps about a cluster. An `IClusterApi` of another program has it in its variables. */
+export const clusterInput = (api: IClusterApi): ClusterInput =>
+  INPUTS.get(api) ?? {
+    cluster: api.environment["CLUSTER"] ?? "",
+    endpoint: api.environment["API_ENDPOINT"] ?? "",
+    secrets: api.environment["SECRETS"] ?? "",
+    nodes: parseTable("nodes", api.environment["NODES"]),
+    podNetwork: api.environment["POD_NETWORK"] === "true",
+    sharedAddress: api.environment["SHARED_ADDRESS"] === "true",
+  };

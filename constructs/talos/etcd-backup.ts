@@ -3,13 +3,12 @@ import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { escapeTemplate, renderJson } from "../core/escape";
+import { escapeJson, escapeTemplate } from "../core/escape";
 import { addressOf } from "../core/expression";
 import { fromStack } from "../core/paths";
 import { step } from "../core/step";
 import { etcdBackup } from "../machine/etcd-backup";
-import type { IClusterApi } from "./cluster-api";
-import { clusterInput } from "./step-inputs";
+import { clusterInput, type IClusterApi } from "./cluster-api";
 
 export interface EtcdBackupProps {
   readonly api: IClusterApi;
@@ -33,13 +32,13 @@ export class EtcdBackup extends Construct {
   public constructor(scope: Construct, id: string, props: EtcdBackupProps) {
     super(scope, id);
     const { etcd } = props.config.backup;
-    const items = etcdBackup(props.config);
-    const objects = items.length === 0 ? "" : renderJson({ apiVersion: "v1", kind: "List", items: [...items] });
+    const objects = etcdBackup(props.config).map(escapeJson);
+    const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
     const path = (file: string | undefined) => (file === undefined ? "" : escapeTemplate(fromStack(this, file)));
     const [credentials, key] = [path(etcd?.s3.credentialsFile), path(etcd?.encryptionKeyFile)];
     this.done = new Resource(this, "Resource", {
       // Only the names of the files: a password could be found by its hash, and not every machine has the files.
-      triggers: { wanted: objects === "" ? "none" : fingerprint([objects, credentials, key].join("\n")) },
+      triggers: { wanted: objects.length === 0 ? "none" : fingerprint([list, credentials, key].join("\n")) },
       lifecycle: { replaceTriggeredBy: [addressOf("null_resource", props.bootstrap)] },
       provisioners: [
         step(this, "etcd-backup", {

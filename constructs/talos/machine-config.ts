@@ -1,14 +1,12 @@
-import { type ITerraformDependable, Token } from "cdktf";
+import type { ITerraformDependable } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
-import { Resource } from "@cdktf/provider-null/lib/resource";
+import type { Resource } from "@cdktf/provider-null/lib/resource";
 import type { Json } from "../../runtime/common/json";
-import { fingerprint } from "../../runtime/common/text";
+import type { MachineConfigInput } from "../../runtime/node/spec";
 import type { MachineType, ResolvedNode } from "../config/sections/pool";
-import { deferredFile } from "../core/deferred-file";
 import { renderJson } from "../core/escape";
-import { addressOf, bare } from "../core/expression";
-import { step } from "../core/step";
-import { machineConfigInput } from "./step-inputs";
+import { addNodeConfig } from "./node-config";
+import { parseList, parseTable } from "./tables";
 import type { ITalosSecrets } from "./talos-secrets";
 
 /** Machine config of one node, in a local file that only the apply writes and reads. */
@@ -19,7 +17,7 @@ export interface IMachineConfig extends IConstruct {
   readonly done: ITerraformDependable;
   /** References, without braces, to values whose change replaces the node's server. */
   readonly replacedBy: readonly string[];
-  /** Variables from which the apply renders the config; `machineConfigInput` reads them. */
+  /** Variables from which the apply renders the config. */
   readonly environment: Readonly<Record<string, string>>;
   /** Hashes of everything in a running node's config except its Kubernetes version: see `ApplyConfig`. */
   readonly inputs: Readonly<Record<string, string>>;
@@ -75,7 +73,7 @@ export interface MachineConfigProps extends MachineConfigCommon {
   /** Hash of the text behind `rolePatches`. */
   readonly rolePatchesHash: string;
   /**
-   * Kubernetes images, see `kubernetesImages`.
+   * Kubernetes images, one per line: key in the machine config, and image without a tag.
    *
    * @default - Talos' defaults
    */
@@ -84,10 +82,10 @@ export interface MachineConfigProps extends MachineConfigCommon {
   readonly pinnedManifests: string;
   /** Data volumes that Talos formats and mounts: one per line, with name, filesystem and ID; may contain tokens. */
   readonly volumes: string;
-  /** Settings of the node's interfaces, see `interfaces`; may contain tokens. Empty for most nodes. */
+  /** Settings of the node's interfaces, one per line: `address IP`, `further MAC` or `shared MAC IP`; may contain tokens. Empty for most nodes. */
   readonly interfaces: string;
   /**
-   * Components that must get the node's address explicitly, see `ownAddress`; may contain tokens.
+   * Components that must get the node's address explicitly, one per line: `kubelet IP` or `etcd IP`; may contain tokens.
    *
    * @default - none; Talos uses the lowest address that it finds
    */
@@ -115,8 +113,7 @@ export class MachineConfig extends Construct implements IMachineConfig {
 
   public constructor(scope: Construct, id: string, props: MachineConfigProps) {
     super(scope, id);
-    const file = `nodes/${props.node}.yaml`;
-    const patches = renderPatches(props.patches);
+    const nodePatches = props.patches.map(renderJson);
     const { kubernetesImages = "" } = props;
     this.environment = {
       NODE: props.node,
@@ -129,7 +126,7 @@ export class MachineConfig extends Construct implements IMachineConfig {
       MACHINE_TYPE: props.machineType,
       SECRETS: props.secrets.file,
       ROLE_PATCHES: props.rolePatches,
-      NODE_PATCHES: patches,
+      NODE_PATCHES: nodePatches.join("\n"),
       SECRET_PATCHES: props.secretPatches.join("\n"),
       PINNED_MANIFESTS: props.pinnedManifests,
       VOLUMES: props.volumes,
@@ -144,44 +141,44 @@ export class MachineConfig extends Construct implements IMachineConfig {
       METADATA_SERVICE: props.metadataService,
       ...props.followed,
     };
-    const { endpointHost, endpointAddress } = props;
-    // A token has no text yet, so it is a separate trigger.
-    const [host, endpoint] = Token.isUnresolved(endpointHost) ? ["", endpointHost] : [endpointHost, endpointAddress];
-    // Only the names of the files: a password could be found by its hash, and not every machine has the files.
-    const { metadataService, secretPatches, pinnedManifests, registryCredentials } = props;
-    const said = [metadataService, ...secretPatches, pinnedManifests, registryCredentials, kubernetesImages].filter(
-      (text) => text !== "",
-    );
-    this.inputs = {
-      inputs: fingerprint([props.cluster, host, props.contract, props.rolePatchesHash, patches, ...said].join("\n")),
-      sans: this.environment["SANS"] ?? "",
-      ...(endpoint === "" ? {} : { endpoint }),
-      ...(props.volumes === "" ? {} : { volumes: props.volumes }),
-      ...(props.interfaces === "" ? {} : { interfaces: props.interfaces }),
-    };
-    // A new number also renders the config again, since the new server needs the file. OpenTofu deletes the server
-    // before it stores the number, so an interrupted replacement is planned again.
-    const generation = Object.entries(props.generation).map(
-      ([of, number]) => [`replace_${of}`, String(number)] as const,
-    );
-    this.done = new Resource(this, "Resource", {
-      // The triggers are the inputs of the file, so that a plan shows whose configuration changes. The file itself is
-      // not one: a machine without it must see no difference.
-      triggers: { ...this.inputs, kubernetes: props.kubernetesVersion, ...Object.fromEntries(generation) },
-      // The address is no trigger, since nodes of existing clusters do not have it in theirs. A port keeps its address.
-      ...(props.portId === undefined ? {} : { lifecycle: { replaceTriggeredBy: [bare(props.portId)] } }),
-      provisioners: [
-        step(this, "render-machine-config", { ...machineConfigInput(this), output: `${props.directory}/${file}` }),
-      ],
-      dependsOn: [props.secrets.done],
+    const { directory, portId, generation } = props;
+    const config = addNodeConfig(this, {
+      input: parseEnvironment(this.environment),
+      texts: { ...props, sans: props.additionalSans.join(","), nodePatches, images: kubernetesImages },
+      directory,
+      portId,
+      generation,
+      secretsDone: props.secrets.done,
     });
-    const address = addressOf("null_resource", this.done);
-    this.replacedBy = generation.map(([key]) => `${address}.triggers["${key}"]`);
-    this.userData = deferredFile(props.directory, file, RESTORE);
+    this.inputs = config.inputs;
+    this.done = config.done;
+    this.replacedBy = config.replacedBy;
+    this.userData = config.userData;
   }
 }
 
-/** Patches for talosctl: one line of JSON each, which is also valid YAML. */
-export const renderPatches = (patches: readonly Json[]): string => patches.map(renderJson).join("\n");
-
-const RESTORE = "restore secrets.yaml, and apply with -replace for this node's machine config too";
+/** Input of steps from the variables of an `IMachineConfig`. */
+export const parseEnvironment = (variables: IMachineConfig["environment"]): MachineConfigInput => ({
+  node: variables["NODE"] ?? "",
+  machineType: variables["MACHINE_TYPE"] === "controlplane" ? "controlplane" : "worker",
+  cluster: variables["CLUSTER"] ?? "",
+  endpoint: variables["NODE_ENDPOINT"] ?? "",
+  endpointAddresses: parseList(" ", variables["NODE_ENDPOINT_ADDRESS"]),
+  sans: parseList(",", variables["SANS"]),
+  kubernetesVersion: variables["KUBERNETES_VERSION"] ?? "",
+  contract: variables["TALOS_CONTRACT"] ?? "",
+  secrets: variables["SECRETS"] ?? "",
+  rolePatches: parseList("\n", variables["ROLE_PATCHES"]),
+  nodePatches: parseList("\n", variables["NODE_PATCHES"]),
+  secretPatches: parseList("\n", variables["SECRET_PATCHES"]),
+  pinnedManifests: parseTable("pinnedManifests", variables["PINNED_MANIFESTS"]),
+  volumes: parseTable("volumes", variables["VOLUMES"]),
+  ownAddresses: parseTable("ownAddresses", variables["OWN_ADDRESS"]),
+  interfaces: parseTable("interfaces", variables["INTERFACES"]),
+  images: parseTable("images", variables["KUBERNETES_IMAGES"]),
+  registryCredentials: parseTable("registryCredentials", variables["REGISTRY_CREDENTIALS"]),
+  encryptsDisks: variables["ENCRYPT_DISKS"] === "true",
+  etcdVolumeGiB: variables["ETCD_VOLUME"] ? Number(variables["ETCD_VOLUME"]) : undefined,
+  blocksMetadata: variables["BLOCK_METADATA"] === "true",
+  maxBytes: Number(variables["MAX_BYTES"] ?? ""),
+});

@@ -5,17 +5,14 @@ import type { ResolvedClusterConfig } from "../config/cluster";
 import { allPools } from "../config/nodes";
 import type { MachineType } from "../config/sections/pool";
 import type { INode } from "../contracts";
-import { escapeTemplate } from "../core/escape";
+import { escapeTemplate, renderJson } from "../core/escape";
+import { toLocal } from "../core/expression";
 import { fromStack } from "../core/paths";
-import { interfaces, ownAddress } from "../machine/interfaces";
 import { kubeconfigHours } from "../machine/kubeconfig-lifetime";
-import { kubernetesImages } from "../machine/kubernetes-images";
-import { mountedVolumes } from "../machine/mounted-volumes";
-import { nodePatches } from "../machine/node-patches";
-import { registryCredentials } from "../machine/registry-credentials";
+import { buildNodeInput, type Encoding, type NodeValues } from "../machine/node-input";
 import { rolePatches } from "../machine/role-patches";
-import { maxUserDataBytes } from "../machine/user-data";
-import { MachineConfig, type MachineConfigCommon, renderPatches } from "./machine-config";
+import { addNodeConfig, type NodeConfig } from "./node-config";
+import { formatTables } from "./tables";
 import type { ITalosSecrets } from "./talos-secrets";
 
 export interface MachineConfigsProps {
@@ -23,12 +20,8 @@ export interface MachineConfigsProps {
   readonly secrets: ITalosSecrets;
   /** Host of the Kubernetes API for the nodes: a name, or an address, which may be a token. */
   readonly endpointHost: string;
-  /**
-   * Address of `endpointHost`, which the nodes get as a static host; may be a token.
-   *
-   * @default - the nodes use DNS
-   */
-  readonly endpointAddress?: string;
+  /** Addresses of `endpointHost`, which the nodes get as static hosts; may be tokens. With none, the nodes use DNS. */
+  readonly endpointAddresses: readonly string[];
   /** Names and addresses in certificates, in addition to the nodes' own; may be tokens. */
   readonly certificateNames: readonly string[];
   /**
@@ -47,47 +40,36 @@ export interface MachineConfigsProps {
 }
 
 /** User data of a server, with its dependencies. */
-interface FirstBoot extends Pick<MachineConfig, "userData" | "replacedBy"> {
+interface FirstBoot extends Pick<NodeConfig, "userData" | "replacedBy"> {
   readonly dependsOn: readonly ITerraformDependable[];
 }
 
 /** Settings of a node that only the apply knows. */
 type NodeLater = Pick<INode, "name" | "volumeIds" | "address" | "portId" | "macAddress" | "furtherMacAddresses">;
 
-/** Variables with which a running cluster keeps the versions that the file does not have. */
-export const followed = ({ kubernetes, cni }: ResolvedClusterConfig): Record<string, string> => ({
-  ...(kubernetes.upgradeTo === undefined ? { FOLLOW_CLUSTER: "true" } : {}),
-  CILIUM_VERSION: (cni.cilium.version ?? "").replace(/^v/, ""),
-});
-
 /** Machine configs of all nodes; the JSON contains the patches of a role only once. */
 export class MachineConfigs extends Construct {
   /** Lifetime of a kubeconfig from the control planes, in hours. */
   public readonly kubeconfigHours: number;
-  private readonly byNode = new Map<string, MachineConfig>();
+  private readonly byNode = new Map<string, NodeConfig>();
 
   public constructor(scope: Construct, id: string, props: MachineConfigsProps) {
     super(scope, id);
     const { config } = props;
     this.kubeconfigHours = kubeconfigHours(config);
-    const common: MachineConfigCommon = {
-      cluster: config.name,
-      endpointHost: this.once("endpoint-host", props.endpointHost),
-      endpointAddress: this.once("endpoint-address", props.endpointAddress ?? ""),
-      additionalSans: [
-        this.once("sans", [...new Set([...props.certificateNames, ...config.talos.certificateNames])].join(",")),
-      ],
-      kubernetesVersion: config.kubernetes.version,
-      contract: config.talos.contract,
-      secrets: props.secrets,
-      directory: props.directory,
-      secretPatches: config.patches.secret.map((path) => escapeTemplate(fromStack(this, path))),
-      registryCredentials: registryCredentials(config, (path) => escapeTemplate(fromStack(this, path))),
-      encryptsDisks: config.talos.diskEncryption,
-      blocksMetadata: config.talos.blocksMetadata,
+    const encoding = encodeFor(this);
+    const sans = [...new Set([...props.certificateNames, ...config.talos.certificateNames])];
+    const values = {
+      endpoint: this.once("endpoint-host", props.endpointHost),
+      endpointAddresses: toLocal(this, "list_endpoint-addresses", props.endpointAddresses),
+      sans: toLocal(this, "list_sans", sans),
+      secrets: props.secrets.file,
+      sharedAddress: props.sharedAddress,
+    };
+    const texts = {
+      endpointAddress: this.once("endpoint-address", props.endpointAddresses.join(" ")),
+      sans: this.once("sans", sans.join(",")),
       metadataService: config.talos.metadataService ?? "",
-      maxBytes: maxUserDataBytes(config.talos.configDrive),
-      followed: followed(config),
     };
     // Nodes are created after their configs, and there may be a thousand, so they are listed only once.
     const laterByName = new Map<string, NodeLater>();
@@ -106,27 +88,24 @@ export class MachineConfigs extends Construct {
               return made === undefined ? undefined : what(made);
             },
           });
-        const patches = nodePatches(config, pool, node);
-        const address = later((made) => made.address);
-        const machineConfig = new MachineConfig(namespace, String(node.index), {
-          ...common,
-          ...roles[pool.machineType],
-          node: node.name,
-          machineType: pool.machineType,
-          etcdVolumeGiB: pool.etcdVolume?.sizeGiB,
-          volumes: mountedVolumes(pool, (volume) => later(({ volumeIds }) => volumeIds[volume])),
-          interfaces: interfaces(pool, {
-            address,
-            macAddress: later(({ macAddress }) => macAddress),
-            sharedAddress: props.sharedAddress,
-            macAddressIn: (network) => later(({ furtherMacAddresses }) => furtherMacAddresses[network]),
-          }),
-          ownAddress: ownAddress(pool.machineType, address, [...rolePatches(config, pool.machineType), ...patches]),
+        const ofNode: NodeValues = {
+          ...values,
+          address: later(({ address }) => address),
+          macAddress: later(({ macAddress }) => macAddress),
+          getMacAddress: (network) => later(({ furtherMacAddresses }) => furtherMacAddresses[network]),
+          getVolumeId: (volume) => later(({ volumeIds }) => volumeIds[volume]),
+        };
+        const { patches, rolePatchesHash } = roles[pool.machineType];
+        const input = buildNodeInput(config, [pool, node], ofNode, encoding, patches);
+        const nodeConfig = addNodeConfig(new Construct(namespace, String(node.index)), {
+          input,
+          texts: { ...input, ...texts, ...formatTables(input), rolePatchesHash },
+          directory: props.directory,
           portId: later(({ portId }) => portId),
-          patches,
           generation: node.generation,
+          secretsDone: props.secrets.done,
         });
-        this.byNode.set(node.name, machineConfig);
+        this.byNode.set(node.name, nodeConfig);
       }
     }
   }
@@ -136,7 +115,7 @@ export class MachineConfigs extends Construct {
    *
    * @throws Error if the cluster has no such node.
    */
-  public of(node: string): MachineConfig {
+  public of(node: string): NodeConfig {
     const found = this.byNode.get(node);
     if (found === undefined) throw new Error(`the cluster has no node ${node}`);
     return found;
@@ -154,16 +133,18 @@ export class MachineConfigs extends Construct {
   }
 
   private addRole(config: ResolvedClusterConfig, machineType: MachineType) {
-    const text = renderPatches(rolePatches(config, machineType));
-    // A pool may have the name of a role, so the locals are not in the scope of the pools.
-    const local = new TerraformLocal(new Construct(this, `role-patches-${machineType}`), "Resource", text);
-    // Only control planes apply manifests.
-    const pinned = machineType === "controlplane" ? config.manifests.pinned : [];
+    const patches = rolePatches(config, machineType).map(renderJson);
     return {
-      rolePatches: local.asString,
-      rolePatchesHash: fingerprint(text),
-      kubernetesImages: kubernetesImages(config, machineType),
-      pinnedManifests: pinned.map(({ sha256, url }) => `${sha256} ${url}`).join("\n"),
+      // A pool may have the name of a role, so the locals are not in the scope of the pools.
+      patches: toLocal(new Construct(this, `role-patches-${machineType}`), "Resource", patches),
+      rolePatchesHash: fingerprint(patches.join("\n")),
     };
   }
 }
+
+/** Encoding of the inputs in a stack. */
+export const encodeFor = (scope: Construct): Encoding => ({
+  patch: renderJson,
+  path: (path) => escapeTemplate(fromStack(scope, path)),
+  text: escapeTemplate,
+});

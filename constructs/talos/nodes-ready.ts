@@ -1,10 +1,11 @@
-import { Fn, type ITerraformDependable, TerraformLocal } from "cdktf";
+import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import type { INode } from "../contracts";
+import type { StepInput } from "../../steps";
+import { toLocal } from "../core/expression";
 import { step } from "../core/step";
-import type { IClusterApi } from "./cluster-api";
-import { clusterInput } from "./step-inputs";
+import { clusterInput, type IClusterApi } from "./cluster-api";
+import { parseTable } from "./tables";
 
 export interface NodesReadyProps {
   /** The cluster whose nodes must all be Ready. */
@@ -12,11 +13,18 @@ export interface NodesReadyProps {
   /** Value that changes when a node gets another server, which must register again; may be a token. */
   readonly servers: string;
   /**
-   * Nodes that get a label with their zone, as `zoneRow` returns them; may be tokens.
+   * Nodes that get a label with their zone, each as its name, a space and the zone; may be tokens.
    *
    * @default - none
    */
   readonly zones?: readonly string[];
+  /**
+   * The same as objects.
+   *
+   * @default - `zones`
+   * @internal
+   */
+  readonly nodeZones?: StepInput<"nodes-ready">["zones"];
   /** Path of the talosconfig, relative to the stack or absolute; may be a token. */
   readonly talosconfigPath: string;
   /** Kind of the pod network, for a message to the user if `api` does not require one. */
@@ -33,10 +41,6 @@ export interface NodesReadyProps {
   readonly dependsOn: readonly ITerraformDependable[];
 }
 
-/** A node and the zone of its server, for `zones`. */
-export const zoneRow = ({ name, zone }: Pick<INode, "name" | "zone">): readonly string[] =>
-  zone === undefined ? [] : [`${name} ${zone}`];
-
 /**
  * Sets labels for the role of workers and the zones of nodes, and waits until all nodes are Ready; runs again when
  * nodes or servers change.
@@ -47,19 +51,21 @@ export class NodesReady extends Construct {
 
   public constructor(scope: Construct, id: string, props: NodesReadyProps) {
     super(scope, id);
-    const { zones = [] } = props;
+    const { zones = [], nodeZones = [] } = props;
+    const hasZones = zones.length + nodeZones.length > 0;
     this.done = new Resource(this, "Resource", {
       triggers: {
         nodes: props.api.nodes.map(({ name }) => name).join(" "),
         servers: props.servers,
         // For nodes of older releases, which did not set the labels.
-        ...(zones.length === 0 ? {} : { labels: "zone" }),
+        ...(hasZones ? { labels: "zone" } : {}),
       },
       provisioners: [
         step(this, "nodes-ready", {
           ...clusterInput(props.api),
           cni: props.cni,
-          zones: zones.length === 0 ? "" : Fn.join("\n", new TerraformLocal(this, "zones", [...zones]).asList),
+          zones: nodeZones.length > 0
+ ? toLocal(this, "zones", nodeZones) : parseTable("zones", zones.join("\n")),
           talosconfig: props.talosconfigPath,
           seconds: props.timeoutSeconds,
           rolloutFollows: props.rolloutFollows ?? false,

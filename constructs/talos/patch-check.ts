@@ -2,11 +2,12 @@ import { Aspects, TerraformResource } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { fingerprint } from "../../runtime/common/text";
+import type { PlacedPatches, Samples } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { escapeTemplate, renderJson } from "../core/escape";
-import { fromStack } from "../core/paths";
 import { step } from "../core/step";
 import { hasPatches, samplesOf } from "../machine/samples";
+import { encodeFor } from "./machine-configs";
+import { formatTable } from "./tables";
 import type { TalosSecrets } from "./talos-secrets";
 
 /**
@@ -23,13 +24,9 @@ export class PatchCheck extends Construct {
 
   private constructor(cluster: Construct, id: string, config: ResolvedClusterConfig, { done }: TalosSecrets) {
     super(cluster, id);
-    const path = (file: string) => escapeTemplate(fromStack(this, file));
-    const samples = samplesOf(config, { line: renderJson, place: escapeTemplate, path });
+    const samples = samplesOf(config, encodeFor(this));
     const check = step(this, "check-patches", samples, { isLong: true });
-    // A patch that moves in its file is the same patch.
-    const patches = fingerprint(
-      JSON.stringify(samples, (key, value: unknown) => (key === "places" ? undefined : value)),
-    );
+    const patches = hashSamples(config, samples);
     // After the secrets, so that a first apply reports a mistake once.
     new Resource(this, "Resource", { triggers: { patches }, provisioners: [check], dependsOn: [done] });
     done.provisioners = [...(done.provisioners ?? []), check];
@@ -41,4 +38,27 @@ export class PatchCheck extends Construct {
       },
     });
   }
+}
+
+/** Trigger of the check, in the form that states have. It lacks the places: a patch that moves in its file is the same patch. */
+function hashSamples({ name, kubernetes }: ResolvedClusterConfig, { contract, secretPatches, ...samples }: Samples) {
+  const join = ({ documents }: PlacedPatches) => ({ lines: documents.join("\n") });
+  const roles = { controlplane: join(samples.roles.controlplane), worker: join(samples.roles.worker) };
+  const nodes = samples.nodes.map((sample) => ({
+    node: sample.node,
+    machineType: sample.machineType,
+    endpoint: sample.endpoint,
+    endpointAddresses: sample.endpointAddresses.join(" "),
+    blocksMetadata: sample.blocksMetadata,
+    ownAddress: formatTable("ownAddresses", sample.ownAddresses),
+    interfaces: formatTable("interfaces", sample.interfaces),
+    encryptsDisks: sample.encryptsDisks,
+    etcdVolume: String(sample.etcdVolumeGiB ?? ""),
+    volumes: formatTable("volumes", sample.volumes),
+    images: formatTable("images", sample.images),
+    pinnedManifests: sample.pinnedManifests.map(({ sha256 }) => sha256).join("\n"),
+    patches: join(sample.patches),
+  }));
+  const kubernetesVersion = kubernetes.version;
+  return fingerprint(JSON.stringify({ cluster: name, contract, kubernetesVersion, secretPatches, roles, nodes }));
 }

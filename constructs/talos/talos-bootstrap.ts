@@ -3,8 +3,7 @@ import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { bare } from "../core/expression";
 import { step } from "../core/step";
-import type { IClusterApi } from "./cluster-api";
-import { clusterInput } from "./step-inputs";
+import { clusterInput, type IClusterApi } from "./cluster-api";
 
 export interface TalosBootstrapProps {
   readonly api: IClusterApi;

@@ -6,9 +6,8 @@ import { allPools } from "../config/nodes";
 import { addressOf, bare } from "../core/expression";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
-import type { IClusterApi } from "./cluster-api";
+import { clusterInput, type IClusterApi } from "./cluster-api";
 import type { MachineConfigs } from "./machine-configs";
-import { clusterInput } from "./step-inputs";
 
 export interface UnmountFirstProps {
   readonly config: ResolvedClusterConfig;

@@ -1,9 +1,9 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { renderJson } from "../../constructs/core/escape";
 import { parseFile } from "../../constructs/load";
-import { schematicYaml } from "../../constructs/machine/schematic";
-import { renderPatches } from "../../constructs/talos/machine-config";
 import { rolePatches } from "../../constructs/machine/role-patches";
+import { schematicYaml } from "../../constructs/machine/schematic";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
 import type { LabProject } from "../lab/project";
@@ -97,7 +97,7 @@ function writeVariables(directory: string, file: LargeCluster): void {
     const patches = join(directory, "patches", role);
     mkdirSync(patches, { recursive: true });
     for (const [index, patch] of rolePatches(config, role).entries()) {
-      writeFileSync(join(patches, `${String(index).padStart(2, "0")}.yaml`), renderPatches([patch]));
+      writeFileSync(join(patches, `${String(index).padStart(2, "0")}.yaml`), renderJson(patch));
     }
   }
   const { controlPlane, workers } = file;

@@ -109,7 +109,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
       file: { ...good, timeouts: { ...good.timeouts, dns: 15 } },
       options: ONLY_RECORDS,
       message:
-        /does not resolve to [\d.]+ after 15s: .* returns 192\.0\.2\.1\. .*apply again later; timeouts\.dns is the bound/,
+        /does not resolve to [\d.]+ after 15s: .* returns 192\.0\.2\.1\. .*apply again later; timeouts\.dns sets the timeout/,
     });
     await record([await neutron.floatingIp(run.project.cloud)]);
     await troubles.mend("the record put right", good, ONLY_RECORDS);

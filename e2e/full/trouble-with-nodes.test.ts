@@ -53,7 +53,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
       bound: 2,
       file: { ...good, timeouts: { ...good.timeouts, kubernetesApi: 2 } },
       message:
-        /^https:\/\/[\d.]+:6443 does not answer 200 or 401 after 2s but .*then apply again; timeouts\.kubernetesApi is the bound/,
+        /^https:\/\/[\d.]+:6443 does not answer 200 or 401 after 2s but .*then apply again; timeouts\.kubernetesApi sets the timeout/,
     });
     troubles.mended("the next apply finds etcd running and goes on, as far as the next trouble");
   });
@@ -65,7 +65,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
       bound: 1,
       file: { ...good, timeouts: { ...good.timeouts, nodesReady: 1 } },
       message:
-        /^not every (node|worker) (is Ready|has registered) after 1s: .*then apply again; timeouts\.nodesReady is the bound/,
+        /^not every (node|worker) (is Ready|has registered) after 1s: .*then apply again; timeouts\.nodesReady sets the timeout/,
     });
     await troubles.mend("a longer wait", good);
   });

@@ -4,7 +4,7 @@ import { keep, workBeside } from "../files";
 import { type Answer, orFail, unknown, YES, type Yes } from "../result";
 import { clock, waitFor } from "../wait";
 import { Kubernetes } from "./kubernetes";
-import { type ClusterNode, isControlPlane, nodesIn } from "./nodes";
+import { type ClusterNode, isControlPlane } from "./nodes";
 import { needSecrets, type Secrets, writeTalosconfig } from "./secrets";
 import { Talos } from "./talos";
 
@@ -15,8 +15,8 @@ export interface ClusterInput {
   readonly endpoint: string;
   /** Path of secrets.yaml. */
   readonly secrets: string;
-  /** The nodes, control planes first: see `nodesIn`. */
-  readonly nodes: string;
+  /** The nodes, control planes first. */
+  readonly nodes: readonly ClusterNode[];
   /** False if nodes stay NotReady for lack of a pod network. */
   readonly podNetwork: boolean;
   /** True if the endpoint is a virtual IP of the control planes, which exists only while etcd runs. */
@@ -50,7 +50,7 @@ export class Cluster {
     this.endpoint = input.endpoint;
     this.podNetwork = input.podNetwork;
     this.secrets = { cluster: input.cluster, file: input.secrets };
-    this.nodes = nodesIn(input.nodes);
+    this.nodes = input.nodes;
     this.#sharedAddress = input.sharedAddress;
     this.work = workBeside(input.secrets);
     this.talos = new Talos(join(this.work, "talosconfig"), this.talosEndpoints, seconds, () => this.#renewIfOld());

@@ -126,7 +126,7 @@ export async function drain(cluster: Cluster, node: ClusterNode, seconds: number
   orFail(
     moved,
     (reason) =>
-      `${name} is not touched, its pods have not moved after ${seconds}s: ${reason}. Resolve that, then apply again; timeouts.drain is the bound. To delete these pods: FORCE_NODES=${name} tofu apply`,
+      `${name} is not touched, its pods have not moved after ${seconds}s: ${reason}. Resolve that, then apply again; timeouts.drain sets the timeout. To delete these pods: FORCE_NODES=${name} tofu apply`,
   );
   // Not before the drain: with `externalTrafficPolicy: Local`, a pod that a budget keeps is reached through its own node only.
   await leaveBalancers(cluster, name);

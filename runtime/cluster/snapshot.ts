@@ -67,7 +67,7 @@ export async function saveSnapshot(cluster: Cluster, path: string, seconds: numb
     orFail(
       said,
       (reason) =>
-        `there is no snapshot of etcd after ${seconds}s: ${reason}. See 'talosctl etcd status'; timeouts.nodesReady is the bound`,
+        `there is no snapshot of etcd after ${seconds}s: ${reason}. See 'talosctl etcd status'; timeouts.nodesReady sets the timeout`,
     ),
   );
   keepCopy(path, taken);

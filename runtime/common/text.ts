@@ -13,6 +13,3 @@ export const sha256 = (text: string): string => createHash("sha256").update(text
 /** Short fingerprint of a text, with 16 hex digits, which shows whether a config must be rendered again. */
 export const fingerprint = (text: string): string => sha256(text).slice(0, 16);
 
-/** The rows of a table. */
-export const rowsOf = (table: string): readonly (readonly string[])[] =>
-  table.split("\n").flatMap((line) => (line.trim() === "" ? [] : [line.trim().split(" ")]));

@@ -49,24 +49,24 @@ export async function wantedConfig(
 function diskSettings(
   wanted: WantedNode,
   now: Now,
-): Pick<WantedNode, "encryptsDisks" | "etcdVolume" | "keepsEtcdPlain"> {
+): Pick<WantedNode, "encryptsDisks" | "etcdVolumeGiB" | "keepsEtcdPlain"> {
   const volumes = existingVolumes(now);
   const isEncrypted = ["STATE", "EPHEMERAL"].some((id) => volumes.get(id)?.isEncrypted !== false);
   const etcd = volumes.get("ETCD") ?? volumesIn(now.config).get("ETCD");
   return {
     keepsEtcdPlain: etcd?.type === "partition" && !etcd.isEncrypted,
     encryptsDisks: wanted.encryptsDisks && isEncrypted,
-    etcdVolume: volumes.get("ETCD")?.type === "directory" ? "" : wanted.etcdVolume,
+    etcdVolumeGiB: volumes.get("ETCD")?.type === "directory" ? undefined : wanted.etcdVolumeGiB,
   };
 }
 
 /** Keys of the file that only the node's next server gets. */
 export function keptOf(wanted: WantedNode, now: Now): readonly string[] {
-  const { encryptsDisks, etcdVolume, keepsEtcdPlain } = diskSettings(wanted, now);
-  const isPlain = !encryptsDisks || (etcdVolume !== "" && keepsEtcdPlain === true);
+  const { encryptsDisks, etcdVolumeGiB, keepsEtcdPlain } = diskSettings(wanted, now);
+  const isPlain = !encryptsDisks || (etcdVolumeGiB !== undefined && keepsEtcdPlain === true);
   return [
     ...(wanted.encryptsDisks && isPlain ? ["talos.diskEncryption"] : []),
-    ...(etcdVolume === wanted.etcdVolume ? [] : ["controlPlane.etcdVolume"]),
+    ...(etcdVolumeGiB === wanted.etcdVolumeGiB ? [] : ["controlPlane.etcdVolume"]),
   ];
 }
 

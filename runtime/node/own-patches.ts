@@ -1,18 +1,17 @@
 import { parse, stringify } from "yaml";
 import { type Json, valueAt } from "../common/json";
-import { rowsOf } from "../common/text";
 import type { NodeFacts } from "./spec";
 
 /** Documents that are merged before all patches, so that patches can add to them. */
 export const ownPatches = (facts: NodeFacts, kubernetesVersion: string): readonly Json[] => [
-  ...facts.endpointAddresses.split(" ").filter(Boolean).map(hostOf(facts.endpoint)),
+  ...facts.endpointAddresses.map(hostOf(facts.endpoint)),
   ...(facts.blocksMetadata ? [NO_METADATA] : []),
-  ...rowsOf(facts.ownAddress).map(([whom = "", address = ""]) => addressFor(whom, address)),
+  ...facts.ownAddresses.map(({ component, address }) => addressFor(component, address)),
   ...interfacePatches(facts),
   ...(facts.encryptsDisks ? [ENCRYPTION] : []),
-  ...(facts.etcdVolume === "" ? [] : [etcdVolume(facts.etcdVolume)]),
-  ...rowsOf(facts.volumes).map(([name = "", filesystem = "", id = ""]) => dataVolume(name, filesystem, id)),
-  ...rowsOf(facts.images).map(([component = "", image = ""]) => imagePatch(component, image, kubernetesVersion)),
+  ...(facts.etcdVolumeGiB === undefined ? [] : [etcdVolume(facts.etcdVolumeGiB)]),
+  ...facts.volumes.map(dataVolume),
+  ...facts.images.map(({ component, image }) => imagePatch(component, image, kubernetesVersion)),
 ];
 
 /**
@@ -38,8 +37,8 @@ const NO_METADATA: Json = { apiVersion: "v1alpha1", kind: "BlackholeRouteConfig"
  * Without it, Kubernetes and etcd use the lowest address of a node, which may be in another network or belong to
  * kube-vip.
  */
-const addressFor = (whom: string, address: string): Json =>
-  whom === "kubelet"
+const addressFor = (component: "kubelet" | "etcd", address: string): Json =>
+  component === "kubelet"
     ? { machine: { kubelet: { nodeIP: { validSubnets: [`${address}/32`] } } } }
     : { cluster: { etcd: { advertisedSubnets: [`${address}/32`] } } };
 
@@ -48,13 +47,16 @@ const addressFor = (whom: string, address: string): Json =>
  * routers. The routes of the additional networks get a higher metric, so that those of the cluster's network are used.
  * A MAC address that no interface has is ignored.
  */
-const interfacePatches = ({ interfaces, ownAddress, machineType }: NodeFacts): readonly Json[] =>
-  rowsOf(interfaces).flatMap(([what, value = "", address = ""]) => {
-    if (what === "further") return [interfacePatch(value, { dhcp: true, dhcpOptions: { routeMetric: 2048 } })];
-    if (what === "shared") return [interfacePatch(value, { vip: { ip: address } })];
+const interfacePatches = ({ interfaces, ownAddresses, machineType }: NodeFacts): readonly Json[] =>
+  interfaces.flatMap((port) => {
+    if (port.kind === "shared") return [interfacePatch(port.macAddress, { vip: { ip: port.address } })];
+    if (port.kind === "further") {
+      return [interfacePatch(port.macAddress, { dhcp: true, dhcpOptions: { routeMetric: 2048 } })];
+    }
     // Programs that create a MachineConfig themselves may set the address only here.
-    if (ownAddress !== "") return [];
-    return [addressFor("kubelet", value), ...(machineType === "controlplane" ? [addressFor("etcd", value)] : [])];
+    if (ownAddresses.length > 0) return [];
+    const etcd = machineType === "controlplane" ? [addressFor("etcd", port.address)] : [];
+    return [addressFor("kubelet", port.address), ...etcd];
   });
 
 const interfacePatch = (hardwareAddr: string, settings: Readonly<Record<string, Json>>): Json => ({
@@ -69,7 +71,7 @@ const ENCRYPTION: Json = { machine: { systemDiskEncryption: { state: BY_NODE_ID,
  * encrypts it. This is no patch, since Talos would append that patch's keys, and refuse two in one slot.
  */
 export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
-  if (!facts.encryptsDisks || facts.etcdVolume === "" || facts.keepsEtcdPlain === true) return config;
+  if (!facts.encryptsDisks || facts.etcdVolumeGiB === undefined || facts.keepsEtcdPlain === true) return config;
   const encrypt = (text: string) => {
     const { kind, name, encryption } = (parse(text) ?? {}) as Readonly<Record<string, unknown>>;
     const isPlain = kind === "VolumeConfig" && name === "ETCD" && encryption === undefined;
@@ -82,7 +84,7 @@ export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
  * Nova creates this volume with the server, so only its size is known. With an encrypted volume type the guest sees
  * less, since the LUKS header takes up to 16 MiB. Other volumes differ by at least one GiB.
  */
-const etcdVolume = (gib: string): Json => ({
+const etcdVolume = (gib: number): Json => ({
   apiVersion: "v1alpha1",
   kind: "VolumeConfig",
   name: "ETCD",
@@ -94,7 +96,7 @@ const etcdVolume = (gib: string): Json => ({
  * Talos does not read it, but udev does, and creates links with it; with ESXi the ID in them has no dashes.
  * https://github.com/kubernetes/cloud-provider-openstack/blob/v1.36.0/pkg/util/mount/mount.go
  */
-function dataVolume(name: string, filesystem: string, id: string): Json {
+function dataVolume({ name, filesystem, id }: NodeFacts["volumes"][number]): Json {
   const serial = id.slice(0, 20);
   return {
     apiVersion: "v1alpha1",
@@ -112,13 +114,13 @@ function dataVolume(name: string, filesystem: string, id: string): Json {
  * for the volume leaves them out.
  */
 export function withOwnDisks(config: string, { volumes }: NodeFacts): string {
-  if (volumes === "") return config;
+  if (volumes.length === 0) return config;
   return mapDocuments(config, (text) => {
     const document = (parse(text) ?? {}) as { kind?: string; name?: string; provisioning?: object };
     const { kind, provisioning = {} } = document;
-    const [name, filesystem = "", id = ""] = rowsOf(volumes).find(([one]) => one === document.name) ?? [];
-    if (name === undefined || kind !== "UserVolumeConfig" || "diskSelector" in provisioning) return text;
-    const own = valueAt(dataVolume(name, filesystem, id), ["provisioning"]) as object;
+    const volume = volumes.find(({ name }) => name === document.name);
+    if (volume === undefined || kind !== "UserVolumeConfig" || "diskSelector" in provisioning) return text;
+    const own = valueAt(dataVolume(volume), ["provisioning"]) as object;
     return `---\n${stringify({ ...document, provisioning: { ...own, ...provisioning } })}`;
   });
 }

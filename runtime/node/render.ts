@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Json } from "../common/json";
-import { rowsOf } from "../common/text";
 import { ask, type Call } from "../exec";
 import { workBeside } from "../files";
 import { Failure, orFail } from "../result";
@@ -27,9 +26,8 @@ export interface RenderOptions {
 
 /** Renders a node's machine config with talosctl, from the cluster's secrets and patches. */
 export async function render(input: MachineConfigInput, options: RenderOptions = {}): Promise<string> {
-  const { node, secrets, secretPatches } = input;
+  const { node, secrets, secretPatches: secretFiles } = input;
   const texts = await patchTexts(input, options);
-  const secretFiles = secretPatches.split("\n").filter((path) => path !== "");
   for (const path of secretFiles) {
     if (existsSync(path)) continue;
     throw new Failure(
@@ -45,7 +43,7 @@ export async function render(input: MachineConfigInput, options: RenderOptions =
       return `${cannot}: it is older than 1.13; install the version in talos.version`;
     }
     // The message of talosctl may quote the secret files.
-    return secretFiles.length > 0 || input.registryCredentials !== ""
+    return secretFiles.length > 0 || input.registryCredentials.length > 0
       ? `${cannot}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
       : `${cannot}: ${reason}; check the patches of this node`;
   });
@@ -58,12 +56,13 @@ export async function patchTexts(
   { pin = pinnedManifest, patches = [] }: RenderOptions,
 ): Promise<readonly string[]> {
   const pinned: Json[] = [];
-  for (const [sha256 = "", url = ""] of rowsOf(input.pinnedManifests)) pinned.push(await pin(sha256, url));
+  for (const { sha256, url } of input.pinnedManifests) pinned.push(await pin(sha256, url));
   return [
     ...[...ownPatches(input, input.kubernetesVersion), ...passwords(input), ...pinned].map((patch) =>
       JSON.stringify(patch),
     ),
-    ...`${input.rolePatches}\n${input.nodePatches}`.split("\n").filter((line) => line !== ""),
+    ...input.rolePatches,
+    ...input.nodePatches,
     ...patches.map((patch) => JSON.stringify(patch)),
   ];
 }
@@ -86,7 +85,7 @@ export function generation(
   const args = [
     // Without --additional-sans, the certificate of the Talos API has the node's names and addresses, and not the endpoint.
     ...["gen", "config", input.cluster, `https://${input.endpoint}:6443`],
-    ...["--with-secrets", input.secrets, "--additional-sans", input.sans],
+    ...["--with-secrets", input.secrets, "--additional-sans", input.sans.join(",")],
     ...["--kubernetes-version", input.kubernetesVersion.replace(/^v/, ""), "--talos-version", input.contract],
     ...["--with-docs=false", "--with-examples=false", "--output-types", input.machineType, "--output", "-"],
     ...[...files, ...secretFiles].flatMap((path) => [option, `@${path}`]),
@@ -108,8 +107,7 @@ export function validation(config: string, directory: string): Call {
 
 /** Documents with the passwords of registries, read only during an apply. */
 const passwords = ({ registryCredentials, node }: MachineConfigInput): readonly Json[] =>
-  rowsOf(registryCredentials).map(([name = "", ...path]) => {
-    const file = path.join(" ");
+  registryCredentials.map(({ host: name, file }) => {
     if (!existsSync(file)) {
       throw new Failure(
         `${file} cannot be read on this machine; registries names it, and the machine config of ${node} needs it`,

@@ -1,55 +1,55 @@
-import type { MachineType } from "../../constructs/config/sections/pool";
+/** What the cluster file says about a node, as constructs hand it to steps and `status` to its queries. */
 
-/**
- * Facts about a node that the apply adds to the patches of the cluster file. Texts with several lines are tables, with
- * columns separated by spaces.
- */
+/** A port that needs settings in the machine config. */
+export type NodeInterface =
+  /** The port in the cluster's network, of a node that is in several. */
+  | { readonly kind: "address"; readonly address: string }
+  /** A port in one of the other networks. */
+  | { readonly kind: "further"; readonly macAddress: string }
+  /** The port of a control plane that may hold the shared address. */
+  | { readonly kind: "shared"; readonly macAddress: string; readonly address: string };
+
+/** Facts about a node that the apply adds to the patches of the cluster file. */
 export interface NodeFacts {
+  readonly node: string;
   readonly machineType: "controlplane" | "worker";
-  /** Host of the Kubernetes API for the nodes. */
+  /** Host of the Kubernetes API for the nodes, and the addresses of that name, which the node gets as static hosts. */
   readonly endpoint: string;
-  /** Addresses of that name, which the node gets as static hosts, separated by spaces. */
-  readonly endpointAddresses: string;
+  readonly endpointAddresses: readonly string[];
   readonly blocksMetadata: boolean;
-  /** Components that get the node's address explicitly: "kubelet 10.0.0.5" and, on control planes, "etcd 10.0.0.5". */
-  readonly ownAddress: string;
-  /**
-   * For a node in several networks: "address 10.0.0.5", its address in the cluster's network, and "further
-   * fa:16:3e:00:00:01" for each of the others. For control planes with a shared address: "shared fa:16:3e:00:00:02
-   * 10.0.0.9".
-   */
-  readonly interfaces: string;
+  /** Components that get the node's address explicitly. */
+  readonly ownAddresses: readonly { readonly component: "kubelet" | "etcd"; readonly address: string }[];
+  readonly interfaces: readonly NodeInterface[];
   readonly encryptsDisks: boolean;
-  /** Size in GiB of the separate volume for etcd; empty without one. */
-  readonly etcdVolume: string;
+  /** Size of the separate volume for etcd, if there is one. */
+  readonly etcdVolumeGiB?: number | undefined;
   /** True for a running node whose volume for etcd is not encrypted: Talos encrypts only empty volumes. */
   readonly keepsEtcdPlain?: boolean;
-  /** Data volumes that Talos formats and mounts: name, filesystem and ID in Cinder. */
-  readonly volumes: string;
-  /** Kubernetes images other than Talos' defaults: key in the machine config, image without a tag. */
-  readonly images: string;
+  /** Data volumes that Talos formats and mounts, with their IDs in Cinder. */
+  readonly volumes: readonly { readonly name: string; readonly filesystem: string; readonly id: string }[];
+  /** Kubernetes images other than Talos' defaults, without tags. A component is a key in the machine config. */
+  readonly images: readonly { readonly component: string; readonly image: string }[];
+  /** Manifests that the apply fetches and verifies. */
+  readonly pinnedManifests: readonly { readonly sha256: string; readonly url: string }[];
 }
 
 /** Inputs of a machine config, besides secrets.yaml. */
 export interface MachineConfigInput extends NodeFacts {
-  readonly node: string;
   readonly cluster: string;
   /** Path of secrets.yaml. */
   readonly secrets: string;
-  /** Additional subject alternative names, separated by commas. */
-  readonly sans: string;
+  /** Additional subject alternative names. */
+  readonly sans: readonly string[];
   /** Version contract, for example v1.13. */
   readonly contract: string;
   readonly kubernetesVersion: string;
-  /** Patches of the role and of the node, one line of JSON each. */
-  readonly rolePatches: string;
-  readonly nodePatches: string;
-  /** Paths of `patches.secret`, one per line. */
-  readonly secretPatches: string;
-  /** Manifests to fetch, one per line: SHA-256 and URL. */
-  readonly pinnedManifests: string;
-  /** Registries with a password, one per line: host, and path of a file with user:password. */
-  readonly registryCredentials: string;
+  /** Patches of the role and of the node, each the content of a file for talosctl. */
+  readonly rolePatches: readonly string[];
+  readonly nodePatches: readonly string[];
+  /** Paths of `patches.secret`. */
+  readonly secretPatches: readonly string[];
+  /** Registries with a password, which is in a file as user:password. */
+  readonly registryCredentials: readonly { readonly host: string; readonly file: string }[];
   /** Size limit of user data in bytes, compressed and in base64. */
   readonly maxBytes: number;
 }
@@ -70,8 +70,8 @@ export interface WantedRelease extends Release {
   readonly imageSchematic: string;
 }
 
-/** Settings of the cluster file for a running node. */
-export interface WantedNode extends MachineConfigInput, WantedRelease {
+/** Settings that only a running node has. */
+export interface RunningSettings extends WantedRelease {
   /** Setting of the metadata service; empty if the file has none. */
   readonly metadataService: string;
   /** True if the file sets no version of Kubernetes, so that a new node takes the cluster's older one. */
@@ -80,26 +80,25 @@ export interface WantedNode extends MachineConfigInput, WantedRelease {
   readonly ciliumVersion?: string;
 }
 
-/** Patches as lines of JSON. The last lines are from the cluster file, and have a place each. */
+/** Settings of the cluster file for a running node. */
+export interface WantedNode extends MachineConfigInput, RunningSettings {}
+
+/** Patches for talosctl. The last ones are from the cluster file, and have a place each. */
 export interface PlacedPatches {
-  readonly lines: string;
+  readonly documents: readonly string[];
   readonly places: readonly string[];
 }
 
-/** A node that stands for all nodes with its patches. */
-export interface Sample extends NodeFacts {
-  readonly node: string;
-  readonly pinnedManifests: string;
+/** A node that stands for all nodes with its patches. It has them in `patches` and in the samples' `roles`. */
+export interface Sample extends MachineConfigInput {
   readonly patches: PlacedPatches;
 }
 
 /** All distinct sets of patches of a cluster. */
 export interface Samples {
-  readonly cluster: string;
   readonly contract: string;
-  readonly kubernetesVersion: string;
   /** Paths of `patches.secret`. */
   readonly secretPatches: readonly string[];
-  readonly roles: Readonly<Record<MachineType, PlacedPatches>>;
+  readonly roles: Readonly<Record<NodeFacts["machineType"], PlacedPatches>>;
   readonly nodes: readonly Sample[];
 }

@@ -63,18 +63,12 @@ interface Part {
   readonly place: string | undefined;
 }
 
-const partsOf = ({ lines, places }: PlacedPatches): readonly Part[] =>
-  lines
-    .split("\n")
-    .filter((text) => text !== "")
-    .map((text, i, all) => ({ text, place: places[i - (all.length - places.length)] }));
+const partsOf = ({ documents, places }: PlacedPatches): readonly Part[] =>
+  documents.map((text, i) => ({ text, place: places[i - (documents.length - places.length)] }));
 
 /** Reasons of talosctl for a node, each with the place of the patch that brings it about. */
 async function mistakesOf(samples: Samples, sample: Sample, secrets: string, directory: string) {
-  const input: MachineConfigInput = {
-    ...{ ...samples, ...sample, secrets, sans: sample.endpoint, maxBytes: 0 },
-    ...{ rolePatches: "", nodePatches: "", secretPatches: "", registryCredentials: "" },
-  };
+  const input = { ...sample, secrets };
   let parts: readonly Part[] = [
     ...(await patchTexts(input, { pin: pinnedByName })).map((text) => ({ text, place: undefined })),
     ...partsOf(samples.roles[sample.machineType]),

@@ -82,7 +82,7 @@ export function entriesIn(file: string, key = "clouds"): ReadonlyMap<string, Ent
     return new Map(Object.entries(all).map(([name, value]) => [name, entryFrom(mappingOf(value, name), name, file)]));
   } catch (error) {
     if (error instanceof Failure) throw error;
-    throw new Error(`${file} cannot be read: ${messageOf(error)}`);
+    throw new Failure(`${file} cannot be read: ${messageOf(error)}`);
   }
 }
 
@@ -126,7 +126,7 @@ export function entryOf(name: string, region: string | undefined, files: CloudFi
   const clouds = entriesIn(files.clouds);
   let entry = clouds.get(name);
   if (entry === undefined) {
-    throw new Error(`${files.clouds} has no cloud ${name}${didYouMean(name, [...clouds.keys()])}`);
+    throw new Failure(`${files.clouds} has no cloud ${name}${didYouMean(name, [...clouds.keys()])}`);
   }
   const profile = entry.profile ?? entry.cloud;
   if (profile !== undefined) {

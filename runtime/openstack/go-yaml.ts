@@ -1,4 +1,5 @@
 import { visit } from "yaml";
+import { Failure } from "../result";
 import { parseSecretYaml } from "../secret-yaml";
 
 /** An unquoted scalar, which is read as a string, a boolean or null, depending on the expected type. */
@@ -50,7 +51,7 @@ const isNothing = (value: unknown): boolean =>
 export function textOf(value: unknown, name: string): string | undefined {
   if (isNothing(value)) return undefined;
   const text = value instanceof Plain ? value.text : value;
-  if (typeof text !== "string") throw new Error(`${name} must be a string; put it in quotes`);
+  if (typeof text !== "string") throw new Failure(`${name} must be a string; put it in quotes`);
   return text === "" ? undefined : text;
 }
 
@@ -63,7 +64,7 @@ export function truthOf(value: unknown, name: string): boolean | undefined {
     if (/^(y|Y|yes|Yes|YES|on|On|ON)$/.test(text)) return true;
     if (/^(n|N|no|No|NO|off|Off|OFF)$/.test(text)) return false;
   }
-  throw new Error(`${name} must be true or false, without quotes`);
+  throw new Failure(`${name} must be true or false, without quotes`);
 }
 
 /** True for a mapping, false for strings and lists. */
@@ -73,13 +74,13 @@ export const isMapping = (value: unknown): value is Mapping =>
 /** A mapping; empty if it is missing. */
 export function mappingOf(value: unknown, name: string): Mapping {
   if (isNothing(value)) return {};
-  if (!isMapping(value)) throw new Error(`${name} must be a mapping`);
+  if (!isMapping(value)) throw new Failure(`${name} must be a mapping`);
   return value;
 }
 
 /** A list; empty if it is missing. */
 export function listOf(value: unknown, name: string): readonly unknown[] {
   if (isNothing(value)) return [];
-  if (!Array.isArray(value)) throw new Error(`${name} must be a list`);
+  if (!Array.isArray(value)) throw new Failure(`${name} must be a list`);
   return value;
 }

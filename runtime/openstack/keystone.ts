@@ -1,5 +1,5 @@
 import { type Answer, NoAnswerError, UntrustedError, withoutSecrets } from "../http";
-import { messageOf } from "../result";
+import { Failure, messageOf } from "../result";
 import type { Credentials } from "./clouds";
 import { type Login, LoginError } from "./login";
 import { jsonOf, reasonOf, redirectOf } from "./refusal";
@@ -43,7 +43,7 @@ export async function keystoneOf(url: string, ask: Ask): Promise<string> {
     ({ id, status: state }) => id.includes("v3") && /^(current|supported|stable)$/i.test(state),
   );
   const href = found?.links?.find(({ rel }) => rel === "self")?.href;
-  if (href === undefined) throw new Error(`${base} does not offer version 3 of Keystone's API`);
+  if (href === undefined) throw new Failure(`${base} does not offer version 3 of Keystone's API`);
   return href.endsWith("/") ? href : `${href}/`;
 }
 

@@ -50,8 +50,8 @@ import { cloudConf, keyIn, type Settings } from "./cloud-conf";
 
 /** A program of the cluster that uses the cloud. */
 interface Program {
-  /** Its Kubernetes objects, a list in JSON; the first one is its namespace. */
-  readonly objects: string;
+  /** Its Kubernetes objects; the first one is its namespace. */
+  readonly objects: readonly Json[];
   /** Path of a clouds.yaml with its credential; empty to make one. */
   readonly credentialsFile: string;
 }
@@ -73,8 +73,8 @@ export interface CloudProviderInput extends ClusterInput, ProjectInput {
   readonly poolZones?: readonly string[];
   readonly loadBalancers?: Program & BalancerInput;
   readonly volumes?: Program & {
-    /** StorageClasses and others, a list in JSON. */
-    readonly classes: string;
+    /** StorageClasses and others. */
+    readonly classes: readonly Json[];
     /** True if the classes say which nodes can attach their volumes. */
     readonly isPaired: boolean;
   };
@@ -122,7 +122,7 @@ async function prepareVolumes(place: Place, program: NonNullable<CloudProviderIn
   const { input, cluster, cloud } = place;
   const { given } = await inspect(place, "cinder-csi", program);
   await refuseSecondSnapshotter(cluster, objectsOf(program));
-  const classes = JSON.parse(program.classes) as readonly StorageClass[];
+  const classes = program.classes as unknown as readonly StorageClass[];
   await refuseForeignClasses(cluster, classes);
   await refuseSecondDefault(cluster, classes);
   const { isPaired } = program;
@@ -167,7 +167,7 @@ interface WithData extends KubernetesObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-const objectsOf = ({ objects }: Program) => JSON.parse(objects) as readonly TypedObject[];
+const objectsOf = ({ objects }: Program) => objects as unknown as readonly TypedObject[];
 
 interface Place extends Witness {
   readonly input: CloudProviderInput;
@@ -187,9 +187,8 @@ async function install(
   settings: Readonly<Record<string, string>>,
 ): Promise<void> {
   const { input, cluster, cloud } = place;
-  const documents = JSON.parse(objects) as readonly Json[];
   const metadata = { name: "cloud", namespace: consumer };
-  await applyObjects(cluster, `the namespace ${consumer}`, documents.slice(0, 1));
+  await applyObjects(cluster, `the namespace ${consumer}`, objects.slice(0, 1));
   const wanted = given === undefined ? `${input.rights}.${input.renewal}` : "file";
   const secret = await findSecret(cluster, consumer);
   const used = given ?? (await credentialFor(place, consumer, secret));
@@ -211,12 +210,12 @@ async function install(
   const version = (await findSecret(cluster, consumer))?.metadata.resourceVersion ?? "";
   await applyObjects(cluster, `the objects of ${consumer}`, [
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: consumer }, data: configMap },
-    ...restarting(documents, version, JSON.stringify(configMap)),
+    ...restarting(objects, version, JSON.stringify(configMap)),
   ]);
   orFail(
     await waitFor(input.seconds, `${consumer} to start`, () => areRolledOut(cluster.kubernetes, consumer)),
     (reason) =>
-      `${consumer} does not run after ${input.seconds}s: ${reason}. See 'kubectl -n ${consumer} get pods' and their logs, then apply again; timeouts.nodesReady is the bound`,
+      `${consumer} does not run after ${input.seconds}s: ${reason}. See 'kubectl -n ${consumer} get pods' and their logs, then apply again; timeouts.nodesReady sets the timeout`,
   );
   await deleteOthers(place, consumer, used, storedIn(secret));
 }

@@ -5,7 +5,6 @@ import type { KubernetesNode } from "../../runtime/cluster/kubernetes";
 import { type ClusterNode, isControlPlane } from "../../runtime/cluster/nodes";
 import { adviseReplace, checkStep, minor } from "../../runtime/cluster/versions";
 import { checkHiddenFiles } from "../../runtime/cluster/volumes";
-import { rowsOf } from "../../runtime/common/text";
 import { programs } from "../../runtime/exec";
 import { say } from "../../runtime/log";
 import { keptOf, type Now, renderFor, tagOf, wantedConfig, withoutDigest } from "../../runtime/node/desired-config";
@@ -38,7 +37,7 @@ interface Running extends Now {
 }
 
 /** Names of the data volumes that Talos mounts on a node. */
-export const volumesOf = ({ volumes }: WantedNode): readonly string[] => rowsOf(volumes).map(([name = ""]) => name);
+export const volumesOf = ({ volumes }: WantedNode): readonly string[] => volumes.map(({ name }) => name);
 
 /** Config and versions that a node runs. */
 export async function running(cluster: Cluster, node: ClusterNode): Promise<Answer<Running>> {

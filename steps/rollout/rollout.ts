@@ -34,7 +34,7 @@ interface NodeMark {
 export interface RolloutInput extends ClusterInput {
   /** Settings shared by the nodes of a role. */
   readonly roles: Readonly<Partial<Record<WantedNode["machineType"], Partial<WantedNode>>>>;
-  /** Patches of nodes, one line of JSON each. */
+  /** Patches of all nodes, each only once. */
   readonly patches?: readonly string[];
   readonly changes: readonly OwnPart[];
   /** Number of nodes of a pool that may be changed or unhealthy at once, by pool; 1 by default. */
@@ -126,7 +126,7 @@ const workOf = ({ roles, patches = [], changes }: RolloutInput, { nodes }: Clust
   changes.flatMap(({ mark, patches: places, ...own }) => {
     const node = nodes.find(({ name }) => name === own.node);
     if (node === undefined) return [];
-    const nodePatches = places === undefined ? {} : { nodePatches: places.map((place) => patches[place]).join("\n") };
+    const nodePatches = places === undefined ? {} : { nodePatches: places.flatMap((place) => patches[place] ?? []) };
     // The parts add up to a complete WantedNode: see `Rollout` in constructs/talos/lifecycle.
     return [{ node, mark, wanted: { ...roles[own.machineType], ...nodePatches, ...own } as WantedNode }];
   });

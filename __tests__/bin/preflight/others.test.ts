@@ -3,8 +3,8 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
-import { tools } from "../../../bin/lib/preflight/machine";
 import { DEFAULT_VERSIONS } from "../../../constructs/config/releases";
+import { programs } from "../../../runtime/exec";
 import { ROOT } from "../../support/root";
 import { Shell } from "../../support/shell";
 import { attention, useGround, well } from "./support";
@@ -340,7 +340,7 @@ describe("tools", () => {
   };
   let shell: Shell;
   beforeEach(() => {
-    jest.mocked(tools.run).mockRestore();
+    jest.mocked(programs.run).mockRestore();
     shell = new Shell();
     for (const [tool, version] of Object.entries(VERSIONS)) shell.stub(tool, `printf '${version}\\n'`);
     process.env["PATH"] = shell.path("bin");

@@ -4,8 +4,8 @@ import { stringify } from "yaml";
 import type { Change } from "../../../bin/lib/cluster/change";
 import type { CheckResult } from "../../../bin/lib/cluster/checks";
 import type { Preflight } from "../../../bin/lib/preflight/preflight";
-import { tools } from "../../../bin/lib/preflight/machine";
 import { screen } from "../../../bin/lib/preflight/screen";
+import { programs } from "../../../runtime/exec";
 import { runCommand, runProgram } from "../../support/program";
 import { ROOT } from "../../support/root";
 import { Shell } from "../../support/shell";
@@ -86,7 +86,7 @@ describe("the command", () => {
         ...ground.cloud.environment,
       });
     beforeEach(() => {
-      jest.mocked(tools.run).mockRestore();
+      jest.mocked(programs.run).mockRestore();
     });
 
     const FILE = `# The cluster of the shop.

@@ -1,9 +1,9 @@
-import type { ClusterFile, ResolvedFile } from "../../../constructs/config/cluster";
-import { tools } from "../../../bin/lib/preflight/machine";
 import type { CheckResult } from "../../../bin/lib/cluster/checks";
-import { preflight, type Preflight } from "../../../bin/lib/preflight/preflight";
+import { type Preflight, preflight } from "../../../bin/lib/preflight/preflight";
 import type { Stack } from "../../../bin/lib/tofu/stack";
 import { synthesized } from "../../../bin/lib/tofu/synthesized";
+import type { ClusterFile, ResolvedFile } from "../../../constructs/config/cluster";
+import { programs } from "../../../runtime/exec";
 import { good } from "../../config/good";
 import { CloudStub } from "../../support/cloud-stub";
 import { fileWith } from "../../support/synth";
@@ -56,7 +56,7 @@ export function useGround(): Ground {
   beforeEach(async () => {
     ground.cloud = await new CloudStub().start();
     // Only tests of the tools need them.
-    jest.spyOn(tools, "run").mockResolvedValue({ stdout: "", stderr: "" });
+    jest.spyOn(programs, "run").mockResolvedValue({ status: 0, stdout: "", stderr: "" });
     process.env = {
       PATH: before["PATH"],
       AWS_SHARED_CREDENTIALS_FILE: "/nonexistent/credentials",

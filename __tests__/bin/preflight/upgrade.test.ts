@@ -1,6 +1,7 @@
 import type { CheckContext } from "../../../bin/lib/preflight/check";
-import { tools, toolsCheck } from "../../../bin/lib/preflight/machine";
+import { toolsCheck } from "../../../bin/lib/preflight/machine";
 import { upgradeCheck } from "../../../bin/lib/preflight/upgrade";
+import { programs } from "../../../runtime/exec";
 import { fileWith } from "../../support/synth";
 
 const NEW = { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.37.3" } };
@@ -26,9 +27,9 @@ test("a new cluster, one that has these versions, and one that is to keep its ow
 
 test("talosctl before 1.13.7 needs attention only where running nodes get another Talos", async () => {
   const run = jest
-    .spyOn(tools, "run")
-    .mockImplementation(({ command }) =>
-      Promise.resolve({ stdout: command === "talosctl" ? "Tag: v1.13.6" : "", stderr: "" }),
+    .spyOn(programs, "run")
+    .mockImplementation(({ program }) =>
+      Promise.resolve({ status: 0, stdout: program === "talosctl" ? "Tag: v1.13.6" : "", stderr: "" }),
     );
   const ask = (version: string, resources = [SERVER]) => {
     const state = { resources, outputs: { rollout: { value: { "demo-general-0": "Talos v1.13.5" } } } };

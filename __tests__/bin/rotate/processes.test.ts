@@ -44,7 +44,7 @@ function started(): readonly number[] {
 function rotate(): ChildProcess {
   const secrets = join(directory, "secrets.yaml");
   const input = { cluster: "demo", endpoint: "127.0.0.1", secrets, nodes: "cp-0 controlplane cp 127.0.0.1" };
-  const script = `require("./steps/rotate").rotateAuthorities(${JSON.stringify(input)})`;
+  const script = `require("./bin/lib/rotate/rotate").rotateAuthorities(${JSON.stringify(input)})`;
   const PATH = `${join(directory, "bin")}:${process.env["PATH"] ?? ""}`;
   const env = { ...process.env, NOTES: join(directory, "notes"), PATH };
   const command = spawn(process.execPath, ["--import", "tsx", "-e", script], { cwd: ROOT, env });

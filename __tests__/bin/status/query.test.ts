@@ -63,8 +63,8 @@ test("the wanted config is rendered for the Kubernetes version that the node run
 
 test("the expected config of each node has its own settings", async () => {
   const { controlPlane, worker } = await ask({
-    "w-0": { ownAddress: "kubelet 10.0.0.20" },
-    "cp-0": { images: "apiServer example.org/api" },
+    "w-0": { ownAddresses: [{ component: "kubelet", address: "10.0.0.20" }] },
+    "cp-0": { images: [{ component: "apiServer", image: "example.org/api" }] },
   });
   expect(worker.wanted).toContain('"validSubnets":["10.0.0.20/32"]');
   expect(controlPlane.wanted).not.toContain("validSubnets");
@@ -73,7 +73,7 @@ test("the expected config of each node has its own settings", async () => {
 
 // Its name holds the checksum.
 test("a pinned manifest is not fetched for a comparison", async () => {
-  const pinnedManifests = `${"0123456789ab".padEnd(64, "c")} https://example.org/a.yaml`;
+  const pinnedManifests = [{ sha256: "0123456789ab".padEnd(64, "c"), url: "https://example.org/a.yaml" }];
   const { controlPlane } = await ask({ "cp-0": { pinnedManifests } });
   expect(controlPlane.wanted).toContain('"name":"pinned-0123456789ab"');
 });

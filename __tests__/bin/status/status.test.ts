@@ -1,7 +1,6 @@
 import { rmSync } from "node:fs";
 import { App } from "cdktf";
 import { stringify } from "yaml";
-import { type Output, run } from "../../../bin/lib/io/process";
 import { askApi } from "../../../bin/lib/status/api";
 import { screen } from "../../../bin/lib/status/screen";
 import { clusterStatus } from "../../../bin/lib/status/status";
@@ -13,10 +12,6 @@ import { FakeCluster } from "../../support/fake-cluster";
 import { runProgram } from "../../support/program";
 import { Shell } from "../../support/shell";
 
-jest.mock("../../../bin/lib/io/process", () => ({
-  ...jest.requireActual<object>("../../../bin/lib/io/process"),
-  run: jest.fn(),
-}));
 jest.mock("../../../bin/lib/status/api", () => ({ askApi: jest.fn() }));
 
 const NODE = "demo-control-plane-0";
@@ -49,9 +44,9 @@ describe("a cluster whose Kubernetes API is down", () => {
     cloud.answers.set("/compute/servers/detail", { servers: [{ id: "id-0", status: "ACTIVE" }] });
     jest.replaceProperty(process, "env", { PATH: process.env["PATH"], ...cloud.environment });
     state = STATE;
-    jest.mocked(run).mockImplementation(({ args }): Promise<Output> => {
+    cluster.operator.install("tofu", (args) => {
       const plan = PLAN.map((message) => `${JSON.stringify({ "@level": "info", ...message })}\n`).join("");
-      return Promise.resolve({ stdout: args.includes("plan") ? plan : JSON.stringify(state), stderr: "" });
+      return args.includes("plan") ? plan : JSON.stringify(state);
     });
     jest.mocked(askApi).mockResolvedValue({ reason: "connect ECONNREFUSED" });
     cluster.operator.write("cluster.yaml", FILE);

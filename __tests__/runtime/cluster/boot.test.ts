@@ -36,7 +36,7 @@ function bootAllWithExtension(): void {
 
 const waitUntilReady = (more = {}) =>
   cluster.operator.run(() =>
-    nodesReady({ ...cluster.input, cni: "flannel", zones: "", talosconfig: "talos/talosconfig", seconds: 60, ...more }),
+    nodesReady({ ...cluster.input, cni: "flannel", zones: [], talosconfig: "talos/talosconfig", seconds: 60, ...more }),
   );
 
 describe("a new cluster whose nodes are Ready, and never end their boot", () => {

@@ -3,8 +3,10 @@ import { ownPatches, withOwnDisks } from "../../../runtime/node/own-patches";
 import type { NodeFacts } from "../../../runtime/node/spec";
 
 const FACTS: NodeFacts = {
-  ...{ machineType: "worker", endpoint: "demo.example.org", endpointAddresses: "", blocksMetadata: false },
-  ...{ ownAddress: "", interfaces: "", encryptsDisks: false, etcdVolume: "", volumes: "", images: "" },
+  node: "demo-general-0",
+  pinnedManifests: [],
+  ...{ machineType: "worker", endpoint: "demo.example.org", endpointAddresses: [], blocksMetadata: false },
+  ...{ ownAddresses: [], interfaces: [], encryptsDisks: false, volumes: [], images: [] },
 };
 const patches = (changes: Partial<NodeFacts>) => ownPatches({ ...FACTS, ...changes }, "v1.36.3");
 
@@ -16,7 +18,7 @@ test("a node of which nothing is special has none", () => {
 });
 
 test("a node finds the API's name by itself, at every load balancer that has an address of its own", () => {
-  expect(patches({ endpointAddresses: "10.0.0.10 10.0.0.11" })).toEqual(
+  expect(patches({ endpointAddresses: ["10.0.0.10", "10.0.0.11"] })).toEqual(
     ["10.0.0.10", "10.0.0.11"].map((name) => ({
       ...{ apiVersion: "v1alpha1", kind: "StaticHostConfig" },
       ...{ name, hostnames: ["demo.example.org"] },
@@ -31,7 +33,7 @@ test("a node and its pods are kept from the metadata service", () => {
 });
 
 test("a data volume is found by the serial number that Nova gives its disk, on every bus", () => {
-  const volumes = "data xfs 6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11\ncache ext4 0e9c1f52-aaaa-4bbb-8ccc-123456789abc";
+  const volumes = [{ name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" }, { name: "cache", filesystem: "ext4", id: "0e9c1f52-aaaa-4bbb-8ccc-123456789abc" }];
   const [data, cache] = patches({ volumes });
   expect(data).toEqual({
     apiVersion: "v1alpha1",
@@ -51,15 +53,15 @@ test("a data volume is found by the serial number that Nova gives its disk, on e
 });
 
 test("a node is told its own address, and nobody takes that of kube-vip for it", () => {
-  const ownAddress = "kubelet 10.0.0.10\netcd 10.0.0.10";
-  expect(patches({ ownAddress, interfaces: "address 10.0.0.10" })).toEqual([
+  const ownAddresses = [{ component: "kubelet", address: "10.0.0.10" }, { component: "etcd", address: "10.0.0.10" }] as const;
+  expect(patches({ ownAddresses, interfaces: [{ kind: "address", address: "10.0.0.10" }] })).toEqual([
     kubeletAt("10.0.0.10"),
     etcdAt("10.0.0.10"),
   ]);
 });
 
 describe("a node whose interfaces are not as Talos would have them", () => {
-  const interfaces = "address 10.0.0.5\nfurther fa:16:3e:00:00:01";
+  const interfaces = [{ kind: "address", address: "10.0.0.5" }, { kind: "further", macAddress: "fa:16:3e:00:00:01" }] as const;
   const further = {
     deviceSelector: { hardwareAddr: "fa:16:3e:00:00:01" },
     ...{ dhcp: true, dhcpOptions: { routeMetric: 2048 } },
@@ -79,7 +81,7 @@ describe("a node whose interfaces are not as Talos would have them", () => {
 
   test("or shares an address with other control planes, which Talos moves", () => {
     const shared = { deviceSelector: { hardwareAddr: "fa:16:3e:00:00:02" }, vip: { ip: "10.0.0.9" } };
-    expect(patches({ interfaces: "shared fa:16:3e:00:00:02 10.0.0.9" })).toEqual([interfacePatch(shared)]);
+    expect(patches({ interfaces: [{ kind: "shared", macAddress: "fa:16:3e:00:00:02", address: "10.0.0.9" }] })).toEqual([interfacePatch(shared)]);
   });
 });
 
@@ -91,7 +93,7 @@ test("root disks are encrypted with a key of the server's own", () => {
 });
 
 test("the volume of etcd is known by its size, of which encryption takes a little", () => {
-  expect(patches({ etcdVolume: "20" })).toEqual([
+  expect(patches({ etcdVolumeGiB: 20 })).toEqual([
     {
       apiVersion: "v1alpha1",
       kind: "VolumeConfig",
@@ -106,7 +108,7 @@ test("the volume of etcd is known by its size, of which encryption takes a littl
 });
 
 test("images of Kubernetes have the version that is rendered, whatever registry they come from", () => {
-  const images = "kubelet registry.example.org:5000/kubelet\napiServer registry.example.org/kube-apiserver";
+  const images = [{ component: "kubelet", image: "registry.example.org:5000/kubelet" }, { component: "apiServer", image: "registry.example.org/kube-apiserver" }];
   expect(patches({ images })).toEqual([
     { machine: { kubelet: { image: "registry.example.org:5000/kubelet:v1.36.3" } } },
     { cluster: { apiServer: { image: "registry.example.org/kube-apiserver:v1.36.3" } } },
@@ -114,7 +116,7 @@ test("images of Kubernetes have the version that is rendered, whatever registry 
 });
 
 describe("a data volume that a patch has changed", () => {
-  const facts = { ...FACTS, volumes: "data xfs 0123" };
+  const facts = { ...FACTS, volumes: [{ name: "data", filesystem: "xfs", id: "0123" }] };
   const rendered = (more: object) =>
     `version: v1alpha1\n---\n${stringify({ kind: "UserVolumeConfig", name: "data", ...more })}`;
 

@@ -96,7 +96,7 @@ test.each([
 });
 
 test("the apply says what a node keeps of its first boot", async () => {
-  const { said } = await change("", system("EPHEMERAL", OWN), { wanted: { encryptsDisks: true, etcdVolume: "20" } });
+  const { said } = await change("", system("EPHEMERAL", OWN), { wanted: { encryptsDisks: true, etcdVolumeGiB: 20 } });
   expect(said).toContain("w-0 keeps the disks of its first boot: it gets talos.diskEncryption when you replace it");
   expect(said).toContain("it gets controlPlane.etcdVolume when you replace it");
   expect(said).toContain("w-0 keeps the disk, format and cipher of EPHEMERAL");
@@ -173,7 +173,7 @@ describe("a volume that loses its filesystem", () => {
 });
 
 describe("talos.diskEncryption with a volume for etcd", () => {
-  const wanted = { encryptsDisks: true, etcdVolume: "20" };
+  const wanted = { encryptsDisks: true, etcdVolumeGiB: 20 };
   const plain = legacy + system("ETCD", OWN);
   const encrypted = (key: object) => legacy + system("ETCD", { ...OWN, ...luks(key) });
   const SYSCTL = inMachine("sysctls", { a: "1" });

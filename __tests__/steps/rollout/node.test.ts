@@ -37,7 +37,7 @@ test("a running node of a Talos that cannot block the metadata service gets the 
 });
 
 describe("a data volume that is not mounted", () => {
-  const wanted = { volumes: "data xfs 6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" };
+  const wanted = { volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" }] };
   beforeEach(() => {
     worker().unmounted["data"] = "no disks matched selector for volume";
   });
@@ -73,7 +73,7 @@ describe("a data volume that is not mounted", () => {
 });
 
 describe("the disks of a running node stay as its first boot made them", () => {
-  const wanted = { encryptsDisks: true, etcdVolume: "20" };
+  const wanted = { encryptsDisks: true, etcdVolumeGiB: 20 };
   const DISKS = "  systemDiskEncryption:\n    state: {}\n";
   const ETCD = "---\napiVersion: v1alpha1\nkind: VolumeConfig\nname: ETCD\nprovisioning: { grow: true }\n";
   const given = () => ["systemDiskEncryption", '"ETCD"'].map((text) => cluster.patches.includes(text));

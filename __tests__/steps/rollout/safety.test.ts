@@ -74,7 +74,7 @@ describe("a control plane does not reboot", () => {
 
   test("while etcd has two members, although the file has one", async () => {
     cluster.members = cluster.members.slice(0, 2);
-    const nodes = cluster.input.nodes.replace(/^cp-[12] .*\n/gm, "");
+    const nodes = cluster.input.nodes.filter(({ name }) => !["cp-1", "cp-2"].includes(name));
     const { failure } = await runRollout(cluster, { only: ["cp-0"], wanted: UPGRADE, nodes });
     expect([failure, rebooted()]).toEqual([expect.stringContaining("etcd has 2 members, and no majority"), []]);
   });
@@ -100,7 +100,7 @@ test("a control plane that is about to get a data volume does not count as broke
   cluster.rendered = CHANGED;
   cluster.node("cp-0").unmounted["data"] = "not configured yet";
   cluster.node("cp-1").isApiBroken = true;
-  const { failure } = await runRollout(cluster, { only: ["cp-0"], wanted: { volumes: "data xfs 6f0f4b3e" } });
+  const { failure } = await runRollout(cluster, { only: ["cp-0"], wanted: { volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e" }] } });
   expect([failure, cluster.node("cp-0").config]).toEqual([expect.stringMatching(/^cp-0 is not touched/), CONFIG]);
 });
 
@@ -296,7 +296,7 @@ describe("a node that the cloud has sent back to its first boot", () => {
 
 test("a node whose data volume is not mounted after its reboot stays cordoned, also when the next node has its turn", async () => {
   cluster.after = ({ unmounted }) => (unmounted["data"] = "no disks matched selector for volume");
-  const wanted = { ...UPGRADE, volumes: "data xfs 6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" };
+  const wanted = { ...UPGRADE, volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" }] };
   expect((await runRollout(cluster, { only: ["w-0"], wanted })).failure).toContain("is not mounted");
   expect((await upgrade("w-1")).failure).toMatch(/^w-1 is not touched/);
   expect(cluster.node("w-0").unschedulable).toBe(true);

@@ -1,8 +1,10 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../../constructs/config/cluster";
+import { rolePatches } from "../../../constructs/machine/role-patches";
+import { talosRelease } from "../../../constructs/machine/talos-release";
 import { ApplyConfig } from "../../../constructs/talos/lifecycle/apply-config";
-import { talosRelease } from "../../../constructs/talos/lifecycle/talos-release";
-import { clusterApi, machineConfigs, node } from "../../support/api";
+import { fingerprint } from "../../../runtime/common/text";
+import { clusterApi, deprecatedMachineConfig, node } from "../../support/api";
 import { pool } from "../../support/clusters";
 import { config, inputOf, only, synth } from "../../support/synth";
 
@@ -10,7 +12,12 @@ function applied(changes: Partial<ClusterFile> = {}, allowReboots = false) {
   const cluster = config({ workers: { general: pool() }, ...changes });
   const json = synth((stack) => {
     const worker = node("general", 0);
-    const machineConfig = machineConfigs(stack, cluster).of(worker.name);
+    const machineConfig = deprecatedMachineConfig(stack, {
+      endpointHost: "api.example.org",
+      endpointAddress: "",
+      kubernetesVersion: cluster.kubernetes.version,
+      rolePatchesHash: fingerprint(JSON.stringify(rolePatches(cluster, "worker"))),
+    });
     new ApplyConfig(machineConfig, "applied", {
       api: clusterApi(stack, [node("control-plane", 0), worker]),
       node: worker,
@@ -22,7 +29,7 @@ function applied(changes: Partial<ClusterFile> = {}, allowReboots = false) {
       dependsOn: [new Resource(stack, "ready")],
     });
   });
-  return only(json, "null_resource", "configs_general_0_applied");
+  return only(json, "null_resource", "config_applied");
 }
 
 test("comes after what it waits for, in a block beside the rendered config", () => {

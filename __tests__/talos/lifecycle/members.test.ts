@@ -1,7 +1,7 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import { nodeNames } from "../../../constructs/talos/lifecycle/leave";
+import { toRanges } from "../../../constructs/talos/lifecycle/leave";
 import { Members } from "../../../constructs/talos/lifecycle/members";
-import { nodesIn } from "../../../runtime/cluster/nodes";
+import { expandRanges } from "../../../steps/leave";
 import { clusterApi, node } from "../../support/api";
 import { type Body, inputOf, localExecOf, nameOf, only, synth } from "../../support/synth";
 
@@ -130,6 +130,6 @@ test("the names of the file's nodes are joined to ranges, from which a step gets
     "demo-db-09",
     "demo-db-10",
   ].map((name) => ({ name, machineType: "worker" as const, pool: "db" }));
-  expect(nodeNames(nodes)).toMatch(/^demo-db-0\.\.2 worker db\ndemo-db-4 worker db\n/);
-  expect(nodesIn(nodeNames(nodes))).toMatchObject(nodes);
+  expect(toRanges(nodes).slice(0, 2)).toMatchObject([{ prefix: "demo-db-", indexes: [0, 2] }, { prefix: "demo-db-", indexes: [4, 4] }]);
+  expect(expandRanges(toRanges(nodes))).toMatchObject(nodes);
 });

@@ -1,4 +1,5 @@
 /** Encrypted files beside the state in its bucket, by which a pipeline passes data from one runner to the next. */
+import { Failure } from "../../../runtime/result";
 import { Bucket, refusalOf, type S3State, stateHeaders } from "../s3/bucket";
 
 /** First line of a file that was encrypted by `age --armor`. https://age-encryption.org/v1 */
@@ -6,20 +7,20 @@ const ENCRYPTED = "-----BEGIN AGE ENCRYPTED FILE-----";
 
 const keyOf = ({ key }: S3State, name: string): string => {
   if (!/^[\w.-]+$/.test(name))
-    throw new Error(`${JSON.stringify(name)} is not a valid name: use letters, digits, "-", "_" and "."`);
+    throw new Failure(`${JSON.stringify(name)} is not a valid name: use letters, digits, "-", "_" and "."`);
   return `${key}.${name}`;
 };
 
 /** Stores a file and returns its URL. Fails if it is not encrypted. */
 export async function putEncrypted(state: S3State, name: string, text: string): Promise<string> {
   if (!text.startsWith(ENCRYPTED)) {
-    throw new Error(
+    throw new Failure(
       `${name} is not encrypted, so everyone who can read the state could read it: encrypt it with age --armor`,
     );
   }
   const key = keyOf(state, name);
   const answer = await new Bucket(state).request("PUT", key, { body: text, headers: stateHeaders(state, text) });
-  if (answer.status >= 300) throw new Error(`s3://${state.bucket}/${key} cannot be written: ${refusalOf(answer)}`);
+  if (answer.status >= 300) throw new Failure(`s3://${state.bucket}/${key} cannot be written: ${refusalOf(answer)}`);
   return `s3://${state.bucket}/${key}`;
 }
 
@@ -27,7 +28,7 @@ export async function putEncrypted(state: S3State, name: string, text: string): 
 export async function getEncrypted(state: S3State, name: string): Promise<string> {
   const key = keyOf(state, name);
   const answer = await new Bucket(state).request("GET", key);
-  if (answer.status === 404) throw new Error(`s3://${state.bucket}/${key} does not exist`);
-  if (answer.status !== 200) throw new Error(`s3://${state.bucket}/${key} cannot be read: ${refusalOf(answer)}`);
+  if (answer.status === 404) throw new Failure(`s3://${state.bucket}/${key} does not exist`);
+  if (answer.status !== 200) throw new Failure(`s3://${state.bucket}/${key} cannot be read: ${refusalOf(answer)}`);
   return answer.text;
 }

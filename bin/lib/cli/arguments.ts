@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
 import { didYouMean } from "../../../runtime/common/nearest";
-import { UsageError } from "./failure";
+import { UsageError } from "../../../runtime/result";
 
 /** Arguments of a call. */
 export interface Arguments {

@@ -2,12 +2,11 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { ConfigError } from "../../../constructs/config/reader/errors";
 import { didYouMean } from "../../../runtime/common/nearest";
-import { Failure, framesOf, messageOf } from "../../../runtime/result";
+import { Failure, framesOf, messageOf, UsageError } from "../../../runtime/result";
 import { type Arguments, parseArguments } from "./arguments";
 import { asCalled } from "./as-called";
 import { ignoreBrokenPipe } from "./broken-pipe";
 import { chooseClusterFile, chosenClusterFile, clusterFile } from "./cluster-file";
-import { UsageError } from "./failure";
 import { type CommandHelp, helpText } from "./help";
 import { PACKAGE } from "./package";
 
@@ -64,15 +63,15 @@ function requireClusterFile(help: CommandHelp): void {
   // npm takes options before "--" for its own settings, and passes them on as variables.
   const { npm_config_file: kept = "" } = process.env;
   if (!["", "true"].includes(kept)) {
-    throw new Error(`npm has taken --file=${kept} for its own option; write: ${callOf(help)} -- --file=${kept}`);
+    throw new Failure(`npm has taken --file=${kept} for its own option; write: ${callOf(help)} -- --file=${kept}`);
   }
   const file = clusterFile();
   if (existsSync(file)) return;
   const directory = dirname(file);
   const near = existsSync(directory) ? didYouMean(basename(file), readdirSync(directory)) : "";
-  if (near !== "" || chosenClusterFile() !== undefined) throw new Error(`${file} does not exist${near}`);
+  if (near !== "" || chosenClusterFile() !== undefined) throw new Failure(`${file} does not exist${near}`);
   const argument = help.clusterFile === "argument" ? "FILE" : "-f FILE";
-  throw new Error(
+  throw new Failure(
     `${file} does not exist; create a cluster file: npx ${PACKAGE} init; or name yours: ${callOf(help)} -- ${argument}`,
   );
 }

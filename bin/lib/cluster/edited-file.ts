@@ -14,6 +14,7 @@ import { ConfigError } from "../../../constructs/config/reader/errors";
 import { readYaml } from "../../../constructs/config/reader/yaml";
 import { loadText } from "../../../constructs/load";
 import { formatPath } from "../../../runtime/common/json";
+import { Failure } from "../../../runtime/result";
 import { type Change, dataWith } from "./change";
 import { textWith } from "./edited-text";
 
@@ -82,6 +83,6 @@ export function replaceFile(path: string, text: string): void {
     renameSync(draft, place);
   } catch (error) {
     rmSync(draft, { force: true });
-    throw new Error(`${path} cannot be written, and is as it was: ${(error as Error).message}`);
+    throw new Failure(`${path} cannot be written, and is as it was: ${(error as Error).message}`);
   }
 }

@@ -2,9 +2,9 @@ import { join } from "node:path";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { allPools } from "../../../constructs/config/nodes";
 import { isShared } from "../../../constructs/config/sections/load-balancer";
-import { nodeRow } from "../../../constructs/talos/cluster-api";
 import type { AccessInput } from "../../../runtime/cluster/access";
-import { messageOf } from "../../../runtime/result";
+import type { ClusterNode } from "../../../runtime/cluster/nodes";
+import { Failure, messageOf } from "../../../runtime/result";
 import { StackDirectory } from "../tofu/stack-directory";
 
 /** Help texts of the variables that name a cluster's addresses. */
@@ -13,14 +13,14 @@ export const REACH_VARIABLES = {
   API_ADDRESS: "address of an API without a DNS name, if the state cannot be read (default: from the state)",
 } as const;
 
-/** Addresses and files to reach a cluster; `table` has its nodes as lines of `nodeRow`. */
-export async function reachOf(config: ResolvedClusterConfig, table: readonly string[]): Promise<AccessInput> {
+/** Addresses and files to reach a cluster. */
+export async function reachOf(config: ResolvedClusterConfig, nodes: readonly ClusterNode[]): Promise<AccessInput> {
   const { talosconfig, kubeconfigs } = config.directories;
   return {
     cluster: config.name,
     endpoint: await apiHost(config),
     secrets: join(talosconfig, "secrets.yaml"),
-    nodes: table.join("\n"),
+    nodes,
     podNetwork: true,
     sharedAddress: isShared(config.loadBalancer),
     talosconfig: join(talosconfig, "talosconfig"),
@@ -29,22 +29,20 @@ export async function reachOf(config: ResolvedClusterConfig, table: readonly str
 }
 
 /** Addresses of the control planes from the state, since every call of the Talos API names a node. */
-export async function controlPlaneRows(config: ResolvedClusterConfig): Promise<readonly string[]> {
+export async function findControlPlanes(config: ResolvedClusterConfig): Promise<readonly ClusterNode[]> {
   const given = process.env["CONTROL_PLANES"]?.split(/[\s,]+/);
   const known = given === undefined ? await nodeAddresses(config) : {};
   const addresses = given ?? config.controlPlane.nodes.flatMap(({ name }) => known[name] ?? []);
-  return addresses.map((address, i) =>
-    nodeRow({ name: `control-plane-${i}`, machineType: "controlplane", pool: "any", address }),
-  );
+  return addresses.map((address, i) => ({ name: `control-plane-${i}`, machineType: "controlplane", pool: "any", address }));
 }
 
 /** All nodes, with their addresses from the state. */
-export async function nodeRows(config: ResolvedClusterConfig): Promise<readonly string[]> {
+export async function findNodes(config: ResolvedClusterConfig): Promise<readonly ClusterNode[]> {
   const addresses = await nodeAddresses(config);
   return allPools(config).flatMap(({ nodes, machineType, name: pool }) =>
     nodes.flatMap(({ name }) => {
       const address = addresses[name];
-      return address === undefined ? [] : [nodeRow({ name, machineType, pool, address })];
+      return address === undefined ? [] : [{ name, machineType, pool, address }];
     }),
   );
 }
@@ -64,7 +62,7 @@ async function outputOf(config: ResolvedClusterConfig, output: string, insteadSe
   try {
     return await directory.output(output);
   } catch (error) {
-    throw new Error(
+    throw new Failure(
       `the output ${output} of the stack cannot be read: ${messageOf(error)}\n` +
         `Run npm run synth and tofu -chdir=${directory.path} init with access to the state, or set ${insteadSet}.`,
     );

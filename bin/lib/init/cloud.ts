@@ -1,6 +1,6 @@
 import { OpenStack } from "../../../runtime/openstack/client";
 import { type CloudChoice, cloudNames, credentials, isCloudGiven } from "../../../runtime/openstack/clouds";
-import { messageOf } from "../../../runtime/result";
+import { Failure, messageOf } from "../../../runtime/result";
 import { choice, notAmong } from "./choices";
 import { answerTo } from "./interview";
 import { type Offer, offerOf } from "./offer";
@@ -13,7 +13,7 @@ export async function cloudToName(given: string | undefined, terminal?: Terminal
   const names = cloudNames();
   if (names.length < 2) return names[0];
   if (terminal === undefined) {
-    throw new Error(`clouds.yaml has several clouds: ${names.join(", ")}; select one with --cloud or OS_CLOUD`);
+    throw new Failure(`clouds.yaml has several clouds: ${names.join(", ")}; select one with --cloud or OS_CLOUD`);
   }
   const choices = names.map((name) => choice(name));
   return answerTo(terminal, "Cloud", choices, (answer) => notAmong(choices, answer));
@@ -50,7 +50,7 @@ async function login(wanted: CloudChoice): Promise<OpenStack> {
     return await OpenStack.login(credentials(wanted));
   } catch (error) {
     const reason = messageOf(error);
-    throw new Error(`the cloud cannot be queried: ${reason}\n--offline works without it, and writes examples of names`);
+    throw new Failure(`the cloud cannot be queried: ${reason}\n--offline works without it, and writes examples of names`);
   }
 }
 
@@ -59,7 +59,7 @@ async function regionToName(cloud: OpenStack, terminal?: Terminal): Promise<stri
   const regions = cloud.region === undefined ? [...cloud.regionsOf("compute")].sort() : [];
   if (regions.length < 2) return undefined;
   if (terminal === undefined) {
-    throw new Error(`the cloud has the regions ${regions.join(", ")}; select one with --region or OS_REGION_NAME`);
+    throw new Failure(`the cloud has the regions ${regions.join(", ")}; select one with --region or OS_REGION_NAME`);
   }
   const choices = regions.map((name) => choice(name));
   return answerTo(terminal, "Region", choices, (answer) => notAmong(choices, answer));

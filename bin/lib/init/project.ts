@@ -1,9 +1,10 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { asset } from "../../../constructs/assets";
+import { readIfExists } from "../../../runtime/files";
+import { Failure } from "../../../runtime/result";
 import { COMMANDS } from "../cli/commands";
 import { isClone, PACKAGE, version } from "../cli/package";
-import { readIfExists } from "../io/file";
 
 /** Entries of .gitignore: secrets first, then generated files. */
 const IGNORED = [
@@ -98,6 +99,6 @@ function packageIn(text: string, file: string): PackageJson {
   try {
     return JSON.parse(text) as PackageJson;
   } catch {
-    throw new Error(`${file} is not valid JSON, so nothing is written: correct it first`);
+    throw new Failure(`${file} is not valid JSON, so nothing is written: correct it first`);
   }
 }

@@ -1,4 +1,5 @@
 import { createInterface } from "node:readline";
+import { Failure } from "../../../runtime/result";
 import { INTERRUPTED } from "../cli/exit-status";
 
 /** Asks questions on stderr and reads answers from stdin, one line each; stdin may be a file. */
@@ -36,7 +37,7 @@ export class Terminal {
     const line = await this.lines.next();
     if (line.done !== true) return line.value.trim();
     this.say("");
-    throw new Error("the input has ended before the last answer, so nothing is written; --yes accepts all defaults");
+    throw new Failure("the input has ended before the last answer, so nothing is written; --yes accepts all defaults");
   }
 
   public close(): void {

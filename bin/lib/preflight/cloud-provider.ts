@@ -16,6 +16,7 @@ import { LoginError } from "../../../runtime/openstack/login";
 import { ports } from "../../../runtime/openstack/made-by-kubernetes";
 import { livingClusters, NOWHERE, takenBalancers } from "../../../runtime/openstack/ownership";
 import { unlessDenied } from "../../../runtime/openstack/refusal";
+import { Failure } from "../../../runtime/result";
 import { some } from "../cli/format";
 import { type Trouble, verdict } from "../cluster/trouble";
 import type { CheckContext, CloudCheck } from "./check";
@@ -124,7 +125,7 @@ async function withoutTrust({ config }: CheckContext, { credentials }: OpenStack
       await OpenStack.login({ ...credentials, ...changes });
     } catch (error) {
       if (!(error instanceof LoginError)) throw error;
-      if (!isNo(error)) throw new Error(`the login that tries the TLS settings of pods has failed: ${error.text}`);
+      if (!isNo(error)) throw new Failure(`the login that tries the TLS settings of pods has failed: ${error.text}`);
       return [{ text: `${text}, and cannot log in: ${error.text}`, remedy }];
     }
   }

@@ -1,5 +1,6 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { OpenStack } from "../../../runtime/openstack/client";
+import { Failure } from "../../../runtime/result";
 import type { Verdict } from "../cluster/trouble";
 import { type Network, networksOf } from "../openstack/lists";
 import type { CheckContext, CloudCheck } from "./check";
@@ -87,10 +88,10 @@ async function wayVerdict(
     return [{ text, remedy, changes: [{ path: ["loadBalancer", "floatingIpPool"], value: gateway }] }];
   }
   const [network] = meantBy(existing, networks);
-  if (network === undefined || external === undefined) throw new Error("one of its networks does not exist");
+  if (network === undefined || external === undefined) throw new Failure("one of its networks does not exist");
   if (await hasWay(cloud, network, external)) return `of ${pool}`;
   if (network.project_id !== cloud.project.id) {
-    throw new Error(`network ${network.name} belongs to another project, whose routers are not visible`);
+    throw new Failure(`network ${network.name} belongs to another project, whose routers are not visible`);
   }
   const remedy = `openstack router add subnet ROUTER SUBNET, with a router whose gateway is ${external.name}; or use another network`;
   return [{ text: `no router leads from network ${network.name} to ${external.name}`, remedy }];

@@ -1,3 +1,4 @@
+import { Failure } from "../../../runtime/result";
 import { verdict } from "../cluster/trouble";
 import { StackCloud } from "../openstack/resources/cloud";
 import { leftovers } from "../openstack/resources/leftovers";
@@ -11,7 +12,7 @@ import type { CloudCheck } from "./check";
 export const leftoversCheck: CloudCheck = {
   name: "earlier applies",
   ask: async ({ config, stack, state }, cloud) => {
-    if (state !== undefined && "reason" in state) throw new Error("the state cannot be read");
+    if (state !== undefined && "reason" in state) throw new Failure("the state cannot be read");
     const lists = Promise.resolve(new StackCloud(cloud));
     const found = await leftovers(stack, state, () => lists);
     const foreign = await namesakes(stack, state, () => lists);

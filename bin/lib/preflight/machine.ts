@@ -2,9 +2,10 @@ import { existsSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { parse, satisfies } from "semver";
+import { explainFailure, programs } from "../../../runtime/exec";
 import { outputDirectory } from "../../../runtime/files";
+import { messageOf } from "../../../runtime/result";
 import { type Trouble, verdict } from "../cluster/trouble";
-import { notInstalled, run } from "../io/process";
 import type { Check, CheckContext } from "./check";
 import { upgradesTalos } from "./upgrade";
 import { literal, ofType } from "./wanted";
@@ -62,20 +63,20 @@ const TOOLS: readonly Tool[] = [
 /** The first version in a text. */
 const versionIn = (text: string): string | undefined => /\bv?(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(text)?.[1];
 
-/** Runs the tools; replaced in tests. */
-export const tools = { run };
-
 async function troubleOf(
   { command, args, versions, install }: Tool,
   context: CheckContext,
 ): Promise<readonly Trouble[]> {
-  const { stdout, reason } = await tools.run({ command, args }, { seconds: 10 });
-  if (reason === notInstalled(command)) return [{ text: reason, remedy: `install it: ${install}` }];
-  if (reason !== undefined) {
+  const call = { program: command, args, seconds: 10 };
+  // A file that cannot be executed is a finding too.
+  const ended = await programs.run(call).catch((error: unknown) => ({ status: 1, stdout: "", stderr: messageOf(error) }));
+  const reason = explainFailure(call, ended);
+  if (ended.status === "missing") return [{ text: reason, remedy: `install it: ${install}` }];
+  if (ended.status !== 0) {
     return [{ text: `${command} does not run: ${reason}`, remedy: `correct that, or install it again: ${install}` }];
   }
   const wanted = versions?.(context);
-  const version = versionIn(stdout);
+  const version = versionIn(ended.stdout);
   if (wanted === undefined || version === undefined) return [];
   if (satisfies(version, wanted, { includePrerelease: true })) return [];
   return [

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { hasPatches, samplesOf } from "../../../constructs/machine/samples";
 import { refusalsOf } from "../../../runtime/node/validate-patches";
+import { Failure } from "../../../runtime/result";
 import { verdict } from "../cluster/trouble";
 import type { Check } from "./check";
 
@@ -11,7 +12,7 @@ export const patchesCheck: Check = {
   ask: async ({ config }) => {
     const samples = samplesOf(config);
     const absent = samples.secretPatches.find((path) => !existsSync(path));
-    if (absent !== undefined) throw new Error(`need ${absent} of patches.secret`);
+    if (absent !== undefined) throw new Failure(`need ${absent} of patches.secret`);
     return verdict(await refusalsOf(samples), "talosctl accepts them");
   },
 };

@@ -1,5 +1,6 @@
 import type { ResolvedFile } from "../../../constructs/config/cluster";
-import { readIfExists } from "../io/file";
+import { readIfExists } from "../../../runtime/files";
+import { Failure } from "../../../runtime/result";
 import { Bucket, refusalOf, type S3State } from "../s3/bucket";
 import { isEncrypted, type State } from "../tofu/stack";
 import { StackDirectory } from "../tofu/stack-directory";
@@ -14,7 +15,7 @@ export async function storedState({ config, settings: { state } }: ResolvedFile)
   if (text === undefined || text.trim() === "") return undefined;
   const read = JSON.parse(text) as Partial<State>;
   if (isEncrypted(read)) return decrypted(config.name);
-  if (read.resources === undefined) throw new Error("the stored object is not a state of OpenTofu");
+  if (read.resources === undefined) throw new Failure("the stored object is not a state of OpenTofu");
   return read as State;
 }
 
@@ -23,7 +24,7 @@ async function decrypted(cluster: string): Promise<State | undefined> {
   try {
     return await directory.state();
   } catch {
-    throw new Error(
+    throw new Failure(
       `the state is encrypted: run npm run synth and tofu -chdir=${directory.path} init first, with the key in TF_ENCRYPTION`,
     );
   }
@@ -32,6 +33,6 @@ async function decrypted(cluster: string): Promise<State | undefined> {
 async function objectOf(state: S3State): Promise<string | undefined> {
   const answer = await new Bucket(state).request("GET", state.key);
   if (answer.status === 404) return undefined;
-  if (answer.status !== 200) throw new Error(`s3://${state.bucket}/${state.key}: ${refusalOf(answer)}`);
+  if (answer.status !== 200) throw new Failure(`s3://${state.bucket}/${state.key}: ${refusalOf(answer)}`);
   return answer.text;
 }

@@ -1,4 +1,5 @@
 import { fstatSync, readSync, writeSync } from "node:fs";
+import { Failure } from "../../../runtime/result";
 
 /** An entry of a leaf page; the value of a bucket has the page of its own tree. */
 interface Entry {
@@ -38,19 +39,19 @@ export class BoltFile {
   public constructor(file: number) {
     this.#file = file;
     const first = this.#read(0n, 80);
-    if (first.readUInt32LE(16) !== MAGIC) throw new Error("it is not a database of etcd");
+    if (first.readUInt32LE(16) !== MAGIC) throw new Failure("it is not a database of etcd");
     this.#pageSize = first.readUInt32LE(24);
     const second = this.#read(BigInt(this.#pageSize), 80);
     const metas = [first, second].filter((meta) => meta.readBigUInt64LE(72) === checksumOf(meta));
     const [meta] = metas.sort((a, b) => Number(b.readBigUInt64LE(64) - a.readBigUInt64LE(64)));
-    if (meta === undefined) throw new Error("it is damaged: the checksum of its header is wrong");
+    if (meta === undefined) throw new Failure("it is damaged: the checksum of its header is wrong");
     this.#meta = Buffer.from(meta);
   }
 
   /** Reads every page in use, and fails if one is missing or damaged. */
   public check(): void {
     const [size, needed] = [fstatSync(this.#file).size, Number(this.#end) * this.#pageSize];
-    if (size < needed) throw new Error(`it is incomplete: it has ${size} of ${needed} bytes`);
+    if (size < needed) throw new Failure(`it is incomplete: it has ${size} of ${needed} bytes`);
     this.#checkBelow(this.#root());
   }
 
@@ -102,7 +103,7 @@ export class BoltFile {
     let node = this.#root();
     while ("children" in node) node = this.#node(childFor(node.children, bucket).page);
     const entry = node.entries.find(({ key, isBucket }) => isBucket && key.equals(bucket));
-    if (entry === undefined) throw new Error(`it is not a snapshot of etcd: it has no bucket ${bucket.toString()}`);
+    if (entry === undefined) throw new Failure(`it is not a snapshot of etcd: it has no bucket ${bucket.toString()}`);
     return entry;
   }
 
@@ -116,7 +117,7 @@ export class BoltFile {
   #node(page: bigint): Node {
     const at = page * BigInt(this.#pageSize);
     const header = this.#read(at, HEADER);
-    if (header.readBigUInt64LE(0) !== page) throw new Error(`it is damaged: page ${page} has a wrong number`);
+    if (header.readBigUInt64LE(0) !== page) throw new Failure(`it is damaged: page ${page} has a wrong number`);
     return nodeOf(this.#read(at, (header.readUInt32LE(12) + 1) * this.#pageSize));
   }
 
@@ -154,7 +155,7 @@ export class BoltFile {
 
   #read(at: bigint, length: number): Buffer {
     const buffer = Buffer.alloc(length);
-    if (readSync(this.#file, buffer, 0, length, at) < length) throw new Error("it is incomplete");
+    if (readSync(this.#file, buffer, 0, length, at) < length) throw new Failure("it is incomplete");
     return buffer;
   }
 
@@ -165,7 +166,7 @@ export class BoltFile {
 
 const childFor = (children: readonly Child[], key: Buffer): Child => {
   const child = children.filter((each) => each.key.compare(key) <= 0).at(-1) ?? children[0];
-  if (child === undefined) throw new Error("it is damaged: a branch is empty");
+  if (child === undefined) throw new Failure("it is damaged: a branch is empty");
   return child;
 };
 
@@ -187,7 +188,7 @@ function nodeOf(page: Buffer): Node {
       }),
     };
   }
-  if (kind !== LEAF) throw new Error(`it is damaged: a page has the unknown type ${kind}`);
+  if (kind !== LEAF) throw new Failure(`it is damaged: a page has the unknown type ${kind}`);
   return {
     entries: elements.map((at) => {
       const start = at + page.readUInt32LE(at + 4);

@@ -13,7 +13,7 @@ import {
 import { chmod, copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PER_SECOND } from "../../../runtime/cluster/revision";
-import { messageOf } from "../../../runtime/result";
+import { Failure, messageOf } from "../../../runtime/result";
 import { BoltFile } from "./bolt";
 
 /** More changes than a large cluster makes in weeks. */
@@ -57,7 +57,7 @@ export async function raiseRevision(snapshot: string, copy: string): Promise<big
   // A database file copied from a control plane has no checksum.
   const length = size % 512 === SUM ? size - SUM : size;
   if (length < size && (await sumOf(snapshot, length)).compare(await tailOf(snapshot, length)) !== 0) {
-    throw new Error(`${snapshot} is damaged: its content does not match the SHA-256 at its end`);
+    throw new Failure(`${snapshot} is damaged: its content does not match the SHA-256 at its end`);
   }
   // The copy may replace the snapshot itself, so it gets its name when it is complete. Until then it has the snapshot's permissions,
   // in a directory that only its owner can open.
@@ -74,7 +74,7 @@ export async function raiseRevision(snapshot: string, copy: string): Promise<big
     renameSync(draft, copy);
     return revision;
   } catch (error) {
-    throw new Error(`${snapshot} cannot be restored: ${messageOf(error)}`);
+    throw new Failure(`${snapshot} cannot be restored: ${messageOf(error)}`);
   } finally {
     remove();
     process.off("exit", remove);
@@ -87,7 +87,7 @@ async function raise(path: string): Promise<bigint> {
     const database = new BoltFile(file);
     database.check();
     const last = database.lastKey("key");
-    if (last === undefined) throw new Error("it is empty");
+    if (last === undefined) throw new Failure("it is empty");
     const revision = revisionAfter(last.readBigUInt64BE());
     database.put("key", revisionKey(revision), Buffer.alloc(0));
     database.put("meta", Buffer.from("scheduledCompactRev"), revisionKey(revision));

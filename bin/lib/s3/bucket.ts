@@ -3,8 +3,9 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { sign } from "aws4";
 import type { ResolvedState } from "../../../constructs/config/sections/state";
+import { readIfExists } from "../../../runtime/files";
 import { type Answer, send } from "../../../runtime/http";
-import { readIfExists } from "../io/file";
+import { Failure } from "../../../runtime/result";
 
 /** Settings of a state in S3. */
 export type S3State = Extract<ResolvedState, { kind: "s3" }>;
@@ -108,7 +109,7 @@ function credentialsOf(variables: NodeJS.ProcessEnv): Credentials {
   const profile = given(variables, "AWS_PROFILE", "AWS_DEFAULT_PROFILE") ?? "default";
   const keys = credentialsIn(file, profile);
   if (keys === undefined) {
-    throw new Error(
+    throw new Failure(
       `there are no credentials for S3: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set, and ${file} has no keys of profile ${profile}`,
     );
   }

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { isAwsEndpoint } from "../../../constructs/config/sections/state";
 import type { Answer } from "../../../runtime/http";
+import { Failure } from "../../../runtime/result";
 import { type Trouble, type Verdict, verdict } from "../cluster/trouble";
 import { Bucket, endpointByVariable, refusalOf, type S3State } from "./bucket";
 import { type Holder, holderOf, lookAtLock, ownLock, tryLock } from "./state-lock";
@@ -50,10 +51,10 @@ async function tryNarrow(
   const { status } = await bucket.request("HEAD", state.key);
   if (status !== 200 && status !== 404) return aside;
   const hidden = "the credentials may write only the state, so writing was not tested";
-  if (lock === undefined) throw new Error(`${hidden}; with state.lockFile, the lock could be tested`);
+  if (lock === undefined) throw new Failure(`${hidden}; with state.lockFile, the lock could be tested`);
   if (lock.status === 200) return undefined;
   // Without permission to list the bucket, AWS answers 403 for a missing object. It never overwrites a lock.
-  if (lock.status !== 404 && !isAws(state)) throw new Error(`${hidden}, and may not read ${state.key}.tflock`);
+  if (lock.status !== 404 && !isAws(state)) throw new Failure(`${hidden}, and may not read ${state.key}.tflock`);
   const tried = await tryLock(bucket, state);
   return tried.written.status === 412 ? undefined : tried;
 }

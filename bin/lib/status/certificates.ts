@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
+import { readIfExists } from "../../../runtime/files";
 import { parseSecretYaml } from "../../../runtime/secret-yaml";
 import { expiryOfEncoded, kubeconfigExpiry, talosconfigExpiry } from "../cluster/certificate";
-import { readIfExists } from "../io/file";
 
 /** A certificate that expires unless it is renewed. */
 export interface ExpiringCertificate {

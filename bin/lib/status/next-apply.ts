@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import { App, Testing } from "cdktf";
 import { ClusterStack } from "../../../constructs/cluster-stack";
 import type { ResolvedFile } from "../../../constructs/config/cluster";
-import { readIfExists } from "../io/file";
-import { run } from "../io/process";
+import { readIfExists } from "../../../runtime/files";
+import { runTofu } from "../../../runtime/tofu";
 import { errors, messages } from "../tofu/tofu";
 
 /** Changes of the next apply, or the reason why they are unknown. */
@@ -25,7 +25,7 @@ export async function nextApply(resolved: ResolvedFile, directory: string): Prom
     return { reason: `${join(directory, "cdk.tf.json")} does not match the cluster file: run npm run synth` };
   }
   const args = ["plan", "-refresh=false", "-lock=false", "-input=false", "-json"];
-  const answer = await run({ command: "tofu", args: [`-chdir=${directory}`, ...args] }, { seconds: 30 });
+  const answer = await runTofu({ args: [`-chdir=${directory}`, ...args], seconds: 30 });
   if (answer.reason !== undefined) return { reason: errors(answer.stdout) || answer.reason };
   const said = messages(answer.stdout);
   const changes = said.find(({ type }) => type === "change_summary")?.changes;

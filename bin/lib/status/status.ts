@@ -3,7 +3,7 @@ import { allPools } from "../../../constructs/config/nodes";
 import { OpenStack } from "../../../runtime/openstack/client";
 import { credentials } from "../../../runtime/openstack/clouds";
 import { messageOf } from "../../../runtime/result";
-import { run } from "../io/process";
+import { runTofu } from "../../../runtime/tofu";
 import type { State } from "../tofu/stack";
 import { StackDirectory } from "../tofu/stack-directory";
 import { statusInput } from "./answers";
@@ -51,11 +51,8 @@ export interface ClusterStatus {
 export async function clusterStatus(resolved: ResolvedFile): Promise<ClusterStatus> {
   const { config, settings } = resolved;
   const directory = new StackDirectory(config.name).path;
-  const pulled = await run(
-    { command: "tofu", args: [`-chdir=${directory}`, "state", "pull", "-no-color"] },
-    { seconds: 20 },
-  );
-  const state = pulled.stdout.trim() === "" ? NOTHING : (JSON.parse(pulled.stdout) as State);
+  const pulled = await runTofu({ args: [`-chdir=${directory}`, "state", "pull", "-no-color"], seconds: 20 });
+  const state = pulled.status === "late" || pulled.stdout.trim() === "" ? NOTHING : (JSON.parse(pulled.stdout) as State);
   const stored = new StoredCluster(config, state);
   const isMade = Object.keys(stored.addresses).length > 0;
   let unasked: string | undefined;

@@ -35,14 +35,14 @@ export class StoredCluster {
     return (this.output("nodes") ?? {}) as Readonly<Record<string, string>>;
   }
 
-  /** Values of machine configs that exist only in the state: see `MachineConfig`. */
+  /** Values of machine configs that exist only in the state: see `addNodeConfig`. */
   public get endpoint(): Pick<MachineConfigInput, "sans" | "endpoint" | "endpointAddresses"> {
     const { dns, fqdn } = this.config;
     const address = this.nodeAddress;
     return {
-      sans: text(this.configTriggers["sans"]),
+      sans: text(this.configTriggers["sans"]).split(","),
       endpoint: dns.hasName ? fqdn : address,
-      endpointAddresses: dns.hasName ? address : "",
+      endpointAddresses: dns.hasName ? address.split(" ").filter(Boolean) : [],
     };
   }
 

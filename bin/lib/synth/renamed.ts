@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { stacksDirectory } from "../../../runtime/files";
-import { readIfExists } from "../io/file";
+import { readIfExists, stacksDirectory } from "../../../runtime/files";
+import { Failure } from "../../../runtime/result";
 import { isEncrypted } from "../tofu/stack";
 
 /** File with the path of the stack's cluster file, relative to the stack. */
@@ -17,7 +17,7 @@ export function refuseRename(file: string, name: string): void {
   for (const before of readdirSync(stacksDirectory())) {
     const directory = join(stacksDirectory(), before);
     if (before === name || !isOf(directory, file) || !hasCluster(directory)) continue;
-    throw new Error(
+    throw new Failure(
       `${file} belongs to cluster ${before}, which still exists in its state, but its name is now ${name}: set name to ${before} again. For another cluster, write another file. If ${before} is not managed from here any more, remove ${directory}`,
     );
   }

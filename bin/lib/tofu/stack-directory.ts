@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { stacksDirectory } from "../../../runtime/files";
-import { readIfExists } from "../io/file";
+import { readIfExists, stacksDirectory } from "../../../runtime/files";
+import { Failure } from "../../../runtime/result";
 import type { Stack, State } from "./stack";
 import { messages, tofu } from "./tofu";
 
@@ -42,7 +42,7 @@ export class StackDirectory {
   /** Source address of the OpenStack provider in the lock file. */
   public get provider(): string {
     const source = /^provider "(.*\/openstack)"/m.exec(this.read(".terraform.lock.hcl"))?.[1];
-    if (source === undefined) throw new Error(`${this.path} is not initialized: ${this.hint}`);
+    if (source === undefined) throw new Failure(`${this.path} is not initialized: ${this.hint}`);
     return source;
   }
 
@@ -69,7 +69,7 @@ export class StackDirectory {
   private read(file: string): string {
     const path = join(this.path, file);
     const text = readIfExists(path);
-    if (text === undefined) throw new Error(`${path} does not exist: ${this.hint}`);
+    if (text === undefined) throw new Failure(`${path} does not exist: ${this.hint}`);
     return text;
   }
 

@@ -1,13 +1,14 @@
-import { notInstalled, run } from "../io/process";
+import { Failure } from "../../../runtime/result";
+import { runTofu } from "../../../runtime/tofu";
 
 /** Runs tofu in a directory and returns its output; errors contain its messages. */
 export async function tofu(directory: string, args: readonly string[], input = ""): Promise<string> {
-  const program = { command: "tofu", args: [`-chdir=${directory}`, ...args] };
-  const { stdout, stderr, reason } = await run(program, { input });
+  const all = [`-chdir=${directory}`, ...args];
+  const { status, stdout, stderr, reason } = await runTofu({ args: all, input, seconds: Infinity });
   if (reason === undefined) return stdout;
-  if (reason === notInstalled("tofu")) throw new Error(`${reason}: https://opentofu.org/docs/intro/install/`);
+  if (status === "missing") throw new Failure(`${reason}: https://opentofu.org/docs/intro/install/`);
   const said = [stderr, errors(stdout), reason].find(Boolean) ?? "";
-  throw new Error(`tofu ${program.args.join(" ")} failed: ${said.trim()}`);
+  throw new Failure(`tofu ${all.join(" ")} failed: ${said.trim()}`);
 }
 
 /** A line of OpenTofu's JSON output. https://opentofu.org/docs/internals/machine-readable-ui/ */

@@ -1,6 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
 import type { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
+import type { StepInput } from "../../../steps";
 import { step } from "../../core/step";
 
 interface AwaitProps {
@@ -8,8 +9,8 @@ interface AwaitProps {
   readonly addresses: readonly string[];
   /** Values whose change makes the apply wait again. */
   readonly triggers: Readonly<Record<string, string>>;
-  /** Ports that users must forward themselves, one per line: the port, then its backends. Empty if there are none. */
-  readonly backends: string;
+  /** Ports that users must forward themselves. */
+  readonly backends: StepInput<"await-load-balancer">["backends"];
   /** What to check if the load balancer does not answer. */
   readonly lookAt: string;
   /** How long to wait, in seconds. */
@@ -24,7 +25,7 @@ export const awaitLoadBalancer = (scope: Construct, id: string, props: AwaitProp
     provisioners: [
       step(scope, "await-load-balancer", {
         addresses: props.addresses,
-        backends: props.backends.split("\n").filter(Boolean),
+        backends: props.backends,
         lookAt: props.lookAt,
         seconds: props.timeoutSeconds,
       }),

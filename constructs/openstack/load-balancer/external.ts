@@ -33,25 +33,24 @@ export const external: LoadBalancerKind<Settings> = {
 
 /** The triggers contain the ports that users must forward, so that a plan shows changes. */
 function wait(scope: Construct, addresses: readonly string[], backends: Backends, timeoutSeconds: number): Resource {
-  const triggers = { addresses: addresses.join(" "), backends: ports(backends).join("\n") };
+  const routes = listRoutes(backends);
+  const lines = routes.map(({ port, to }) => [port, ...to].join(" "));
   return awaitLoadBalancer(scope, "load-balancer", {
     addresses,
-    triggers,
-    backends: triggers.backends,
+    triggers: { addresses: addresses.join(" "), backends: lines.join("\n") },
+    backends: routes,
     lookAt: "its backends, its health checks and loadBalancer.sources",
     timeoutSeconds,
     dependsOn: backends.servers ?? [],
   });
 }
 
-/** One line for each port: the port, then its backends. */
-const ports = ({ controlPlanes, ingress }: Backends): string[] => [
-  line(6443, controlPlanes, 6443),
-  line(50000, controlPlanes, 50000),
+const listRoutes = ({ controlPlanes, ingress }: Backends) => [
+  toRoute(6443, controlPlanes, 6443),
+  toRoute(50000, controlPlanes, 50000),
   ...(ingress === undefined
     ? []
-    : [line(80, ingress.nodes, ingress.httpNodePort), line(443, ingress.nodes, ingress.httpsNodePort)]),
+    : [toRoute(80, ingress.nodes, ingress.httpNodePort), toRoute(443, ingress.nodes, ingress.httpsNodePort)]),
 ];
 
-const line = (port: number, backends: readonly Backend[], to: number): string =>
-  [port, ...backends.map(({ address }) => `${address}:${to}`)].join(" ");
+const toRoute = (port: number, backends: readonly Backend[], to: number) => ({ port, to: backends.map(({ address }) => `${address}:${to}`) });

@@ -149,7 +149,7 @@ class OctaviaBalancer extends Construct implements ServedEndpoint {
     this.done = awaitLoadBalancer(this, "served", {
       addresses: endpoint.addresses,
       triggers: { balancer: balancer.id },
-      backends: "",
+      backends: [],
       lookAt: `"openstack loadbalancer status show ${settings.name}" and network.cidr`,
       timeoutSeconds: inputs.timeoutSeconds,
       dependsOn: [...members, ...(backends.servers ?? [])],

@@ -3,10 +3,9 @@ import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { INode } from "../../contracts";
 import { step } from "../../core/step";
-import type { IClusterApi } from "../cluster-api";
-import type { IMachineConfig } from "../machine-config";
-import { clusterInput, followedInput, machineConfigInput } from "../step-inputs";
-import type { TalosRelease } from "./talos-release";
+import type { TalosRelease } from "../../machine/talos-release";
+import { clusterInput, type IClusterApi } from "../cluster-api";
+import { type IMachineConfig, parseEnvironment } from "../machine-config";
 
 export interface ApplyConfigProps {
   readonly api: IClusterApi;
@@ -38,6 +37,15 @@ export class ApplyConfig extends Construct {
     super(scope, id);
     const { api, node, machineConfig, release } = props;
     const { version, schematic } = release;
+    const { environment } = machineConfig;
+    const change = {
+      ...parseEnvironment(environment),
+      ...release,
+      metadataService: environment["METADATA_SERVICE"] ?? "",
+      followsCluster: environment["FOLLOW_CLUSTER"] === "true",
+      ciliumVersion: environment["CILIUM_VERSION"],
+      mark: "",
+    };
     // The id "Default" is not part of the address, which older releases had without it.
     this.done = new Resource(this, "Default", {
       // New servers are checked again. Settings of Talos that the file does not have are no triggers.
@@ -51,7 +59,7 @@ export class ApplyConfig extends Construct {
         step(this, "roll-out", {
           ...clusterInput(api),
           roles: {},
-          changes: [{ ...machineConfigInput(machineConfig), ...followedInput(machineConfig), ...release, mark: "" }],
+          changes: [change],
           maxUnavailable: {},
           allowReboots: props.allowReboots,
           seconds: props.timeoutSeconds,

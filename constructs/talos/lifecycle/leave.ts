@@ -1,9 +1,9 @@
 import type { LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
+import type { NodeRange } from "../../../steps/leave";
 import type { INode } from "../../contracts";
 import { step } from "../../core/step";
-import type { IClusterApi } from "../cluster-api";
-import { clusterInput } from "../step-inputs";
+import { clusterInput, type IClusterApi } from "../cluster-api";
 
 /** Settings for the removal of a node from the cluster. */
 export interface LeaveProps {
@@ -12,30 +12,27 @@ export interface LeaveProps {
   readonly timeouts: { readonly kubernetesApi: number; readonly drain: number; readonly nodesReady: number };
   /** Address in the state of the resource that is missing only if the complete cluster is destroyed, see `Members`. */
   readonly whole: string;
-  /** The nodes of the cluster file, as `nodeNames` returns them. */
-  readonly nodes: string;
+  /** The nodes of the cluster file, as `toRanges` returns them. */
+  readonly nodes: readonly NodeRange[];
 }
 
-/** Table of nodes without their addresses, which a step in a destroy cannot get. Each node has the table, so names are joined to ranges. */
-export function nodeNames(nodes: readonly Pick<INode, "name" | "machineType" | "pool">[]): string {
-  const rows: { first: string; last: string; next: string; readonly rest: string }[] = [];
+/** Joins nodes with consecutive names. */
+export function toRanges(nodes: readonly Pick<INode, "name" | "machineType" | "pool">[]): readonly NodeRange[] {
+  const ranges: (NodeRange & { readonly indexes?: [number, number] })[] = [];
   for (const { name, machineType, pool } of nodes) {
-    const [, prefix, index = ""] = /^(.*-)(0|[1-9]\d*)$/.exec(name) ?? [];
-    const next = prefix === undefined ? "" : `${prefix}${Number(index) + 1}`;
-    const [row, rest] = [rows.at(-1), `${machineType} ${pool}`];
-    if (row?.next === name && row.rest === rest) Object.assign(row, { last: `..${index}`, next });
-    else rows.push({ first: name, last: "", next, rest });
+    const [, prefix = name, index] = /^(.*-)(0|[1-9]\d*)$/.exec(name) ?? [];
+    const [last, at] = [ranges.at(-1), Number(index)];
+    if (last?.prefix === prefix && last.pool === pool && last.indexes?.[1] === at - 1) last.indexes[1] = at;
+    else ranges.push({ prefix, machineType, pool, ...(index === undefined ? {} : { indexes: [at, at] }) });
   }
-  return rows.map(({ first, last, rest }) => `${first}${last} ${rest}`).join("\n");
+  return ranges;
 }
 
 /** Data about a node that the state stores, since a step in a destroy can only use data of its own resource. */
-export const memberInput = ({ environment }: IClusterApi, { address, machineType }: INode) => ({
-  address,
-  machine_type: machineType,
-  endpoint: environment["API_ENDPOINT"],
-  secrets: environment["SECRETS"],
-});
+export function memberInput(api: IClusterApi, { address, machineType }: INode) {
+  const { endpoint, secrets } = clusterInput(api);
+  return { address, machine_type: machineType, endpoint, secrets };
+}
 
 /** Node to remove from the cluster. */
 export interface LeavingNode {

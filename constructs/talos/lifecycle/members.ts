@@ -5,7 +5,7 @@ import type { INode } from "../../contracts";
 import { Moved } from "../../core/moved";
 import { step } from "../../core/step";
 import { TerraformData } from "../../core/terraform-data";
-import { leave, type LeaveProps, memberInput, nodeNames } from "./leave";
+import { leave, type LeaveProps, memberInput, toRanges } from "./leave";
 
 export interface MembersProps extends Omit<LeaveProps, "whole" | "nodes"> {
   /** Maximum number of nodes that may be missing or unhealthy at the same time, by the name of the pool. */
@@ -55,7 +55,7 @@ export class Members extends Construct {
   public constructor(scope: Construct, id: string, { api, timeouts, maxUnavailable, dependsOn }: MembersProps) {
     super(scope, id);
     const whole = Lazy.stringValue({ produce: () => this.whole.address });
-    const props = { api, timeouts, whole, nodes: nodeNames(api.nodes) };
+    const props = { api, timeouts, whole, nodes: toRanges(api.nodes) };
     const namespace = new Construct(this, "servers");
     const pools = new Map(api.nodes.map(({ pool }) => [pool, undefined])).keys();
     const namespaces = new Map([...pools].map((name) => [name, new Construct(namespace, name)]));

@@ -1,9 +1,10 @@
+import { isDeepStrictEqual } from "node:util";
 import { type ITerraformDependable, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { RolloutInput } from "../../../steps/rollout/rollout";
 import type { ResolvedClusterConfig } from "../../config/cluster";
-import { allPools, imageOf, type ResolvedPool } from "../../config/nodes";
+import { allPools, type ResolvedPool } from "../../config/nodes";
 import type { ResolvedNode } from "../../config/sections/pool";
 import type { INode } from "../../contracts";
 import { bare } from "../../core/expression";
@@ -13,11 +14,11 @@ import { step } from "../../core/step";
 import { bootSettings } from "../../machine/boot-settings";
 import { upgradeImages } from "../../machine/kubernetes-images";
 import { manifestVersions } from "../../machine/manifest-versions";
-import type { IClusterApi } from "../cluster-api";
+import { buildRunningSettings } from "../../machine/node-input";
+import type { TalosRelease } from "../../machine/talos-release";
+import { clusterInput, type IClusterApi } from "../cluster-api";
 import type { MachineConfigs } from "../machine-configs";
 import { StateCheckpoint } from "../state-checkpoint";
-import { clusterInput, followedInput, machineConfigInput } from "../step-inputs";
-import { type TalosRelease, talosRelease } from "./talos-release";
 
 export interface RolloutProps {
   readonly config: ResolvedClusterConfig;
@@ -44,8 +45,8 @@ export class Rollout extends Construct {
   public constructor(scope: Construct, id: string, { config, api, configs, dependsOn }: RolloutProps) {
     super(scope, id);
     const { talos, kubernetes, timeouts } = config;
-    const releases = new Map(allPools(config).map((pool) => [pool.name, talosRelease(config, imageOf(pool, config))]));
-    const releaseOf = (pool: string) => releases.get(pool) ?? talosRelease(config, config.image);
+    const settings = new Map(allPools(config).map((pool) => [pool.name, buildRunningSettings(config, pool)]));
+    const releaseOf = (pool: string) => settings.get(pool) ?? buildRunningSettings(config, config.controlPlane);
     this.words = inWords(config, releaseOf, configs);
     this.manifests = manifestVersions(config);
     const states = new TerraformLocal(
@@ -56,9 +57,8 @@ export class Rollout extends Construct {
     const each = `for name, state in ${bare(states.expression)} : name => substr(sha256(join("\\n", state)), 0, 8)`;
     const marks = new TerraformLocal(this, "marks", `\${{${each}}}`);
     const changes = api.nodes.map((node): Change => {
-      const machineConfig = configs.of(node.name);
       const mark = `\${${bare(marks.expression)}[${JSON.stringify(node.name)}]}`;
-      return { ...machineConfigInput(machineConfig), ...followedInput(machineConfig), ...releaseOf(node.pool), mark };
+      return { ...configs.of(node.name).input, ...releaseOf(node.pool), mark };
     });
     const roles = Object.fromEntries(
       [...new Set(changes.map(({ machineType }) => machineType))].map((role) => [
@@ -67,7 +67,7 @@ export class Rollout extends Construct {
       ]),
     );
     // Nodes of a pool share patches, which the input contains only once.
-    const patches = [...new Set(changes.flatMap(linesOf))];
+    const patches = [...new Set(changes.flatMap(({ nodePatches = [] }) => nodePatches))];
     const places = new Map(patches.map((line, place) => [line, place]));
     const input: RolloutInput = {
       ...clusterInput(api),
@@ -75,7 +75,7 @@ export class Rollout extends Construct {
       patches,
       changes: changes.map((change) => ({
         ...withoutCommon(change, roles[change.machineType] ?? {}),
-        patches: linesOf(change).flatMap((line) => places.get(line) ?? []),
+        patches: change.nodePatches?.flatMap((line) => places.get(line) ?? []),
       })),
       maxUnavailable: Object.fromEntries(config.workers.map((pool) => [pool.name, pool.maxUnavailable])),
       allowReboots: talos.allowReboots,
@@ -95,13 +95,10 @@ export class Rollout extends Construct {
     // and leave the nodes that have changed.
     new StateCheckpoint(scope, "changed-nodes", { trigger: `\${sha256(jsonencode(${triggers}))}`, dependsOn });
     // Releases up to 60e8eaa had a resource for each node, and one for Kubernetes.
-    for (const { name } of api.nodes) new Removed(configs.of(name), "applied", "null_resource");
+    for (const { name } of api.nodes) new Removed(configs.of(name).scope, "applied", "null_resource");
     new Removed(new Construct(scope, "kubernetes"), "Resource", "null_resource");
   }
 }
-
-const linesOf = ({ nodePatches = "" }: Change): readonly string[] =>
-  nodePatches.split("\n").filter((line) => line !== "");
 
 /** Values that change when a node must be updated, or has another server. */
 const stateOf = (
@@ -116,7 +113,7 @@ const inCommon = ([first, ...others]: readonly Change[]): Partial<Change> =>
     Object.entries(first ?? {}).filter(
       ([key, value]) =>
         key !== "nodePatches" &&
-        others.every((other) => (other as unknown as Readonly<Record<string, unknown>>)[key] === value),
+        others.every((other) => isDeepStrictEqual(other[key as keyof Change], value)),
     ),
   );
 

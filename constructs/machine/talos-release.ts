@@ -1,8 +1,8 @@
-import type { WantedRelease } from "../../../runtime/node/spec";
-import type { ResolvedClusterConfig } from "../../config/cluster";
-import { oldestKubernetes } from "../../config/releases";
-import type { ResolvedImage } from "../../config/sections/image";
-import { schematicId } from "../../machine/schematic";
+import type { WantedRelease } from "../../runtime/node/spec";
+import type { ResolvedClusterConfig } from "../config/cluster";
+import { oldestKubernetes } from "../config/releases";
+import type { ResolvedImage } from "../config/sections/image";
+import { schematicId } from "./schematic";
 
 /** Wanted Talos release of running nodes, with its installer. */
 export type TalosRelease = WantedRelease;

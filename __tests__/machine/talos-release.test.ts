@@ -1,6 +1,6 @@
-import type { ClusterFile } from "../../../constructs/config/cluster";
-import { talosRelease } from "../../../constructs/talos/lifecycle/talos-release";
-import { config } from "../../support/synth";
+import type { ClusterFile } from "../../constructs/config/cluster";
+import { talosRelease } from "../../constructs/machine/talos-release";
+import { config } from "../support/synth";
 
 function release(changes: Partial<ClusterFile>) {
   const cluster = config(changes);

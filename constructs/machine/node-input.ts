@@ -1,0 +1,119 @@
+/** A node's input for steps. The apply, `status` and the validation of patches build it here, each with its own values. */
+import { type Json, valueAt } from "../../runtime/common/json";
+import type { MachineConfigInput, NodeFacts, NodeInterface, RunningSettings } from "../../runtime/node/spec";
+import type { ResolvedClusterConfig } from "../config/cluster";
+import { imageOf, type ResolvedPool } from "../config/nodes";
+import type { ResolvedNode } from "../config/sections/pool";
+import { kubernetesImages } from "./kubernetes-images";
+import { nodePatches } from "./node-patches";
+import { rolePatches } from "./role-patches";
+import { talosRelease } from "./talos-release";
+import { maxUserDataBytes } from "./user-data";
+
+/** Values that are not in the cluster file: tokens in a stack, values of the state in `status`, stand-ins in a validation. */
+export interface NodeValues extends Pick<MachineConfigInput, "endpoint" | "endpointAddresses" | "sans" | "secrets"> {
+  /** IPv4 address in the network of the cluster, and the MAC address of that port. */
+  readonly address: string;
+  readonly macAddress: string;
+  /** IPv4 address that the control planes share, if any. */
+  readonly sharedAddress?: string | undefined;
+  /** MAC address in an additional network, and ID of a data volume, by their names in the pool. */
+  readonly getMacAddress: (network: string) => string;
+  readonly getVolumeId: (volume: string) => string;
+}
+
+/** Conversions for a stack, where text is a template and paths are relative to its directory. */
+export interface Encoding {
+  readonly patch: (patch: Json) => string;
+  readonly path: (path: string) => string;
+  readonly text: (text: string) => string;
+}
+
+/** For inputs that do not pass through OpenTofu. */
+export const PLAIN: Encoding = { patch: (patch) => JSON.stringify(patch), path: String, text: String };
+
+/**
+ * Everything from which a node's machine config is rendered.
+ *
+ * @param ofRole - the encoded patches of the role, if the caller has them already
+ */
+export function buildNodeInput(
+  config: ResolvedClusterConfig,
+  [pool, node]: readonly [ResolvedPool, ResolvedNode],
+  values: NodeValues,
+  encoding = PLAIN,
+  ofRole: readonly string[] = rolePatches(config, pool.machineType).map(encoding.patch),
+): MachineConfigInput {
+  const { machineType } = pool;
+  const { talos } = config;
+  const patches = nodePatches(config, pool, node);
+  return {
+    node: node.name,
+    machineType,
+    cluster: config.name,
+    endpoint: values.endpoint,
+    endpointAddresses: values.endpointAddresses,
+    sans: values.sans,
+    secrets: values.secrets,
+    kubernetesVersion: config.kubernetes.version,
+    contract: talos.contract,
+    rolePatches: ofRole,
+    nodePatches: patches.map(encoding.patch),
+    secretPatches: config.patches.secret.map(encoding.path),
+    // Only control planes apply manifests.
+    pinnedManifests: machineType === "worker" ? [] : config.manifests.pinned.map(({ sha256, url }) => ({ sha256, url })),
+    volumes: pool.volumes.flatMap(({ name, filesystem }) =>
+      filesystem === undefined ? [] : [{ name, filesystem, id: values.getVolumeId(name) }],
+    ),
+    ownAddresses: listOwnAddresses(machineType, values.address, [...rolePatches(config, machineType), ...patches]),
+    interfaces: listInterfaces(pool, values),
+    images: kubernetesImages(config, machineType),
+    registryCredentials: config.registries.flatMap(({ host, credentialsFile }) =>
+      credentialsFile === undefined ? [] : [{ host, file: encoding.path(credentialsFile) }],
+    ),
+    encryptsDisks: talos.diskEncryption,
+    etcdVolumeGiB: pool.etcdVolume?.sizeGiB,
+    blocksMetadata: talos.blocksMetadata,
+    maxBytes: maxUserDataBytes(talos.configDrive),
+  };
+}
+
+/** Settings for the running nodes of a pool, which keep the versions that the file does not have. */
+export const buildRunningSettings = (config: ResolvedClusterConfig, pool: ResolvedPool): RunningSettings => ({
+  ...talosRelease(config, imageOf(pool, config)),
+  metadataService: config.talos.metadataService ?? "",
+  followsCluster: config.kubernetes.upgradeTo === undefined,
+  ciliumVersion: (config.cni.cilium.version ?? "").replace(/^v/, ""),
+});
+
+/** Ports that need settings; none on most nodes. */
+export const listInterfaces = (
+  { networks, machineType }: Pick<ResolvedPool, "networks" | "machineType">,
+  { address, macAddress, getMacAddress, sharedAddress }: Omit<NodeValues, keyof MachineConfigInput | "getVolumeId">,
+): readonly NodeInterface[] => [
+  ...(networks.length > 0 ? [{ kind: "address", address } as const] : []),
+  ...networks.map(({ name }) => ({ kind: "further", macAddress: getMacAddress(name) }) as const),
+  ...(sharedAddress !== undefined && machineType === "controlplane"
+    ? [{ kind: "shared", macAddress, address: sharedAddress } as const]
+    : []),
+];
+
+/**
+ * Components that must get the node's address explicitly. Otherwise Talos uses the lowest address that it finds, which may belong to
+ * kube-vip. Those whose address is set in patches are left out: Talos would use both addresses.
+ */
+export function listOwnAddresses(
+  machineType: ResolvedPool["machineType"],
+  address: string,
+  patches: readonly Json[],
+): NodeFacts["ownAddresses"] {
+  const isSet = (...path: string[]) => patches.some((patch) => valueAt(patch, path) !== undefined);
+  // KubeNodeConfig is a document of Talos 1.14, which refuses it together with this key of the main document.
+  const hasKubelet =
+    isSet("machine", "kubelet", "nodeIP") || patches.some((patch) => valueAt(patch, ["kind"]) === "KubeNodeConfig");
+  const hasEtcd = ["advertisedSubnets", "subnet"].some((key) => isSet("cluster", "etcd", key));
+  return [
+    ...(hasKubelet ? [] : [{ component: "kubelet", address } as const]),
+    ...(machineType === "worker" || hasEtcd ? [] : [{ component: "etcd", address } as const]),
+  ];
+}

@@ -1,0 +1,60 @@
+/**
+ * Lists as text, with a line for each row and spaces between columns. Two things still have this form: triggers, since another text
+ * would roll out every node, and the arguments of deprecated constructs.
+ */
+import { Lazy } from "cdktf";
+import type { MachineConfigInput } from "../../runtime/node/spec";
+import { resolved } from "../core/expression";
+import { nativeValue } from "../core/native";
+
+/** The columns of each table. */
+const COLUMNS = {
+  nodes: ["name", "machineType", "pool", "address"],
+  zones: ["name", "zone"],
+  volumes: ["name", "filesystem", "id"],
+  images: ["component", "image"],
+  ownAddresses: ["component", "address"],
+  interfaces: ["kind", "macAddress", "address"],
+  pinnedManifests: ["sha256", "url"],
+  registryCredentials: ["host", "file"],
+} as const;
+
+type Table = keyof typeof COLUMNS;
+type Row<Name extends Table> = Readonly<Partial<Record<(typeof COLUMNS)[Name][number], string>>>;
+
+/** The lists of a node's input as tables. */
+export const formatTables = (input: MachineConfigInput) => ({
+  volumes: formatTable("volumes", input.volumes),
+  images: formatTable("images", input.images),
+  interfaces: formatTable("interfaces", input.interfaces),
+  pinnedManifests: formatTable("pinnedManifests", input.pinnedManifests),
+  registryCredentials: formatTable("registryCredentials", input.registryCredentials),
+});
+
+/** Text of a table; a row leaves out the columns that it lacks. */
+export function formatTable<Name extends Table>(table: Name, rows: readonly Row<Name>[]): string {
+  const columns: readonly (keyof Row<Name>)[] = COLUMNS[table];
+  return rows.map((row) => columns.flatMap((column) => row[column] ?? []).join(" ")).join("\n");
+}
+
+/** Rows of a table. The last column may contain spaces. */
+export function parseTable<T extends Row<Table>>(table: Table, text = ""): readonly T[] {
+  const columns = COLUMNS[table].map((column, i, all) => `(?<${column}>${i === all.length - 1 ? ".*\\S" : "\\S+"})`);
+  const interfaces = "(?<kind>\\S+)(?: +(?<macAddress>\\S*[^\\d.\\s]\\S*))?(?: +(?<address>[\\d.]+))?";
+  return matchAll(text, `^ *${table === "interfaces" ? interfaces : columns.join(" ")} *$`);
+}
+
+/** Items of a text between separators, without empty ones. */
+export const parseList = (separator: " " | "," | "\n", text = ""): readonly string[] =>
+  matchAll(text, `[^${separator === "\n" ? "\\n" : separator}]+`);
+
+/** Matches in a text, as objects if the pattern has named groups. Only OpenTofu can search a text that has expressions. */
+function matchAll<T>(text: string, pattern: string): readonly T[] {
+  if (!/(?<!\$)\$\{/.test(text)) {
+    return Array.from(text.matchAll(new RegExp(pattern, "gm")), (match) => (match.groups ? { ...match.groups } : match[0]) as T);
+  }
+  const inGo = nativeValue(`(?m)${pattern.replaceAll("(?<", "(?P<")}`);
+  return Lazy.anyValue({
+    produce: ({ scope }) => `\${regexall(${inGo}, ${nativeValue(resolved(scope, text))})}`,
+  }) as unknown as readonly T[];
+}
