@@ -5,8 +5,8 @@ import { addresses, fileAt, fileWith, synthCluster } from "./support/synth";
 
 const addressesOf = (changes: Partial<ClusterFile>) => addresses(synthCluster(fileWith(changes)));
 
-// Addresses are a contract: whoever applied them has them in a state. A change needs moveFromId() in the same commit.
-test("the addresses of the shipped cluster file", () => {
+// Addresses are a contract, since existing states contain them. A change needs moveFromId() in the same commit.
+test("the resource addresses of the shipped cluster file stay the same", () => {
   expect(addresses(synthCluster(fileAt("cluster.yaml"))).join("\n")).toMatchInlineSnapshot(`
     "data.openstack_dns_zone_v2.cluster_dns_zone_594E6F79
     data.openstack_identity_auth_scope_v3.cluster_cloud_EEE419A2
@@ -130,7 +130,7 @@ test("the addresses of the shipped cluster file", () => {
   `);
 });
 
-test("addresses of Services add these, and change no other", () => {
+test("enabling addresses for Services adds resources and renames no existing one", () => {
   const access = { ...good.access, ingress: ["192.0.2.0/24"] };
   const file: Partial<ClusterFile> = { network: { create: { externalNetwork: "public" } }, workers: { a: pool() } };
   const before = addressesOf(file);
@@ -153,36 +153,36 @@ test("addresses of Services add these, and change no other", () => {
   `);
 });
 
-test("no address of a cluster is made of its values", () => {
+test("resource addresses do not depend on the cluster's name or domain", () => {
   expect(addressesOf({ name: "prod", domain: "example.net" })).toEqual(addressesOf({}));
 });
 
-test("a pool that is removed renames nothing else", () => {
+test("removing a pool renames no other resource", () => {
   const [a, b, c] = [pool({ volumes: [{ name: "data", sizeGiB: 1 }] }), pool({ count: 7 }), pool()];
   const before = addressesOf({ workers: { a, b, c } });
   const after = addressesOf({ workers: { a, c } });
   expect(after).toEqual(before.filter((address) => !/\bpools_b_|\bconfigs_b_|_b_/.test(address)));
 });
 
-test("a pool that shrinks renames nothing else", () => {
+test("shrinking a pool renames no other resource", () => {
   const before = addressesOf({ workers: { a: pool({ count: 3 }) } });
   const after = addressesOf({ workers: { a: pool({ count: 2 }) } });
   expect(after).toEqual(before.filter((address) => !address.includes("_a_2_")));
 });
 
-test("the order of pools in the file changes nothing", () => {
+test("the order of pools in the cluster file does not change the stack", () => {
   const [a, b] = [pool(), pool({ flavor: "m1.small" })];
   expect(synthCluster(fileWith({ workers: { b, a } }))).toEqual(synthCluster(fileWith({ workers: { a, b } })));
 });
 
-test("the order of networks in the file changes nothing", () => {
+test("the order of networks in an access list does not change the resources", () => {
   const access = (networks: string[]) => ({ kubernetesApi: networks, talosApi: networks });
   const [one, two] = ["192.0.2.0/24", "198.51.100.0/24"];
   const resources = (networks: string[]) => synthCluster(fileWith({ access: access(networks) })).resource;
   expect(resources([two, one])).toEqual(resources([one, two]));
 });
 
-test("a network that is removed renames no rule of another", () => {
+test("removing a network from an access list renames no other network's rule", () => {
   const access = (networks: string[]) => ({ kubernetesApi: networks, talosApi: ["10.0.0.0/8"] });
   const [one, two] = ["192.0.2.0/24", "198.51.100.0/24"];
   const before = addressesOf({ access: access([one, two]) });
@@ -192,7 +192,7 @@ test("a network that is removed renames no rule of another", () => {
 });
 
 test.each(["network", "groups", "dns", "api", "bootstrap", "image", "pools", "configs", "rollout", "resource"])(
-  "a pool may be called %s",
+  "a pool named %s collides with no other resource",
   (name) => {
     const like = (called: string) => addressesOf({ workers: { [called]: pool() } }).length;
     expect(like(name)).toBe(like("general"));

@@ -36,7 +36,7 @@ const RUNTIME = /^runtime\//;
 const COMMON = /^runtime\/common\//;
 const LIBRARIES = /^(yaml|proxy-from-env|https?-proxy-agent)$/;
 
-/** Who may import what; the first layer that fits a file is its layer. */
+/** The imports that each layer may have. A file belongs to the first layer that matches it. */
 const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonly RegExp[]])[] = [
   ["common", COMMON, [COMMON, NODE]],
   ["runtime", RUNTIME, [RUNTIME, NODE, LIBRARIES]],
@@ -83,14 +83,14 @@ const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonl
 
 const layerOf = (file: string) => LAYERS.find(([, pattern]) => pattern.test(file));
 
-test.each(files)("%s imports only what its layer may", (file) => {
+test.each(files)("%s imports only modules that its layer allows", (file) => {
   const [, , ofLayer = []] = layerOf(file) ?? [];
   // Another test checks what constructs take from there.
   const allowed = constructs.includes(file) ? [...ofLayer, RUNTIME, STEPS] : ofLayer;
   expect(importsOf(file).filter((from) => !allowed.some((pattern) => pattern.test(from)))).toEqual([]);
 });
 
-test("main.ts imports the config, the stack and nothing of a cloud", () => {
+test("main.ts imports only startup, cdktf, the CLI library, the config and the stack", () => {
   const allowed = /^(startup|cdktf|bin\/lib\/.*|constructs\/(cluster-stack|load|config\/.*))$/;
   expect(importsOf("main.ts").filter((from) => !allowed.test(from))).toEqual([]);
 });
@@ -101,7 +101,7 @@ test("nothing in constructs imports a test, a tool or main.ts", () => {
 });
 
 // A synth writes the steps beside the JSON as one program, and runs none.
-test("constructs know the types of steps, and nothing else of them", () => {
+test("constructs import only types from steps", () => {
   const lines = constructs.flatMap((file) => read(file).match(/^import [^;]* from "[./]*\/(steps|runtime(?!\/common))\b[^"]*";$/gm) ?? []);
   expect(lines.length).toBeGreaterThan(0);
   expect(lines.filter((line) => !line.startsWith("import type "))).toEqual([]);
@@ -125,14 +125,14 @@ test("a directory of bin/lib imports only from shared ones below it", () => {
   expect(wrong).toEqual([]);
 });
 
-test("steps start nothing that Alpine or macOS lacks, such as bash or a tool of GNU", () => {
+test("steps run only a fixed list of programs, without bash or GNU-only tools", () => {
   const calls = steps.flatMap((file) => [...read(file).matchAll(/\b(?:program: |\w*spawn\w*\()"([^"]+)"/g)]);
   const programs = new Set(calls.map(([, program]) => program));
   expect([...programs].sort().join(" ")).toBe("/bin/ps dig git kubectl nsupdate sh ssh talosctl tofu");
 });
 
-// Files in a circle are one idea that was cut in two, also where they share only types.
-test("no file imports itself by way of others", () => {
+// The steps have to run on Alpine and macOS too.
+test("constructs and steps have no import cycles", () => {
   const imports = new Map([...files, ...commands].map((file) => [file.replace(/\.ts$/, ""), importsOf(file)]));
   const reach = (from: string, seen: Set<string>): Set<string> => {
     for (const next of imports.get(from) ?? imports.get(`${from}/index`) ?? []) {
@@ -143,7 +143,7 @@ test("no file imports itself by way of others", () => {
   expect([...imports.keys()].filter((file) => reach(file, new Set()).has(file))).toEqual([]);
 });
 
-test("the index exports by name", () => {
+test("constructs/index.ts exports values by name, never with a wildcard", () => {
   const statements = read("constructs/index.ts").match(/^export .*/gm) ?? [];
   expect(
     statements.filter(
@@ -152,13 +152,13 @@ test("the index exports by name", () => {
   ).toEqual([]);
 });
 
-test("fails on a file with two ideas: none has more than 400 lines", () => {
+test("no source file in constructs or steps has more than 400 lines, unless it is generated", () => {
   const written = files.filter((file) => !read(file).startsWith('/** Written by "npm run'));
   const long = written.filter((file) => read(file).trimEnd().split("\n").length > 400);
   expect(long).toEqual([]);
 });
 
-// What `Foo` says is not said again for `FooProps`, nor for the input of a step; their properties have comments of their own.
+// `FooProps` and the input of a step need no doc comment; their properties have their own.
 test.each(files)("every export of %s has a doc comment", (file) => {
   const exported = exportsOf(file);
   const classes = exported.map(({ name }) => name);
@@ -169,7 +169,7 @@ test.each(files)("every export of %s has a doc comment", (file) => {
   expect(needed.filter(({ documented }) => !documented)).toEqual([]);
 });
 
-test.each(files)("every optional property of %s says its default", (file) => {
+test.each(files)("every optional property in %s documents its default", (file) => {
   expect(optionalProperties(file).filter(({ documented }) => !documented)).toEqual([]);
 });
 

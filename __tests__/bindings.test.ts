@@ -26,13 +26,13 @@ function moduleOf(prefix: string, type: string): string {
 const camelCase = (name: string) => name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
 
 // That the text is what the generator makes of the schema is checked by .ci/run, which has the generator: npm run get.
-test("the package holds the listed types and no others", () => {
+test("the bindings package contains the listed types and no others", () => {
   const directories = readdirSync(BINDINGS, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   expect(directories.map(({ name }) => name).sort()).toEqual(MODULES.map(([name]) => name).sort());
   expect(JSON.parse(readFileSync(join(BINDINGS, "package.json"), "utf8"))).toEqual(bindingsPackage());
 });
 
-test.each(MODULES)("%s has every argument of the committed schema", (name, type) => {
+test.each(MODULES)("the binding %s has every argument of the committed schema", (name, type) => {
   const declared = readFileSync(join(BINDINGS, name, "index.d.ts"), "utf8");
   const names = Object.entries(type?.block.attributes ?? {})
     // cdktf calls a computed or optional "id" so too, and the provider's own attributes by the same rule.
@@ -41,7 +41,7 @@ test.each(MODULES)("%s has every argument of the committed schema", (name, type)
   expect(names.filter((attribute) => !new RegExp(`readonly ${attribute}\\??:`).test(declared))).toEqual([]);
 });
 
-test("fails on a type that no construct imports", () => {
+test("every type in the bindings is imported by a construct", () => {
   const constructs = join(ROOT, "constructs");
   const sources = readdirSync(constructs, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".ts"))
@@ -56,7 +56,7 @@ test("the bindings name a provider without a registry host", () => {
   expect(text).toContain(`terraformProviderSource: '${BOUND_PROVIDER.source}'`);
 });
 
-test.each(readdirSync(SCHEMAS_DIRECTORY))("schemas/%s holds the listed types and no others", (file) => {
+test.each(readdirSync(SCHEMAS_DIRECTORY))("schemas/%s contains the listed types and no others", (file) => {
   const providers = Object.values(readSchema(join(SCHEMAS_DIRECTORY, file)).provider_schemas);
   expect(providers.map((types) => Object.keys(types.resource_schemas))).toEqual([[...BOUND_TYPES.resources].sort()]);
   expect(providers.map((types) => Object.keys(types.data_source_schemas))).toEqual([

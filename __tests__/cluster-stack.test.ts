@@ -16,8 +16,8 @@ beforeAll(() => {
 
 const backendOf = (state: ClusterFile["state"]) => synthCluster(fileWith({ state })).terraform?.["backend"];
 
-describe("the names that people know", () => {
-  test("variables are the two directories, the protection and the file's hash, with what the file says as defaults", () => {
+describe("stable names in the stack", () => {
+  test("the stack's variables are the two directories, protect and the file's hash, with their defaults", () => {
     expect(json.variable).toEqual({
       cluster_file_sha256: {
         type: "string",
@@ -38,7 +38,7 @@ describe("the names that people know", () => {
     });
   });
 
-  test("locals hold the API endpoint, the load balancer's address and the cluster's name", () => {
+  test("the stack's locals hold the API endpoint, the load balancer's address and the cluster's FQDN", () => {
     expect(json.locals).toMatchObject({
       cluster_fqdn: "demo.k8s.example.org",
       api_endpoint: "${local.cluster_fqdn}",
@@ -46,7 +46,7 @@ describe("the names that people know", () => {
     });
   });
 
-  test("null_resources are called by what they do", () => {
+  test("the main null_resources have readable names without a hash", () => {
     expect(Object.keys(all(json, "null_resource"))).toEqual(
       expect.arrayContaining(["a_records", "apply_haproxy_config", "talos_bootstrap", "talos_secrets"]),
     );
@@ -60,7 +60,7 @@ describe("the names that people know", () => {
 });
 
 describe("outputs", () => {
-  test("say where the API, the load balancer, the nodes and the files are", () => {
+  test("the outputs list the API endpoint, the load balancer's address, the nodes and the config files", () => {
     const { output = {} } = json;
     expect(Object.keys(output).sort()).toEqual([
       "api_endpoint",
@@ -86,7 +86,7 @@ describe("outputs", () => {
     ]);
   });
 
-  test("say in words what running nodes get, so that a plan ends with it", () => {
+  test("the rollout output summarizes the versions and the machine config of each node", () => {
     const file = fileWith({
       talos: { version: "v1.13.9" },
       kubernetes: { version: "v1.36.3" },
@@ -101,7 +101,7 @@ describe("outputs", () => {
     });
   });
 
-  test("say what is installed in Kubernetes, and in which version", () => {
+  test("the manifests output lists what is installed in Kubernetes, with versions", () => {
     const file = fileWith({
       cni: { cilium: { version: "1.20.5" } },
       manifests: {
@@ -119,7 +119,7 @@ describe("outputs", () => {
     });
   });
 
-  test("hold no secret: no file is read and none is marked sensitive", () => {
+  test("no output reads a file, contains a secret or is marked sensitive", () => {
     for (const output of Object.values(json.output ?? {})) {
       expect(output).not.toHaveProperty("sensitive");
       expect(JSON.stringify(output)).not.toMatch(/\bfile|secret|key|token|BEGIN/i);
@@ -128,12 +128,12 @@ describe("outputs", () => {
 });
 
 describe("the backend", () => {
-  test("is a local file at a relative path unless the file says otherwise", () => {
+  test("the default backend is a local file at a relative path", () => {
     expect(backendOf(undefined)).toEqual({ local: { path: "../../../terraform.demo.tfstate" } });
     expect(json.terraform?.["backend"]).toEqual({ local: { path: "../../../terraform.demo.tfstate" } });
   });
 
-  test("for a store that is not AWS has path style and every check left out that only AWS passes", () => {
+  test("the S3 backend for a store other than AWS uses path style and skips the AWS-only checks", () => {
     expect(backendOf({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states" })).toEqual({
       s3: {
         bucket: "states",
@@ -151,7 +151,7 @@ describe("the backend", () => {
     });
   });
 
-  test("for AWS has none of the flags that other stores need", () => {
+  test("the S3 backend for AWS has none of the flags that other stores need", () => {
     expect(backendOf({ kind: "s3", bucket: "states", region: "eu-central-1", encrypt: true, kmsKeyId: "k" })).toEqual({
       s3: {
         bucket: "states",
@@ -165,12 +165,12 @@ describe("the backend", () => {
     });
   });
 
-  test("has no lock file where the store cannot refuse a second writer", () => {
+  test("the S3 backend does not set use_lockfile when lockFile is false", () => {
     const backend = backendOf({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states", lockFile: false });
     expect(backend).not.toHaveProperty("s3.use_lockfile");
   });
 
-  test("takes no credentials", () => {
+  test("the S3 backend block contains no credentials", () => {
     const backend = backendOf({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states" });
     expect(JSON.stringify(backend)).not.toMatch(/access_key|secret_key|token|profile/);
   });
@@ -184,11 +184,11 @@ describe("encryption of the state", () => {
   const method = "method.aes_gcm.state";
   const keys = "${key_provider.pbkdf2.state}";
 
-  test("is left out unless the file asks for it", () => {
+  test("state encryption is off by default", () => {
     expect(encryptionOf()).toBeUndefined();
   });
 
-  test("has everything but the key, and lets nothing be stored without it", () => {
+  test('state encryption "required" is enforced for state and plan, and the stack contains no key', () => {
     expect(encryptionOf("required")).toEqual({
       method: { aes_gcm: { state: { keys } } },
       state: { method, enforced: true },
@@ -196,7 +196,7 @@ describe("encryption of the state", () => {
     });
   });
 
-  test("reads a state that has none yet while it migrates", () => {
+  test('state encryption "migrate" falls back to reading an unencrypted state', () => {
     expect(encryptionOf("migrate")).toMatchObject({
       method: { unencrypted: { before: {} } },
       state: { method, fallback: { method: "method.unencrypted.before" } },
@@ -206,7 +206,7 @@ describe("encryption of the state", () => {
 });
 
 describe("providers", () => {
-  test("are constrained by the file, not by the version that the bindings were made from", () => {
+  test("provider version constraints come from the cluster file, not from the bindings", () => {
     const { terraform } = synthCluster(fileWith({ providers: { openstack: ">= 1.54, < 4", null: "3.2.4" } }));
     expect(terraform?.["required_providers"]).toEqual({
       openstack: { source: "terraform-provider-openstack/openstack", version: ">= 1.54, < 4" },
@@ -214,11 +214,11 @@ describe("providers", () => {
     });
   });
 
-  test("find their cloud and credentials in the environment of the apply", () => {
+  test("by default, the provider block leaves the cloud and the credentials to the environment", () => {
     expect(json.provider).toEqual({ openstack: [{ max_retries: 5 }], null: [{}] });
   });
 
-  test("take the cloud and the region of the file, and how to talk to it", () => {
+  test("the provider block gets the cloud, region, retries and endpoints from the cluster file", () => {
     // The provider puts "networks" and the like right behind an address.
     const endpoints = { network: "https://network.example.org/v2.0", volume: "https://volume.example.org/v3/p1/" };
     const { provider } = synthCluster(
@@ -238,7 +238,7 @@ describe("providers", () => {
   });
 });
 
-test("tags are on everything that can have some, the cluster's own first", () => {
+test("every taggable resource gets the cluster's tag, followed by the tags of the cluster file", () => {
   const stack = synthCluster(
     fileWith({ openstack: { tags: ["team-a"] }, network: { create: { externalNetwork: "public" } } }),
   );
@@ -254,11 +254,11 @@ test("tags are on everything that can have some, the cluster's own first", () =>
   }
 });
 
-test("nothing is tagged for a cloud without tags", () => {
+test("no resource is tagged when openstack.tags is false", () => {
   expect(JSON.stringify(synthCluster(fileWith({ openstack: { tags: false } })))).not.toContain('"tags"');
 });
 
-test("warnings of the cluster and of the stack become annotations of each", () => {
+test("warnings about the cluster and about the stack become annotations on the matching construct", () => {
   const state = { kind: "s3", bucket: "states", lockFile: false } as const;
   const stack = clusterStack(
     fileWith({ state, controlPlane: { flavor: "m1.large", count: 1 }, workers: { a: pool() } }),
@@ -269,17 +269,17 @@ test("warnings of the cluster and of the stack become annotations of each", () =
   expect(warnings(stack.cluster)).toEqual([expect.stringMatching(/^controlPlane\.count: /)]);
 });
 
-test("a second synth of the same stack gives the same", () => {
+test("synthesizing the same stack twice gives identical JSON", () => {
   const stack = clusterStack(fileAt("__tests__/fixtures/full.yaml"));
   expect(Testing.synth(stack, true)).toBe(Testing.synth(stack, true));
 });
 
-test("a second program run gives the same", () => {
+test("two stacks built from the same cluster file give identical JSON", () => {
   const run = () => Testing.synth(clusterStack(fileAt("cluster.yaml")));
   expect(run()).toBe(run());
 });
 
-test("the JSON does not depend on where the repository is", () => {
+test("the stack's JSON does not contain the repository's path", () => {
   expect(JSON.stringify(json).includes(ROOT)).toBe(false);
 });
 

@@ -5,26 +5,26 @@ import { startImageServer } from "../e2e/lab/image-server";
 const EMPTY = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
 const GUEST_AGENT = "ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515";
 
-describe("the factory of the end-to-end tests gives a schematic the public one's ID", () => {
+describe("schematics in the e2e image factory", () => {
   test.each([
-    ["nothing", "customization: {}\n", EMPTY],
-    ["nothing, in JSON", "{}", EMPTY],
-    ["empty lists, which are left out", "customization: { extraKernelArgs: [], systemExtensions: {} }", EMPTY],
+    ["an empty schematic", "customization: {}\n", EMPTY],
+    ["an empty schematic in JSON", "{}", EMPTY],
+    ["a schematic with empty lists", "customization: { extraKernelArgs: [], systemExtensions: {} }", EMPTY],
     [
-      "an extension, however it is indented",
+      "a schematic with an extension and different indentation",
       "customization:\n  systemExtensions:\n    officialExtensions: [siderolabs/qemu-guest-agent]\n",
       GUEST_AGENT,
     ],
-  ])("of %s", (_name, text, id) => {
+  ])("the e2e image factory computes the public factory's ID for %s", (_name, text, id) => {
     expect(readSchematic(text).id).toBe(id);
   });
 
-  test("and refuses a field that it does not know", () => {
+  test("the e2e image factory refuses a schematic with an unknown field", () => {
     expect(() => readSchematic("customization: { extensions: [] }")).toThrow('Unrecognized key: "extensions"');
   });
 });
 
-describe("the factory of the end-to-end tests refuses", () => {
+describe("requests to the e2e image factory", () => {
   const ask = async (path: string, init: RequestInit = {}) => {
     const server = await startImageServer();
     try {
@@ -36,17 +36,17 @@ describe("the factory of the end-to-end tests refuses", () => {
   };
 
   test.each([
-    ["a schematic that nobody posted", `/image/${GUEST_AGENT}/v1.13.9/openstack-amd64.raw.xz`, {}, 404],
-    ["a format that it does not make", `/image/${EMPTY}/v1.13.9/openstack-amd64.vmdk`, {}, 400],
-    ["a version that is none", `/image/${EMPTY}/latest/openstack-amd64.raw.xz`, {}, 400],
-    ["a path that it does not know", "/images", {}, 404],
+    ["a schematic that was never posted", `/image/${GUEST_AGENT}/v1.13.9/openstack-amd64.raw.xz`, {}, 404],
+    ["an unsupported format", `/image/${EMPTY}/v1.13.9/openstack-amd64.vmdk`, {}, 400],
+    ["an invalid version", `/image/${EMPTY}/latest/openstack-amd64.raw.xz`, {}, 400],
+    ["an unknown path", "/images", {}, 404],
     ["to delete an image", `/image/${EMPTY}/v1.13.9/openstack-amd64.raw.xz`, { method: "DELETE" }, 405],
     ["a schematic with unknown fields", "/schematics", { method: "POST", body: "extensions: []" }, 400],
-  ])("%s", async (_name, path, init, status) => {
+  ])("the e2e image factory refuses %s", async (_name, path, init, status) => {
     expect(await ask(path, init)).toMatchObject({ status, text: expect.stringMatching(/./) as string });
   });
 
-  test("nothing of a schematic that it was given", async () => {
+  test("the e2e image factory accepts a valid schematic and responds with its ID", async () => {
     const body = "customization: { extraKernelArgs: [quiet] }";
     expect(await ask("/schematics", { method: "POST", body })).toEqual({
       status: 201,

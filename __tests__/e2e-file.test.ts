@@ -26,7 +26,7 @@ const isMapping = (value: unknown): value is Record<string, unknown> =>
 
 const shipped: unknown = parse(readFileSync(asset("cluster.yaml"), "utf8"));
 
-test("the file that the end-to-end test applies differs from the shipped one by names of the lab's cloud", () => {
+test("the e2e cluster file differs from the shipped one only in lab-specific keys", () => {
   expect(differences(shippedFile(PROJECT, FACTORY), shipped).sort()).toEqual([
     "access.kubernetesApi",
     "access.talosApi",
@@ -47,7 +47,7 @@ test("the file that the end-to-end test applies differs from the shipped one by 
   ]);
 });
 
-test("what stands below cni, image and patches there is where things come from", () => {
+test("the e2e cluster file sets only lab-specific keys under cni, image and patches", () => {
   const { cni, image, patches } = shippedFile(PROJECT, FACTORY);
   expect(Object.keys(cni.cilium)).toEqual(["helmImage"]);
   expect(Object.keys(image)).toEqual(["factoryUrl", "allowHttp", "properties"]);
@@ -60,7 +60,7 @@ test("what stands below cni, image and patches there is where things come from",
   ]);
 });
 
-test("the other stories say what else they change", () => {
+test("the other e2e cluster files differ from their base file only in the listed keys", () => {
   const base = shippedFile(PROJECT, FACTORY);
   expect(differences(flannelFile(PROJECT, FACTORY), base)).toEqual(["cni.kind"]);
   expect(differences(clusterFile(PROJECT, FACTORY), flannelFile(PROJECT, FACTORY)).sort()).toEqual([
@@ -76,7 +76,7 @@ test("the other stories say what else they change", () => {
   ]);
 });
 
-test("the example of two clusters names its cloud only where an end-to-end test fills in another one", () => {
+test("onAnotherCloud replaces every cloud-specific name in the two-clusters example", () => {
   const example = readFileSync(asset("examples/two-clusters.ts"), "utf8");
   const names = /m1\.|"public"|debian|example\.org|192\.0\.2/;
   expect(example).toMatch(names);

@@ -1,6 +1,6 @@
 import { timeline } from "../e2e/full/support/timeline";
 
-/** An apply, as OpenTofu and the scripts tell it: seconds, and what was printed then. */
+/** The output of an apply: the time in seconds, and the line that was printed. */
 const LINES: readonly (readonly [number, string])[] = [
   [4, "Plan: 81 to add, 0 to change, 0 to destroy."],
   [5, "openstack_networking_network_v2.cluster_network_48CBFB31: Creating..."],
@@ -19,7 +19,7 @@ const LINES: readonly (readonly [number, string])[] = [
 
 const linesOf = (lines: typeof LINES) => ({ lines: lines.map(([at, text]) => ({ at: at * 1000 + 7000, text })) });
 
-test("an apply is cut into what everything waited for, from its first second to the last", () => {
+test("the timeline splits an apply into consecutive phases and names what each one waited for", () => {
   const { rows } = timeline(linesOf(LINES), 7000);
   expect(rows.map(([from, seconds, , whose]) => [from, seconds, whose])).toEqual([
     [0, 4, "OpenTofu"],

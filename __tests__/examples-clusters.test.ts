@@ -17,13 +17,13 @@ const EXAMPLES = readdirSync(join(ROOT, "examples"))
   .filter((file) => file.endsWith(".yaml"))
   .map((file) => [file.replace(/\.yaml$/, ""), read("examples", file)] as const);
 
-/** What is true of an example and meant so: its reader's networks are not in it, and a single server is a single one. */
+/** Expected warnings: the examples use documentation networks, and some have a single control plane. */
 const MEANT = [/^access: only documentation networks may use the APIs/, /^controlPlane\.count: one control plane/];
 
 const schemas = readdirSync(SCHEMAS_DIRECTORY).map((file) => readSchema(join(SCHEMAS_DIRECTORY, file)));
 
 describe.each(EXAMPLES)("examples/%s.yaml", (name, text) => {
-  test("says in its first lines which cloud it fits, and which page says more", () => {
+  test("an example's header names its cloud and a manual page that links back to it", () => {
     const [, cloud, more = ""] = text.split("\n");
     expect(cloud).toMatch(/^# Cloud: .+\.$/);
     expect(more).toMatch(/^# More: docs\/[\w-]+\.md$/);
@@ -31,14 +31,14 @@ describe.each(EXAMPLES)("examples/%s.yaml", (name, text) => {
     expect(linksOf(read("examples", "README.md"))).toContain(`${name}.yaml`);
   });
 
-  test("says in every section but the nodes' why it is there", () => {
+  test("every section of an example has a comment, except names, versions and nodes", () => {
     const sections = text.split(/^(?=\w+:)/m).slice(1);
     const silent = sections.filter((section) => !/ # /.test(section)).map((section) => section.split(":")[0]);
     const plain = ["name", "domain", "talos", "kubernetes", "controlPlane", "workers"];
     expect(silent.filter((key) => !plain.includes(key ?? ""))).toEqual([]);
   });
 
-  test("is synthesized without a warning that is not meant, into what each provider version takes", () => {
+  test("an example synthesizes without unexpected warnings and fits every provider schema", () => {
     const file = fileAt(`examples/${name}.yaml`);
     expect(file.config.name).toBe(name);
     const warnings = [...configWarnings(file.config), ...stackWarnings(file.settings)];
@@ -48,7 +48,7 @@ describe.each(EXAMPLES)("examples/%s.yaml", (name, text) => {
   });
 });
 
-test.each(["loadBalancer", "dns"] as const)("together the examples show every kind of %s", (section) => {
+test.each(["loadBalancer", "dns"] as const)("the examples together cover every kind of %s", (section) => {
   const kinds =
     clusterJsonSchema().properties?.[section]?.oneOf?.map(({ properties }) => properties?.["kind"]?.const) ?? [];
   expect(kinds.length).toBeGreaterThan(2);

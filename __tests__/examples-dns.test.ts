@@ -125,7 +125,7 @@ describe.each([
     });
   const there = () => [...(records.get(`${NAME}. A`) ?? [])].sort();
 
-  test("creates a record twice, changes it and removes it twice", async () => {
+  test("the example DNS script creates, updates and deletes a record, and create and delete are idempotent", async () => {
     for (const [action, addresses, expected] of [
       ["create", "192.0.2.11 192.0.2.10", ["192.0.2.10", "192.0.2.11"]],
       ["create", "192.0.2.11 192.0.2.10", ["192.0.2.10", "192.0.2.11"]],
@@ -138,14 +138,14 @@ describe.each([
     }
   });
 
-  test("leaves a record with other addresses alone, and reports it", async () => {
+  test("the example DNS script reports a record with other addresses and leaves it unchanged", async () => {
     records.set(`${NAME}. A`, ["203.0.113.9"]);
     expect(await call("create", "192.0.2.10")).toEqual([false, expect.stringContaining("203.0.113.9 already")]);
     expect(await call("delete", "192.0.2.10")).toEqual([true, "unchanged, since it has 203.0.113.9 now"]);
     expect(there()).toEqual(["203.0.113.9"]);
   });
 
-  test("ends with the reason if the service refuses it", async () => {
+  test("the example DNS script fails with the reason when the service rejects its key", async () => {
     expect(await call("create", "192.0.2.10", "wrong")).toEqual([
       false,
       expect.stringMatching(/returned error: 403$|^Invalid access token \(9109\)$/),

@@ -31,7 +31,7 @@ beforeAll(() => {
   }
 });
 
-test("every example synthesizes stacks that the provider takes", () => {
+test("every example program synthesizes stacks that fit the provider schema", () => {
   expect([...stacks.keys()].sort()).toEqual(
     [...PROGRAMS.filter((name) => name !== "fleet"), "helm-charts", "east", "staging", "west"].sort(),
   );
@@ -42,7 +42,7 @@ test.each(PROGRAMS)("%s.ts is in the list of examples", (name) => {
   expect(linksIn("examples/README.md")).toContain(`${name}.ts`);
 });
 
-test("a cluster's ports are in the network that another stack's state names", () => {
+test("the remote-network example puts ports in the network from another stack's state", () => {
   const port = only(stackOf("remote-network"), "openstack_networking_port_v2", "control-plane_0");
   expect(port).toMatchObject({
     network_id: "${data.terraform_remote_state.platform.outputs.network_id}",
@@ -50,7 +50,7 @@ test("a cluster's ports are in the network that another stack's state names", ()
   });
 });
 
-test("parts alone are servers with user data of one's own, behind a load balancer with a name", () => {
+test("the parts example builds servers with custom user data, a load balancer and a DNS record", () => {
   const stack = stackOf("parts");
   const server = only(stack, "openstack_compute_instance_v2", "control-plane_2");
   expect(server["user_data"]).toMatch(/^\$\{try\(base64gzip\(file\(.*\/edge-2\.yaml.*configs/);
@@ -59,7 +59,7 @@ test("parts alone are servers with user data of one's own, behind a load balance
   expect(only(stack, "openstack_dns_recordset_v2")).toMatchObject({ name: "edge.example.org." });
 });
 
-test("a rule of one's own lets a security group of somebody else reach the nodes", () => {
+test("the extra-rule example lets an existing security group reach the nodes", () => {
   expect(only(stackOf("extra-rule"), "openstack_networking_secgroup_rule_v2", "from-shop")).toMatchObject({
     security_group_id: expect.stringMatching(
       /^\$\{openstack_networking_secgroup_v2\.demo_security-groups_nodes/,
@@ -68,12 +68,12 @@ test("a rule of one's own lets a security group of somebody else reach the nodes
   });
 });
 
-test("an override reaches every server of the cluster", () => {
+test("the override example applies its override to every server of the cluster", () => {
   const servers = Object.values(all(stackOf("override"), "openstack_compute_instance_v2"));
   expect(servers.map((server) => server["timeouts"])).toEqual(servers.map(() => ({ create: "60m" })));
 });
 
-test("charts get the kubeconfig that the cluster's apply writes, and the address from its state", () => {
+test("the helm example uses the cluster's kubeconfig and reads the address from its state", () => {
   const charts = stackOf("helm-charts");
   const { kubeconfig } = inputOf(only(stackOf("helm"), "terraform_data", "access"), "restore-access");
   expect(charts.provider).toMatchObject({ helm: { kubernetes: { config_path: kubeconfig } } });
@@ -81,7 +81,7 @@ test("charts get the kubeconfig that the cluster's apply writes, and the address
   expect(Object.keys(stackOf("helm").output ?? {})).toHaveLength(1);
 });
 
-test("each cluster of a table has a state of its own", () => {
+test("each cluster of the fleet example has its own state", () => {
   const states = ["staging", "west", "east"].map((name) => JSON.stringify(stackOf(name).terraform?.["backend"]));
   expect(new Set(states).size).toBe(3);
 });

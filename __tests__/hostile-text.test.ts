@@ -132,7 +132,7 @@ const FILES = {
   },
 };
 
-test("the files have every key of the schema", () => {
+test("the files for hostile texts together cover every key of the schema", () => {
   expect(keysWithout(SCHEMA, Object.values(FILES))).toEqual([]);
 });
 
@@ -173,11 +173,11 @@ function tryTexts(form: Form, read: (text: string) => ResolvedFile): void {
   }
 }
 
-test.each(Object.entries(FILES))("a text in a file %s is refused at its line, or means itself", (_name, file) => {
+test.each(Object.entries(FILES))("a hostile text in a cluster file %s is refused with its line number or kept literal", (_name, file) => {
   tryTexts(formOf(file, SCHEMA), (text) => loadText(text, join(FIXTURES, "cluster.yaml")));
 });
 
-test("a text in the file of a patch is refused at its line, or means itself", () => {
+test("a hostile text in a patch file is refused with its line number or kept literal", () => {
   const directory = mkdtempSync(join(tmpdir(), "hostile-"));
   const cluster = join(directory, "cluster.yaml");
   // In one line, which is none of a text.

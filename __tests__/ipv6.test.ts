@@ -57,12 +57,12 @@ const changedIn = (a: StackJson, b: StackJson) =>
     ),
   );
 
-describe("a cluster without the key", () => {
-  test("has no word of it in its resolved config, whose hash is in the JSON", () => {
+describe("a cluster without loadBalancer.ipv6", () => {
+  test("without loadBalancer.ipv6, the resolved config does not mention IPv6, so its hash is stable", () => {
     expect(JSON.stringify([config(WITHOUT).loadBalancer, config(WITHOUT).access])).not.toMatch(/ipv6/i);
   });
 
-  test("has the resources of one with ipv6: false, and nothing of IPv6 in them", () => {
+  test("omitting loadBalancer.ipv6 gives the same stack as ipv6: false, with no IPv6 ingress or records", () => {
     const off = stackOf({ ...WITHOUT, loadBalancer: { ...HAPROXY, ipv6: false } });
     expect({ ...off, variable: {} }).toEqual({ ...before, variable: {} });
     expect(ipv6Rules(before)).toEqual([]);
@@ -70,7 +70,7 @@ describe("a cluster without the key", () => {
   });
 });
 
-describe("a running cluster that gets the key", () => {
+describe("enabling loadBalancer.ipv6 on a running cluster", () => {
   const review = (from: File, to: File) => reviewPlan(planOf(fileWith(from), fileWith(to)), fileWith(to));
   const planned = (from: File, to: File) =>
     (planOf(fileWith(from), fileWith(to)).resource_changes ?? [])
@@ -78,9 +78,9 @@ describe("a running cluster that gets the key", () => {
       .map(({ type, address }) => (type === "null_resource" ? address : type));
 
   test.each([
-    ["gets it", WITHOUT, WITH],
-    ["loses it again", WITH, WITHOUT],
-  ])("changes rules, records and HAProxy's configuration only, when it %s", (_, from, to) => {
+    ["enabled", WITHOUT, WITH],
+    ["disabled again", WITH, WITHOUT],
+  ])("only rules, DNS records and the HAProxy configuration change when IPv6 is %s", (_, from, to) => {
     expect([...new Set(planned(from, to))].sort()).toEqual([
       "null_resource.a_records",
       "null_resource.apply_haproxy_config",
@@ -89,7 +89,7 @@ describe("a running cluster that gets the key", () => {
     ]);
   });
 
-  test("keeps the text of everything else, but for a condition of the port and the address that the bootstrap asks", () => {
+  test("enabling IPv6 edits only the DNS gate, HAProxy, the bootstrap and a condition on the API port", () => {
     expect(changedIn(before, after).sort()).toEqual([
       "a_records",
       "apply_haproxy_config",
@@ -105,7 +105,7 @@ describe("a running cluster that gets the key", () => {
     expect(locals.map((name) => /haproxy-[a-z]+/.exec(name)?.[0])).toEqual(["haproxy-cfg", "haproxy-routes"]);
   });
 
-  test("has a review that tells of each port, and asks to allow the network for the APIs", () => {
+  test("the review lists each port that IPv6 opens, and requires review.allow.apis for the new network", () => {
     const { access, refused } = review(WITHOUT, WITH);
     const opened = access.map(({ port, before, after }) => [port, ...after.filter((one) => !before.includes(one))]);
     expect(opened.map((row) => row.join(" ")).sort()).toEqual([
@@ -119,7 +119,7 @@ describe("a running cluster that gets the key", () => {
     expect(review(WITHOUT, { ...WITH, review: { allow: { apis: ["2001:DB8:1:0::/48"] } } }).refused).toEqual([]);
   });
 
-  test("has that review even if all of IPv4 had access before", () => {
+  test("the review refuses a new IPv6 network even if the APIs were open to all of IPv4", () => {
     const open = (file: typeof WITHOUT, ...more: string[]) => ({
       ...file,
       access: { ...apis("0.0.0.0/0", ...more), allowWorld: true },
@@ -127,7 +127,7 @@ describe("a running cluster that gets the key", () => {
     expect(review(open(WITHOUT), open(WITH, SIX)).refused.map(({ about }) => about)).toEqual([SIX]);
   });
 
-  test("has a review that says which records go with the key", () => {
+  test("the review lists the AAAA records that disabling IPv6 removes", () => {
     expect(review(WITH, WITHOUT).refused.map(({ about, text }) => `${about}: ${text}`)).toEqual([
       `${NAME}: its AAAA record is removed`,
       `*.apps.${NAME}: its AAAA record is removed`,
@@ -136,7 +136,7 @@ describe("a running cluster that gets the key", () => {
 });
 
 describe("the firewall", () => {
-  test("opens the ports of the load balancer, and none of a node", () => {
+  test("IPv6 rules open ports on the load balancer only, not on nodes", () => {
     expect(ipv6Rules(after)).toEqual([
       `load-balancer 22 ${SIX}`,
       "load-balancer 443 ::/0",
@@ -146,46 +146,46 @@ describe("the firewall", () => {
     ]);
   });
 
-  test("opens no worker for the addresses of Services", () => {
+  test("addresses for Services add no IPv6 rule for workers", () => {
     const json = stackOf({ cloudProvider: { loadBalancers: { kind: "cilium", addresses: 1 } } });
     expect(ipv6Rules(json)).toEqual(ipv6Rules(after));
   });
 
-  test("has a rule for each network, even if their digits are the same, as Neutron writes it", () => {
+  test("IPv6 networks that differ only in letters get separate rules, in Neutron's notation", () => {
     const json = stackOf({ access: { ...apis(FOUR), ssh: ["2001:DB8:000A:0::/48", "2001:db8:b::/48"] } });
     expect(ipv6Rules(json)).toEqual(["load-balancer 22 2001:db8:a::/48", "load-balancer 22 2001:db8:b::/48"]);
   });
 });
 
-test("HAProxy has a socket of its own for IPv6 on each port", () => {
+test("HAProxy binds a separate IPv6 socket on each port", () => {
   const [, text = ""] = Object.entries(after.locals ?? {}).find(([name]) => name.includes("haproxy-cfg")) ?? [];
   expect(text.match(/bind .*/g)).toEqual(
     [6443, 50000, 80, 443].flatMap((port) => [`bind :${port}`, `bind :::${port} v6only`]),
   );
 });
 
-describe("the families of the names", () => {
+describe("address families of DNS records", () => {
   const PRIVATE = { network: { name: "default", cidr: "10.68.0.0/22" } };
   const elsewhere = (keys: object) => ({ ...PRIVATE, loadBalancer: { ...WITH.loadBalancer, ...keys } });
 
   test.each<readonly [string, File, string, string]>([
-    ["clients of both", {}, "A AAAA", "A AAAA"],
-    ["an ingress of IPv4", { access: apis(FOUR, SIX) }, "A AAAA", "A"],
-    ["APIs of IPv4", { access: { ...apis(FOUR), ingress: ["::/0"] } }, "A", "AAAA"],
-    ["APIs of IPv6", { access: apis(SIX) }, "AAAA", "A"],
-    ["an API that drops IPv6", { access: { ...apis(FOUR, SIX), talosApi: [FOUR] } }, "A", "A"],
+    ["IPv4 and IPv6 clients", {}, "A AAAA", "A AAAA"],
+    ["an IPv4-only ingress", { access: apis(FOUR, SIX) }, "A AAAA", "A"],
+    ["IPv4-only APIs", { access: { ...apis(FOUR), ingress: ["::/0"] } }, "A", "AAAA"],
+    ["IPv6-only APIs", { access: apis(SIX) }, "AAAA", "A"],
+    ["one API without IPv6", { access: { ...apis(FOUR, SIX), talosApi: [FOUR] } }, "A", "A"],
     ["an API for each family", { access: { ...apis(SIX), talosApi: [FOUR] } }, "A AAAA", "A"],
     ["a private address and public clients", PRIVATE, "AAAA", "AAAA"],
     ["a private address and private clients", { ...PRIVATE, access: apis(INSIDE, SIX) }, "A AAAA", "A"],
-    ["a floating IP before a private address", elsewhere({ floatingIpPool: "public" }), "A AAAA", "A AAAA"],
+    ["a floating IP in front of a private address", elsewhere({ floatingIpPool: "public" }), "A AAAA", "A AAAA"],
     ["a load balancer outside the private network", elsewhere({ network: "public" }), "A AAAA", "A AAAA"],
-  ])("with %s", (_, changes, ...expected) => {
+  ])("the API and wildcard names get the right record types with %s", (_, changes, ...expected) => {
     const { api, wildcard } = familiesOf(config({ ...WITH, ...changes }));
     const types = [api, wildcard].map(({ ipv4, ipv6 }) => [ipv4 && "A", ipv6 && "AAAA"].filter(Boolean).join(" "));
     expect(types).toEqual(expected);
   });
 
-  test("are those of the records in Designate, and the apply waits for each name's own", () => {
+  test("Designate records have each name's address family, and the DNS gate waits for that family", () => {
     const json = stackOf({ access: apis(SIX) });
     expect(records(json)).toEqual([`A *.apps.${NAME}.`, `AAAA ${NAME}.`]);
     const steps = only(json, "null_resource", "a_records")["provisioner"] as readonly {
@@ -200,12 +200,12 @@ describe("the families of the names", () => {
   test.each<ClusterFile["dns"]>([
     { kind: "rfc2136", server: "192.0.2.53" },
     { kind: "command", script: "examples/dns/powerdns.sh" },
-  ])("are those of the records of kind $kind, each an instance that removes it again", (dns) => {
+  ])("DNS of kind $kind gets separate resource instances for the A and the AAAA record", (dns) => {
     const each = only(stackOf({ dns }), "terraform_data", "dns_records")["for_each"] as object;
     expect(Object.keys(each)).toEqual([`${NAME} A in k8s.example.org`, `${NAME} AAAA in k8s.example.org`]);
   });
 
-  test("are those that the apply asks for with external records, with the addresses of all servers", () => {
+  test("with external DNS, the gate waits for the IPv4 and IPv6 addresses of all load balancers", () => {
     const json = stackOf({
       dns: { kind: "external" },
       loadBalancer: { ...WITH.loadBalancer, count: 2, virtualAddress: false },
@@ -215,7 +215,7 @@ describe("the families of the names", () => {
     expect(hint).toContain(NAME);
   });
 
-  test("cause a warning if the APIs get no AAAA record, unless IPv6 is for the ingress", () => {
+  test("a warning appears when the APIs get no AAAA record, unless IPv6 is only for the ingress", () => {
     const warnings = (access: ClusterFile["access"]) =>
       configWarnings(config({ ...WITH, access })).filter((text) => text.includes("AAAA"));
     expect(warnings({ ...WITH.access, talosApi: [FOUR] })).toEqual([
@@ -229,11 +229,11 @@ describe("SSH and the bootstrap", () => {
   const [IPV4, IPV6] = [/^\$\{\[for .* == 0\]\[0\]\}$/, /^\$\{concat\(sort/];
 
   test.each([
-    ["IPv4 if the ports admit nothing else", apis(FOUR), IPV4],
-    ["IPv6 if the ports admit nothing else", apis(SIX), IPV6],
+    ["IPv4 if the access lists have only IPv4", apis(FOUR), IPV4],
+    ["IPv6 if the access lists have only IPv6", apis(SIX), IPV6],
     ["IPv4 if clients are in a private network", apis(INSIDE, SIX), IPV4],
-    ["IPv6 in place of a private address otherwise", apis(FOUR, SIX), /^\$\{length\(regexall.* \? concat\(sort/],
-  ])("use %s", (_, access, expected) => {
+    ["IPv6 instead of a private address if clients are public", apis(FOUR, SIX), /^\$\{length\(regexall.* \? concat\(sort/],
+  ])("SSH and the bootstrap use %s", (_, access, expected) => {
     const json = stackOf({ access });
     const { host, ipv6Address } = inputOf(only(json, "null_resource", "apply_haproxy"), "configure-load-balancer");
     expect(host).toMatch(expected);
@@ -241,7 +241,7 @@ describe("SSH and the bootstrap", () => {
     expect(inputOf(only(json, "null_resource", "talos_bootstrap"), "bootstrap").loadBalancer).toBe(host);
   });
 
-  test("take the same addresses for private as the synth does", () => {
+  test("the PRIVATE_ADDRESS pattern and isPrivate agree on which addresses are private", () => {
     const addresses = [9, 10, 100, 101, 172, 192].flatMap((a) =>
       Array.from({ length: 256 }, (_, b) => `${a}.${b}.0.1`),
     );
@@ -256,7 +256,7 @@ describe("an external load balancer", () => {
     loadBalancer: { kind: "external", addresses, sources: [INSIDE], ingress: { pool: "general" } },
   });
 
-  test("gets AAAA records and is asked there, and neither rules nor certificates change", () => {
+  test("an external load balancer's IPv6 address gets AAAA records, but no rules or certificate names", () => {
     const [was, json] = [
       stackOf({ ...WITHOUT, ...external("192.0.2.20") }),
       stackOf(external("2001:DB8::20", "192.0.2.20")),
@@ -272,7 +272,7 @@ describe("an external load balancer", () => {
   });
 });
 
-test("the construct LoadBalancer refuses IPv6 networks that it would not serve", () => {
+test("the LoadBalancer construct refuses IPv6 access networks when it has no IPv6 address", () => {
   const props = { name: "demo", network: { networkId: "net", subnets: [], ready: [] }, securityGroupIds: [] };
   expect(() =>
     synth((stack) => new LoadBalancer(stack, "lb", { ...props, loadBalancer: { kind: "octavia" }, access: apis(SIX) })),

@@ -19,12 +19,12 @@ const messageOf = (action: () => unknown): string => {
   throw new Error("nothing was thrown");
 };
 
-test("the least cluster file gives the same as the same in TypeScript", () => {
+test("the minimal cluster file resolves to the same config as its TypeScript equivalent", () => {
   const { config } = loadConfig(join(FIXTURES, "minimal.yaml"));
   expect(config).toEqual(parseConfig(good, { directory: FIXTURES }));
 });
 
-test("a file with every key is read, patches and aliases included", () => {
+test("a cluster file with every key loads, including patches and YAML aliases", () => {
   const { config } = loadConfig(join(FIXTURES, "full.yaml"));
   expect(config.controlPlane.rootVolume).toEqual({ sizeGiB: 20, type: "fast" });
   expect(config.workers.map(({ name, flavor }) => [name, flavor])).toEqual([
@@ -45,8 +45,8 @@ test("a file with every key is read, patches and aliases included", () => {
 test.each([
   ["little-endian, as Notepad saves Unicode", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le")],
   ["big-endian", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
-  ["without a mark", (text: string) => Buffer.from(text, "utf16le")],
-])("UTF-16 is one problem: %s", (_, encode) => {
+  ["without a byte order mark", (text: string) => Buffer.from(text, "utf16le")],
+])("a cluster file in UTF-16 is reported as a single problem: %s", (_, encode) => {
   const directory = mkdtempSync(join(tmpdir(), "load-"));
   try {
     const file = join(directory, "cluster.yaml");
@@ -59,7 +59,7 @@ test.each([
   }
 });
 
-test("names that were pasted are remarked on by their keys, and taken", () => {
+test("names with copy-and-paste artifacts are accepted, with a remark that names the key", () => {
   const { remarks, config } = parseFile({
     ...good,
     network: { create: { externalNetwork: "public\u00a0" } },
@@ -75,13 +75,13 @@ test("names that were pasted are remarked on by their keys, and taken", () => {
   expect(parseFile(good).remarks).toBeUndefined();
 });
 
-test("paths start from the directory of the cluster file, unless they are absolute", () => {
+test("relative paths are resolved from the directory of the cluster file", () => {
   const { config } = loadConfig(join(FIXTURES, "full.yaml"));
   expect(config.loadBalancer).toMatchObject({ sshPrivateKeyFile: join(FIXTURES, "keys/ops") });
   expect(config.directories).toEqual({ talosconfig: "/var/lib/talos/full", kubeconfigs: join(FIXTURES, "../kube") });
 });
 
-test("fails with every problem at once, in the order of the file, secrets left out", () => {
+test("loadConfig reports all problems at once, in file order, without secrets", () => {
   expect(messageOf(() => loadConfig(join(FIXTURES, "many-problems.yaml")))).toMatchInlineSnapshot(`
     "many-problems.yaml: 13 problems
     many-problems.yaml:5:3  network.crate: unknown key "crate"; did you mean "create"? allowed: name, id, cidr, subnet, create
@@ -100,13 +100,13 @@ test("fails with every problem at once, in the order of the file, secrets left o
   `);
 });
 
-test("fails on a file that does not exist", () => {
+test("loadConfig fails when the cluster file does not exist", () => {
   expect(messageOf(() => loadConfig(join(FIXTURES, "none.yaml")))).toBe(
     "none.yaml: 1 problem\nnone.yaml  file none.yaml does not exist",
   );
 });
 
-test("fails without lines for a cluster composed in TypeScript", () => {
+test("parseConfig reports problems without line numbers for a config written in TypeScript", () => {
   const config: ClusterConfig = { ...good, controlPlane: { flavor: "m1.large", count: 2, patches: [{ machin: {} }] } };
   expect(messageOf(() => parseConfig(config, { source: "demo" }))).toMatchInlineSnapshot(`
        "demo: 2 problems
@@ -115,7 +115,7 @@ test("fails without lines for a cluster composed in TypeScript", () => {
     `);
 });
 
-test("fails on keys of the stack in a cluster that is composed into another one", () => {
+test("parseConfig refuses stack-level keys such as state in a composed cluster", () => {
   const file: ClusterFile = { ...good, state: { kind: "local" }, openstack: { cloud: "example", tags: ["team-a"] } };
   expect(messageOf(() => parseConfig(file))).toMatchInlineSnapshot(`
     "config: 2 problems
@@ -124,14 +124,14 @@ test("fails on keys of the stack in a cluster that is composed into another one"
   `);
 });
 
-test("fails on a cluster whose machine configs do not fit into user data, wherever it comes from", () => {
+test("parseConfig refuses a cluster whose machine configs do not fit into user data", () => {
   const patches = { controlPlane: [{ machine: { env: { BIG: incompressible(85_000) } } }] };
   expect(messageOf(() => parseConfig({ ...good, patches }))).toMatch(
     /^config: 1 problem\nconfig {2}controlPlane: the machine config of its nodes will take about/,
   );
 });
 
-test("nothing is written", () => {
+test("loadConfig writes no files, whether it succeeds or fails", () => {
   const directory = mkdtempSync(join(tmpdir(), "config-"));
   try {
     cpSync(FIXTURES, directory, { recursive: true });

@@ -51,7 +51,7 @@ function main(environment: Readonly<Record<string, string>> = {}, ...args: reado
 const synth = (environment: Readonly<Record<string, string>> = {}, ...args: readonly string[]) =>
   runCommand(directory, "main.ts", args, environment);
 
-test("cluster.yaml becomes the JSON of one stack, at the path that cdktf prescribes, the same on every machine", () => {
+test("a synth writes cluster.yaml as one stack at cdktf's path, without machine-specific paths", () => {
   cpSync(join(ROOT, "cluster.yaml"), join(directory, "cluster.yaml"));
   const { status, stdout, stderr } = main();
   expect([status, stderr]).toEqual([0, expect.stringMatching(/^warning: access: only documentation networks .*\n$/)]);
@@ -65,7 +65,7 @@ test("cluster.yaml becomes the JSON of one stack, at the path that cdktf prescri
   expect([ROOT, directory].filter((path) => text.includes(path))).toEqual([]);
 });
 
-test("CLUSTER_FILE names another file, CDKTF_OUTDIR another place", () => {
+test("CLUSTER_FILE selects the input of a synth, and CDKTF_OUTDIR its output directory", () => {
   const environment = { CLUSTER_FILE: join(FIXTURES, "minimal.yaml"), CDKTF_OUTDIR: "out" };
   expect(main(environment).stdout).toContain("Next: tofu -chdir=out/stacks/demo init");
   expect(readdirSync(directory)).toEqual(["out"]);
@@ -88,7 +88,7 @@ describe("a cluster file as argument", () => {
     [["-f", "blue/cluster.yaml"]],
     [["--file=blue/cluster.yaml"]],
     [["blue/cluster.yaml", "--file", "blue/cluster.yaml"]],
-  ])("%j goes before CLUSTER_FILE", async (args) => {
+  ])("the synth arguments %j take precedence over CLUSTER_FILE", async (args) => {
     const { stdout, stderr } = await synth({ CLUSTER_FILE: file }, ...args);
     expect([name.exec(stdout)?.[1], stderr]).toEqual(["blue", expect.not.stringContaining("error")]);
   });
@@ -98,7 +98,7 @@ describe("a cluster file as argument", () => {
     [["a.yaml", "b.yaml"], "takes at most 1 argument; got a.yaml b.yaml"],
     [["-f"], "-f needs a value"],
     [["--fil", "a.yaml"], 'there is no option --fil; did you mean "--file"?'],
-  ])("%j is refused", (args, trouble) => {
+  ])("the synth arguments %j are refused with a usage message", (args, trouble) => {
     const { status, stderr } = main({}, ...args);
     expect([status, stderr]).toEqual([
       2,
@@ -106,7 +106,7 @@ describe("a cluster file as argument", () => {
     ]);
   });
 
-  test("one that is not there: what was meant, or how to make one", async () => {
+  test("the error for a missing cluster file suggests a similar name or the init command", async () => {
     expect((await synth({}, "blue/cluser.yaml")).stderr).toBe(
       'error: blue/cluser.yaml does not exist; did you mean "cluster.yaml"?\n',
     );
@@ -116,7 +116,7 @@ describe("a cluster file as argument", () => {
   });
 
   // `npm run synth --file=blue.yaml`
-  test("one that npm has kept for itself is no silent synth of another one", async () => {
+  test("a synth fails when npm has consumed --file as its own option", async () => {
     const { status, stderr } = await synth({ CLUSTER_FILE: file, npm_config_file: "blue.yaml" });
     expect([status, stderr]).toEqual([
       1,
@@ -138,14 +138,14 @@ describe("a synth of another cluster", () => {
     mkdirSync(join(directory, "cdktf.out", "stacks", "notes"));
   });
 
-  test("keeps the working directory of the first one, and says so", async () => {
+  test("a synth of a second cluster keeps the first cluster's directory and reports it as unchanged", async () => {
     const { stdout } = await synth({ CLUSTER_FILE: "green.yaml" });
     expect(stdout).toContain("unchanged: cdktf.out/stacks/blue cdktf.out/stacks/notes\n");
     expect(readdirSync(join(directory, "cdktf.out", "stacks", "blue"))).toContain("errored.tfstate");
   });
 
   // What the CLI does once the program has ended; .ci/run asks the CLI itself.
-  test("lets the cdktf CLI find nothing to delete, and all that it reads", () => {
+  test("the cdktf manifest lists every stack directory, so the cdktf CLI deletes none of them", () => {
     const { stderr } = main({ ...CLI, CLUSTER_FILE: "green.yaml" });
     expect(stderr).toBe("");
     const outdir = join(directory, "cdktf.out");
@@ -160,7 +160,7 @@ describe("a synth of another cluster", () => {
   });
 });
 
-describe("another name in the same file", () => {
+describe("renaming the cluster in the same file", () => {
   const stack = () => join(directory, "cdktf.out", "stacks", "demo");
   const rename = () => {
     const text = readFileSync(join(directory, "cluster.yaml"), "utf8");
@@ -171,7 +171,7 @@ describe("another name in the same file", () => {
     await synth();
   });
 
-  test("is refused while the first cluster is in its state, with the three ways to mean it, and writes nothing", async () => {
+  test("renaming a cluster that is still in its state is refused with advice, and no stack is written", async () => {
     writeFileSync(join(directory, "terraform.demo.tfstate"), JSON.stringify({ resources: [{}] }));
     rename();
     const { status, stderr } = await synth();
@@ -182,13 +182,13 @@ describe("another name in the same file", () => {
     expect(readdirSync(join(directory, "cdktf.out", "stacks"))).toEqual(["demo"]);
   });
 
-  test("is refused while an encrypted state may have it", async () => {
+  test("renaming a cluster is refused when its state is encrypted", async () => {
     writeFileSync(join(directory, "terraform.demo.tfstate"), JSON.stringify({ encrypted_data: "…" }));
     rename();
     expect((await synth()).status).toBe(1);
   });
 
-  test("is refused while a state elsewhere may have it: once the stack was initialized", async () => {
+  test("renaming a cluster with a remote state is refused once the stack is initialized", async () => {
     const json = JSON.parse(readFileSync(join(stack(), "cdk.tf.json"), "utf8")) as { terraform: { backend: object } };
     json.terraform.backend = { s3: { bucket: "states" } };
     writeFileSync(join(stack(), "cdk.tf.json"), JSON.stringify(json));
@@ -201,13 +201,13 @@ describe("another name in the same file", () => {
   test.each([
     ["was never applied", undefined],
     ["is destroyed", { resources: [] }],
-  ])("is fine when the first cluster %s", async (_name, state) => {
+  ])("renaming a cluster is allowed if it %s", async (_name, state) => {
     if (state !== undefined) writeFileSync(join(directory, "terraform.demo.tfstate"), JSON.stringify(state));
     rename();
     expect((await synth()).status).toBe(0);
   });
 
-  test("is fine in a copy of the file", async () => {
+  test("a copy of the cluster file may have a different cluster name", async () => {
     writeFileSync(join(directory, "terraform.demo.tfstate"), JSON.stringify({ resources: [{}] }));
     cpSync(join(directory, "cluster.yaml"), join(directory, "copy.yaml"));
     rename();
@@ -217,14 +217,14 @@ describe("another name in the same file", () => {
   });
 });
 
-test("--help writes nothing", () => {
+test("synth --help prints the help and writes no files", () => {
   const { status, stdout, stderr } = main({}, "--help");
   expect([status, stderr]).toEqual([0, ""]);
   expect(stdout).toContain("CLUSTER_FILE");
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test("fails on a file with mistakes: all of them once, exit status 1, nothing written", () => {
+test("a synth of an invalid file prints each problem once, exits with 1 and writes nothing", () => {
   cpSync(FIXTURES, join(directory, "files"), { recursive: true });
   const { status, stdout, stderr } = main({ CLUSTER_FILE: "files/many-problems.yaml" });
   expect(status).toBe(1);
@@ -234,7 +234,7 @@ test("fails on a file with mistakes: all of them once, exit status 1, nothing wr
   expect(readdirSync(directory)).toEqual(["files"]);
 });
 
-test("fails on a cluster whose machine configs do not fit, before anything is written", async () => {
+test("a synth fails and writes nothing when the machine configs do not fit into user data", async () => {
   const text = readFileSync(join(FIXTURES, "minimal.yaml"), "utf8");
   const patch = `patches: { controlPlane: [{ machine: { env: { BIG: ${incompressible(85_000)} } } }] }`;
   writeFileSync(join(directory, "big.yaml"), `${text}${patch}\n`);

@@ -64,7 +64,7 @@ const MUTATIONS: Readonly<Record<string, Mutation>> = {
     if (isMap(node)) node.set(pick(["a", "kind", "name", "count"], next), pick(["a", 1, true, null], next));
     else if (isSeq(node)) node.add(pick(["a", 1, true, null], next));
   }),
-  "a key that goes": changed((node, next) => {
+  "a removed key": changed((node, next) => {
     if ((isMap(node) || isSeq(node)) && node.items.length > 0)
       node.items.splice(Math.floor(next() * node.items.length), 1);
   }),
@@ -73,12 +73,12 @@ const MUTATIONS: Readonly<Record<string, Mutation>> = {
     if (pair !== undefined && isScalar(pair.key))
       pair.key.value = Array.from(String(pair.key.value)).reverse().join("");
   }),
-  "a line that goes": (text, next) => {
+  "a removed line": (text, next) => {
     const lines = text.split("\n");
     lines.splice(Math.floor(next() * lines.length), 1);
     return lines.join("\n");
   },
-  "a sign too much": (text, next) => {
+  "an extra character": (text, next) => {
     const at = Math.floor(next() * text.length);
     return (
       text.slice(0, at) +
@@ -102,7 +102,7 @@ function outcome(text: string, base: string): string {
   return Date.now() - start > 10_000 ? `takes ${Date.now() - start} ms` : "";
 }
 
-test(`${COUNT} broken files are refused with lines, or synthesized: MUTATIONS_SEED=${SEED}`, () => {
+test(`${COUNT} mutated cluster files synthesize or are refused with line numbers: MUTATIONS_SEED=${SEED}`, () => {
   const next = random(SEED);
   const bad = Array.from({ length: COUNT }, () => {
     const base = pick(FILES, next);

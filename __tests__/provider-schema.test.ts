@@ -20,7 +20,7 @@ const committed = readdirSync(SCHEMAS_DIRECTORY).map(
 describe.each(committed)("against %s", (_file, schema) => {
   test.each([
     ["a plain resource", instance({})],
-    ["null for left out", instance({ key_pair: null })],
+    ["null for an omitted attribute", instance({ key_pair: null })],
     [
       "numbers and booleans as text",
       one("openstack_blockstorage_volume_v3", { size: "10", enable_online_resize: "true" }),
@@ -29,7 +29,7 @@ describe.each(committed)("against %s", (_file, schema) => {
     ["expressions for any type", instance({ tags: "${var.tags}", config_drive: "${var.drive}", metadata: "${var.m}" })],
     ["a block as one object", instance({ network: { uuid: "n" }, timeouts: { create: "5m" } })],
     [
-      "arguments of the language",
+      "meta-arguments",
       instance({
         "//": { metadata: { path: "s/a" } },
         count: 2,
@@ -43,7 +43,7 @@ describe.each(committed)("against %s", (_file, schema) => {
     ["resources of other providers", one("terraform_data", { input: { a: 1 } })],
     ["null_resource with triggers", one("null_resource", { triggers: { a: "1" }, provisioner: [] })],
     ["the provider's configuration", { provider: { openstack: [{ alias: "b", cloud: "c" }] } }],
-  ])("accepts %s", (_name, stack) => {
+  ])("the provider schema check accepts %s", (_name, stack) => {
     expect(schemaProblems(stack, schema)).toEqual([]);
   });
 
@@ -121,14 +121,14 @@ describe.each(committed)("against %s", (_file, schema) => {
       { provider: { openstack: [{ auth: "b" }] } },
       "provider.openstack[0].auth is unknown",
     ],
-  ])("fails on %s", (_name, stack, problem) => {
+  ])("the provider schema check refuses %s", (_name, stack, problem) => {
     const problems = schemaProblems(stack, schema);
     expect(problems).toHaveLength(1);
     expect(problems[0]).toMatch(problem);
   });
 });
 
-describe("against a schema with what the OpenStack provider lacks", () => {
+describe("against a schema with features that the OpenStack provider lacks", () => {
   const schemaOf = (
     attributes: Record<string, AttributeType>,
     block_types: Record<string, NestedBlock>,
@@ -140,13 +140,13 @@ describe("against a schema with what the OpenStack provider lacks", () => {
   };
   const block = { attributes: { size: { type: "number", required: true } } } as const;
 
-  test("fails on too few blocks, unless a dynamic block makes them", () => {
+  test("the provider schema check refuses too few blocks, unless a dynamic block generates them", () => {
     const schema = schemaOf({}, { disk: { nesting_mode: "list", min_items: 1, block } });
     expect(schemaProblems(one("x_y", {}), schema)).toEqual(["x_y.a.disk must occur at least 1 times, got 0"]);
     expect(schemaProblems(one("x_y", { dynamic: { disk: {} } }), schema)).toEqual([]);
   });
 
-  test("fails inside a labelled block", () => {
+  test("the provider schema check finds problems inside a labelled block", () => {
     const schema = schemaOf({}, { disk: { nesting_mode: "map", block } });
     const stack = one("x_y", { disk: { root: { size: 1 }, data: {} } });
     expect(schemaProblems(stack, schema)).toEqual([
@@ -154,7 +154,7 @@ describe("against a schema with what the OpenStack provider lacks", () => {
     ]);
   });
 
-  test("fails on an object that lacks or adds a member", () => {
+  test("the provider schema check refuses an object with a missing or an unknown member", () => {
     const schema = schemaOf({ routes: ["list", ["object", { to: "string", via: "string" }]] }, {});
     expect(schemaProblems(one("x_y", { routes: [{ to: "a", via: "b" }] }), schema)).toEqual([]);
     expect(schemaProblems(one("x_y", { routes: [{ to: "a", hop: "b" }] }), schema)).toEqual([
@@ -164,7 +164,7 @@ describe("against a schema with what the OpenStack provider lacks", () => {
   });
 });
 
-test("finds what only one version of the provider refuses", () => {
+test("the provider schema check finds a problem that exists in only one provider version", () => {
   const port = one("openstack_networking_port_v2", { network_id: "n", fixed_ip: [{ ip_address: "10.0.0.1" }] });
   const problems = Object.fromEntries(committed.map(([file, schema]) => [file, schemaProblems(port, schema)]));
   expect(problems).toEqual({

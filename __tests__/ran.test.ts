@@ -15,7 +15,7 @@ const images = files.flatMap((file) =>
 const { talos, kubernetes, openstackProvider, nullProvider } = DEFAULT_VERSIONS;
 const cilium = /CILIUM_VERSION\n +value: (\S+)/.exec(read("manifests/cilium-install.yaml"))?.[1];
 
-/** Whatever a cluster gets whose file does not ask for something else, and whether a cluster ran it. */
+/** Every default of a cluster, with a check of whether an e2e run has used it. */
 const DEFAULTS: readonly (readonly [what: string, ranIn: (run: Ran) => boolean])[] = [
   [`Talos ${talos}`, (run) => run.talos === talos],
   [`Kubernetes ${kubernetes}`, (run) => run.kubernetes === kubernetes],
@@ -27,13 +27,13 @@ const DEFAULTS: readonly (readonly [what: string, ranIn: (run: Ran) => boolean])
 ];
 
 test.each(DEFAULTS)(
-  "%s has run: where not, npm run e2e -- cluster or e2e:full -- cloud-provider applies it, and writes e2e/ran.json",
+  "%s is recorded in e2e/ran.json (if not, run npm run e2e -- cluster or e2e:full -- cloud-provider)",
   (_what, ranIn) => {
     expect(Object.values(readRan()).some(ranIn)).toBe(true);
   },
 );
 
-test("docs/tested.md says which versions ran", () => {
+test("docs/tested.md lists every version recorded in e2e/ran.json", () => {
   const ran = Object.values(readRan()).flatMap((run) => [
     run.talos,
     run.kubernetes,

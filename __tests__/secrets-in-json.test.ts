@@ -18,24 +18,24 @@ beforeAll(() => {
 });
 
 test.each(CLUSTERS.filter(([name]) => /file|nsupdate|S3|cloud|bastion/.test(name)))(
-  "the JSON of %s holds nothing that looks like a secret",
+  "the JSON of %s contains nothing that looks like a secret",
   (_name, cluster) => {
     expect(suspicious(synthCluster(cluster()))).toEqual([]);
   },
 );
 
-// A search that finds nothing is worth what it would have found.
+// These cases prove that the scan above can find something.
 test.each([
   ["a private key", "-----BEGIN ED25519 PRIVATE KEY-----"],
   ["a certificate in base64", "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0t"],
   ["a bootstrap token", "token: abcdef.0123456789abcdef"],
   ["a JSON web token", "eyJhbGciOiJSUzI1NiIsImtpZCI6.eyJpc3MiOiJrdWJlcm5ldGVz"],
-])("the search finds %s that was planted", (_name, text) => {
+])("the secret scan finds %s planted in the stack", (_name, text) => {
   const planted = `some text, ${text}`;
   expect(suspicious({ ...json, locals: { ...json.locals, planted } })).toEqual([planted]);
 });
 
-test("the search reads documents that a step is told, and knows the certificates that are no secret", () => {
+test("the secret scan reads documents in step inputs and ignores public certificates", () => {
   const told = (document: object) =>
     `\${base64gzip(jsonencode(${nativeValue({ objects: JSON.stringify(document) })}))}`;
   expect(isSecret(told({ machine: { password: "a" } }))).toBe(true);
@@ -43,8 +43,8 @@ test("the search reads documents that a step is told, and knows the certificates
   expect(isSecret(told({ data: { "ca.pem": "" }, key: "-----BEGIN PRIVATE KEY-----\nMII\n" }))).toBe(true);
 });
 
-// The file is not there: whoever read it would fail.
-test("a file of patches.secret is a path, and nothing else", () => {
+// The file does not exist, so any attempt to read it would fail.
+test("a file in patches.secret appears in the stack only as a path", () => {
   const file = fileAt("cluster.yaml");
   const secret = jsonOf(
     clusterStack({ ...file, config: { ...file.config, patches: { ...file.config.patches, secret: ["keys.yaml"] } } }),
@@ -61,19 +61,19 @@ const OS_CA =
   /^\$\{try\(sha256\(base64decode\(yamldecode\(file\(format\("%s\/secrets\.yaml%s", var\.talosconfig_dir, [^)]*\)[^;]*\)\)\)\.certs\.os\.crt\)\), ""\)\}$/;
 
 describe("secrets.yaml", () => {
-  test("is only ever a path, or a word in a message, but for the hash of its OS CA's certificate", () => {
+  test("no expression reads secrets.yaml, except to hash the OS CA's certificate", () => {
     const expressions = texts(json)
       .filter((text) => !OS_CA.test(text))
       .flatMap((text) => text.match(/\$\{[^}]*\bfile[^}]*\}/g) ?? []);
     expect(expressions.filter((expression) => /file\([^)]*secrets/.test(expression))).toEqual([]);
   });
 
-  test("gives that hash and nothing else, in two places, whose errors are kept to themselves", () => {
+  test("secrets.yaml is decoded in exactly two expressions, both of which hash the CA inside try()", () => {
     const places = texts(json).filter((text) => text.includes("yamldecode"));
     expect(places.map((text) => OS_CA.test(text))).toEqual([true, true]);
   });
 
-  test("is read by no other expression while planning: only machine configs are read, deferred to the apply", () => {
+  test("apart from the CA hash, resources read only machine configs, and only during the apply", () => {
     const reads = Object.values(json.resource ?? {})
       .flatMap((bodies) => Object.values(bodies))
       .flatMap(texts)
@@ -85,7 +85,7 @@ describe("secrets.yaml", () => {
     }
   });
 
-  test("and what is made from it never stands in a trigger, which a state keeps", () => {
+  test("no trigger reads a file or refers to the secrets, since the state keeps triggers", () => {
     for (const body of Object.values(json.resource?.["null_resource"] ?? {})) {
       expect(JSON.stringify(body["triggers"] ?? {})).not.toMatch(/\bfile|secrets/);
     }

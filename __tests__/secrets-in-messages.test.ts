@@ -65,7 +65,7 @@ const REGISTRY = "apiVersion: v1alpha1\nkind: RegistryAuthConfig\nname: example.
 
 test.each<[string, (secret: string) => unknown]>([
   ["clouds.yaml", (secret) => void login(clouds("password", secret))],
-  ["clouds.yaml in braces", (secret) => void login(`clouds: { blue: { auth: { password: ${secret} } } }`)],
+  ["clouds.yaml in flow style", (secret) => void login(`clouds: { blue: { auth: { password: ${secret} } } }`)],
   [
     "secure.yaml",
     (secret) => {
@@ -88,9 +88,9 @@ test.each<[string, (secret: string) => unknown]>([
   ["a patch", (secret) => cluster(`patches: { global: [${write("patch.yaml", REGISTRY + secret)}] }`)],
   ["an inline patch", (secret) => cluster(`patches: { global: [{ ${REGISTRY.replaceAll("\n", ", ")}${secret} }] }`)],
   ["values for Helm", (secret) => cluster(`cni:\n  cilium:\n    values:\n      key: ${secret}`)],
-  ["a key that a cluster file does not have", (secret) => cluster(`openstack:\n  password: ${secret}`)],
-  ["an answer of the cloud", (secret) => void jsonOf("GET", `{"secret": ${secret}}`)],
-])(`no message has a part of a secret in %s: SECRETS_SEED=${SEED}`, (_, read) => {
+  ["an unknown key of a cluster file", (secret) => cluster(`openstack:\n  password: ${secret}`)],
+  ["a response from the cloud", (secret) => void jsonOf("GET", `{"secret": ${secret}}`)],
+])(`no message leaks part of a secret from %s: SECRETS_SEED=${SEED}`, (_, read) => {
   const warnings = jest.spyOn(process, "emitWarning").mockImplementation();
   const said = secrets().map((secret) => {
     try {
@@ -108,7 +108,7 @@ test.each<[string, (secret: string) => unknown]>([
 test.each<[string, (secret: string) => unknown]>([
   ["JSON", (secret): unknown => JSON.parse(`{"secret": ${secret}}`)],
   ["YAML", (secret): unknown => parse(`secret: ${secret}`, { logLevel: "error" })],
-])("a step or a command prints no part of a secret for an error of the parser of %s", (_, read) => {
+])("steps and commands print no part of a secret when the %s parser fails", (_, read) => {
   const said = secrets().flatMap((secret) => {
     try {
       read(secret);

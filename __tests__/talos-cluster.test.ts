@@ -33,14 +33,14 @@ import {
 
 const schemas = readdirSync(SCHEMAS_DIRECTORY).map((file) => readSchema(join(SCHEMAS_DIRECTORY, file)));
 
-test("creates no provider, backend, variable or output", () => {
+test("TalosCluster creates no provider, backend, variable or output", () => {
   const json = synth((stack) => {
     new TalosCluster(stack, "cluster", { config: fileConfig("cluster.yaml") });
   });
   expect(Object.keys(json).sort()).toEqual(["check", "data", "import", "locals", "moved", "removed", "resource"]);
 });
 
-test("the bootstrap knows the resource by which the state tells an old cluster from a new one", () => {
+test("the bootstrap step gets the address of the cluster's marker resource", () => {
   const json = synthCluster(fileWith());
   expect(inputOf(only(json, "null_resource", "talos_bootstrap"), "bootstrap").whole).toBe(
     `terraform_data.${nameOf(json, "terraform_data", "whole")}`,
@@ -61,7 +61,7 @@ describe("two clusters in one stack", () => {
     json = jsonOf(stack, true);
   });
 
-  test("have addresses of their own, derived from their paths", () => {
+  test("two clusters in one stack have separate resource addresses, derived from their construct paths", () => {
     const own = addresses(json);
     const [blue, green] = ["blue_", "region_green_"].map((path) =>
       own.filter((address) => address.includes(`.${path}`)),
@@ -70,7 +70,7 @@ describe("two clusters in one stack", () => {
     expect(green).toHaveLength(own.length / 2);
   });
 
-  test("are as many resources as each of them alone", () => {
+  test("two clusters in one stack have twice the resources of one cluster", () => {
     const alone = synth((other) => {
       new TalosCluster(other, "blue", { config: config({ name: "blue", workers: { general: pool() } }) });
     });
@@ -79,7 +79,7 @@ describe("two clusters in one stack", () => {
     expect(counts(json, 1)).toEqual(counts(alone, 2));
   });
 
-  test("share no physical name and no file", () => {
+  test("two clusters in one stack share no OpenStack name and no output file", () => {
     expect(new Set(names(json)).size).toBe(names(json).length);
     const access = Object.entries(all(json, "terraform_data")).filter(([name]) => name.includes("_access_"));
     expect(access).toHaveLength(2);
@@ -92,7 +92,7 @@ describe("two clusters in one stack", () => {
     expect(new Set(outputs).size).toBe(outputs.length);
   });
 
-  test("are warned about if they have the same directory of secrets.yaml", () => {
+  test("two clusters in one stack cause a warning if they share the directory of secrets.yaml", () => {
     const warnings = (...directories: readonly string[]) => {
       const other = new TerraformStack(newApp(), "keys");
       return directories.map((talosconfigDir, i) => {
@@ -104,22 +104,22 @@ describe("two clusters in one stack", () => {
     expect(warnings("keys/a", "keys/a")).toEqual([0, 1]);
   });
 
-  test("fit the schema of every provider version", () => {
+  test("a stack with two clusters fits the schema of every provider version", () => {
     expect(schemas.flatMap((schema) => schemaProblems(json, schema))).toEqual([]);
   });
 
-  test("synthesize twice to the same", () => {
+  test("a stack with two clusters synthesizes to identical JSON twice", () => {
     expect(Testing.synth(stack, true)).toBe(Testing.synth(stack, true));
   });
 });
 
-describe("a cluster in a network that somebody else made", () => {
+describe("a cluster in a network passed as a construct", () => {
   const withoutNetwork = (cidr?: string) =>
     parseConfig({ ...good, network: cidr === undefined ? undefined : { cidr } });
   const shared = (stack: TerraformStack): CreatedNetwork =>
     new CreatedNetwork(stack, "shared", { name: "shared", cidr: "10.9.0.0/24", externalNetwork: "public" });
 
-  test("makes none of its own, and waits for that one's way out", () => {
+  test("a cluster that is passed a network creates none, and its servers wait for that network's router", () => {
     const json = synth((stack) => {
       new TalosCluster(stack, "cluster", { config: withoutNetwork(), network: shared(stack) });
     });
@@ -130,11 +130,11 @@ describe("a cluster in a network that somebody else made", () => {
     );
   });
 
-  test("still checks that its addresses keep off that network, if the config says which they are", () => {
+  test("a cluster that is passed a network still checks network.cidr for overlap with the pod CIDR", () => {
     expect(() => withoutNetwork("10.244.1.0/24")).toThrow(/network\.cidr: must not overlap kubernetes\.podCidr/);
   });
 
-  test("fails without any network, and with two", () => {
+  test("TalosCluster fails with no network and with two networks", () => {
     const stack = new TerraformStack(newApp(), "test");
     expect(() => new TalosCluster(stack, "none", { config: withoutNetwork() })).toThrow(/demo has no network/);
     expect(() => new TalosCluster(stack, "two", { config: config(), network: shared(stack) })).toThrow(
@@ -143,7 +143,7 @@ describe("a cluster in a network that somebody else made", () => {
   });
 });
 
-describe("what others may use of a cluster", () => {
+describe("the public interface of TalosCluster", () => {
   let stack: TerraformStack;
   let cluster: TalosCluster;
   let json: StackJson;
@@ -156,7 +156,7 @@ describe("what others may use of a cluster", () => {
     json = jsonOf(stack);
   });
 
-  test("nodes have the security groups that they were given besides their own", () => {
+  test("extraSecurityGroupIds adds groups to the ports of the matching role only", () => {
     const groups = (port: string) => only(json, "openstack_networking_port_v2", port)["security_group_ids"] as string[];
     expect(groups("control-plane_0")).toContain("backup");
     expect(groups("general_0")).toContain("storage");
@@ -164,12 +164,12 @@ describe("what others may use of a cluster", () => {
   });
 
   // The provider sets the port's list as a whole when it changes, without the groups that were added.
-  test("these groups are among the added ones, which a change of them restores", () => {
+  test("extraSecurityGroupIds are also in the port's association, so a change restores them", () => {
     const added = only(json, "openstack_networking_port_secgroup_associate_v2", "general_0");
     expect(added["security_group_ids"]).toEqual(["storage"]);
   });
 
-  test("a rule about workers alone is one of a group that their ports get besides", () => {
+  test("a rule for workers only creates a workers group that is associated with their ports", () => {
     const rules = [{ to: "workers", protocol: 4 }] as const;
     const ruled = synthCluster(
       fileWith({ access: { ...good.access, rules }, workers: { general: pool({ count: 1 }) } }),
@@ -182,7 +182,7 @@ describe("what others may use of a cluster", () => {
     });
   });
 
-  test("pools have their nodes, and nodes their ports", () => {
+  test("TalosCluster exposes its pools, their nodes and the nodes' port IDs", () => {
     expect(cluster.pools.map(({ name, nodes }) => [name, nodes.length])).toEqual([
       ["control-plane", 3],
       ["general", 2],
@@ -191,12 +191,12 @@ describe("what others may use of a cluster", () => {
     expect(resolve(stack, cluster.pools[1]?.nodes[1]?.portId)).toBe(`\${openstack_networking_port_v2.${port}.id}`);
   });
 
-  test("the kubeconfig's path is the one that the apply writes", () => {
+  test("kubeconfigPath is the path that the apply writes the kubeconfig to", () => {
     const { kubeconfig } = inputOf(only(json, "terraform_data", "access"), "restore-access");
     expect(kubeconfig).toBe(resolve(stack, cluster.kubeconfigPath));
   });
 
-  test("certificates of both APIs carry every name of the cluster, also those whose records somebody else makes", () => {
+  test("the certificate SANs include every name in dns.names, even those outside the zone", () => {
     const named = synth((other) => {
       new TalosCluster(other, "cluster", {
         config: config({ dns: { kind: "designate", names: ["api.k8s.example.org", "api.example.net"] } }),
@@ -207,7 +207,7 @@ describe("what others may use of a cluster", () => {
     expect(readLocal(named, sans).slice(-3)).toEqual(["demo.k8s.example.org", "api.k8s.example.org", "api.example.net"]);
   });
 
-  test("everything that can have tags carries the cluster's", () => {
+  test("TalosCluster tags a node's port with the cluster's name", () => {
     expect(only(json, "openstack_networking_port_v2", "general_0")["tags"]).toEqual(["cluster=demo"]);
   });
 });
@@ -218,7 +218,7 @@ const names = (json: StackJson): string[] =>
     Object.values(bodies).flatMap(({ name }) => (typeof name === "string" ? [`${type} ${name}`] : [])),
   );
 
-describe("one part alone, the load balancer, in another stack", () => {
+describe("HaproxyServer used alone in another stack", () => {
   const json = () =>
     synth((stack) => {
       new HaproxyServer(stack, "front", {
@@ -234,12 +234,12 @@ describe("one part alone, the load balancer, in another stack", () => {
       });
     });
 
-  test("is a server on the port that it was given, and its configuration", () => {
+  test("a standalone HaproxyServer creates a server on the given port and configures it", () => {
     expect(only(json(), "openstack_compute_instance_v2")).toMatchObject({ network: [{ port: "8f0c" }] });
     expect(inputOf(only(json(), "null_resource"), "configure-load-balancer").host).toBe("192.0.2.10");
   });
 
-  test("fits the schema of every provider version", () => {
+  test("a standalone HaproxyServer fits the schema of every provider version", () => {
     expect(schemas.flatMap((schema) => schemaProblems(json(), schema))).toEqual([]);
   });
 });
@@ -255,7 +255,7 @@ describe("a pool with an image of its own", () => {
   });
   const serverOf = (of: StackJson, name: string) => only(of, "openstack_compute_instance_v2", `pools_${name}_0`);
 
-  test("boots from it, and the others from that of the cluster", () => {
+  test("a pool with its own image boots from it, while other pools use the cluster's image", () => {
     const imageOf = (name: string) => /\.([\w-]+)\.id/.exec(String(serverOf(made, name)["image_id"]))?.[1] ?? "";
     const images = all(made, "openstack_images_image_v2");
     expect(Object.keys(images)).toHaveLength(3);
@@ -267,7 +267,7 @@ describe("a pool with an image of its own", () => {
     expect(imageOf("general")).toBe(imageOf("control-plane"));
   });
 
-  test("is upgraded to its schematic, and to no other", () => {
+  test("the rollout gives a pool's schematic to that pool's nodes only", () => {
     const { changes } = inputOf(only(made, "null_resource", "rollout"), "roll-out", made);
     const schematicOf = (pool: string) => changes.find(({ node }) => node === `demo-${pool}-0`)?.schematic;
     expect(schematicOf("gpu")).toMatch(/^[0-9a-f]{64}$/);
@@ -275,7 +275,7 @@ describe("a pool with an image of its own", () => {
   });
 });
 
-test("a data volume that Talos mounts is made before the config that names it", () => {
+test("a machine config refers to the ID of each data volume that Talos mounts", () => {
   const json = synth((stack) => {
     const volumes = [
       { name: "data", sizeGiB: 10, filesystem: "xfs" as const },
@@ -290,7 +290,7 @@ test("a data volume that Talos mounts is made before the config that names it", 
   expect(body["triggers"]).toMatchObject({ volumes: said });
 });
 
-test("a node in several networks is told which of its ports is whose", () => {
+test("the config of a node in several networks gets its cluster address and the other ports' MACs", () => {
   const json = synth((stack) => {
     const workers = { db: pool({ networks: [{ name: "storage" }] }) };
     new TalosCluster(stack, "cluster", { config: config({ workers }) });

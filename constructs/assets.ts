@@ -7,7 +7,7 @@ const ROOT = rootAbove(__dirname);
 /**
  * Absolute path of a file that is shipped with the package: a script, a patch, a manifest.
  *
- * Given by its path from the package's root, which is the same in a checkout and in an installed package.
+ * Takes the path from the package's root, which is the same in a checkout and in an installed package.
  */
 export const asset = (path: string): string => join(ROOT, path);
 

@@ -62,7 +62,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
   };
   const nodeAddress = async (name: string) => (await neutron.nodeAddresses(run.project.cloud, [name]))[name] ?? "";
 
-  step("the first apply is killed while it waits in the bootstrap", async () => {
+  step("the first apply is killed while it waits for the bootstrap", async () => {
     file = smallCluster();
     await run.first.prepare(file);
     const apply: ChildProcess = run.first.start("apply", "-input=false", "-auto-approve");
@@ -72,7 +72,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     expect((await ended(apply)).code).toBeNull();
   });
 
-  step("the next apply completes it, once the lock of the dead one is removed", async () => {
+  step("after force-unlock, the next apply completes a killed first apply with the same secrets", async () => {
     const secrets = run.first.read("talosconfig", CLUSTER, "secrets.yaml");
     const lock = JSON.parse(run.project.bucket.get(LOCK_KEY) ?? "{}") as { ID?: string };
     await run.first.tofu("force-unlock", "-force", lock.ID ?? "");
@@ -92,7 +92,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     await run.first.expectNoDiff();
   });
 
-  check("strangers find the APIs closed, on the load balancer and on the nodes", async () => {
+  check("both APIs are closed to unlisted addresses, on the load balancer and on the nodes", async () => {
     becomeStranger();
     const floating = await neutron.floatingIp(run.project.cloud);
     for (const port of API_PORTS) {
@@ -107,7 +107,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
   });
 
   check(
-    "etcd is closed to all but the control planes, and the Talos API of the load balancer to the nodes",
+    "etcd is closed to all but control planes, and the floating IP's Talos API is closed to workers",
     async () => {
       ids = await serverIds();
       const address = await nodeAddress(CONTROL_PLANE);
@@ -124,7 +124,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     },
   );
 
-  step("a worker more: one apply, and nothing else is touched", async () => {
+  step("adding a worker creates one server and one port, and changes nothing else", async () => {
     ids = await serverIds();
     file.workers.general.count = 2;
     const plan = await apply();
@@ -139,7 +139,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     await run.first.expectNoDiff();
   });
 
-  step("a patch more: one apply, in place, visible on the nodes that it is for", async () => {
+  step("a new worker patch is applied in place, to the workers only", async () => {
     ids = await serverIds();
     file.patches.worker = [{ machine: { sysctls: { "vm.max_map_count": "262144" } } }];
     expect(await apply()).toEqual([]);
@@ -155,7 +155,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     await run.first.expectNoDiff();
   });
 
-  check("a value that is changed on a node by hand is named by npm run status, and only by its key", async () => {
+  check("npm run status reports the key of a manual change on a node, but not its value", async () => {
     const setMaps = async (value: string) => {
       const patch = JSON.stringify({ machine: { sysctls: { "vm.max_map_count": value } } });
       await client.talosctl("-n", await nodeAddress(OLD_WORKER), "patch", "machineconfig", "--patch", patch);
@@ -174,7 +174,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     expect((await status()).code).toBe(0);
   });
 
-  step("a patch that needs a reboot is refused, and says which way out there is", async () => {
+  step("a patch that needs a reboot is refused, and the error suggests talos.allowReboots", async () => {
     const before = file.patches.worker;
     file.patches.worker = [...before, { machine: { env: { GRPC_GO_LOG_SEVERITY_LEVEL: "info" } } } as never];
     await run.first.synth(file);
@@ -186,7 +186,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     await run.first.expectNoDiff();
   });
 
-  step("data in a Namespace outlives its manifest and an upgrade of Kubernetes", async () => {
+  step("data in a Namespace survives the removal of its manifest and a Kubernetes upgrade", async () => {
     const storage = (...args: string[]) => client.kubectl("--namespace=storage-system", ...args);
     file.patches.controlPlane = [STORAGE];
     await apply();
@@ -205,7 +205,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     expect(await storage("get", "configmap", "data", "-o", "jsonpath={.data.volume}")).toBe("500GiB");
   });
 
-  step("another admin network and another ttl: one apply, in place", async () => {
+  step("a new admin network and a new DNS TTL are applied without replacing a server", async () => {
     file.access = { ...file.access, kubernetesApi: [...file.access.kubernetesApi, OTHER_NETWORK] };
     file.dns = { ...file.dns, ttl: 60 };
     const plan = await apply();
@@ -220,7 +220,7 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     expect(await serverIds()).toEqual(ids);
   });
 
-  step("a destroy with half of the cluster gone leaves nothing behind", async () => {
+  step("a destroy removes all servers, even if the control plane was already deleted", async () => {
     const control = (await serverIds())[CONTROL_PLANE] ?? "";
     await run.project.cloud.send("DELETE", "compute", `/servers/${control}`);
     await run.first.tofu("destroy", "-input=false", "-auto-approve");

@@ -40,7 +40,7 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
     client = run.first.client();
   });
 
-  check("kubectl lists five Ready nodes, by the cluster's name, with the addresses of their ports", async () => {
+  check("kubectl lists five Ready nodes, each with the address of its Neutron port", async () => {
     const nodes = await client.nodes();
     const addresses = await neutron.nodeAddresses(run.project.cloud, NODES);
     expect([...nodes.keys()].sort()).toEqual([...NODES].sort());
@@ -51,7 +51,7 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
     process.stdout.write(await client.kubectl("get", "nodes", "-o", "wide"));
   });
 
-  check("every node has its role", async () => {
+  check("every node has the node-role label of its role", async () => {
     const nodes = await client.nodes();
     for (const name of NODES) {
       const role = `node-role.kubernetes.io/${WORKERS.includes(name) ? "worker" : "control-plane"}`;
@@ -72,7 +72,7 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
     }
   });
 
-  check("the certificates of 6443 and 50000 carry the load balancer's address and the cluster's name", async () => {
+  check("the certificates on ports 6443 and 50000 are valid for the floating IP and the DNS name", async () => {
     const address = await neutron.floatingIp(run.project.cloud);
     const kubernetesCa = readKubeconfig(client.kubeconfig).clusters[0]?.cluster["certificate-authority-data"];
     const talos = readTalosconfig(client.talosconfig);
@@ -86,13 +86,13 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
     }
   });
 
-  check("the administrator's certificate ends in 90 days, and only its owner can read the files", () => {
+  check("the admin certificate expires in 90 days, and kubeconfig and talosconfig have mode 0600", () => {
     const certificate = readKubeconfig(client.kubeconfig).users[0]?.user["client-certificate-data"];
     expect(Math.abs(daysLeft(certificate ?? "") - 90)).toBeLessThan(0.1);
     for (const path of [client.kubeconfig, client.talosconfig]) expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  check("neither state, cdktf.out nor any log holds a secret, the clients' keys included", () => {
+  check("no cluster secret or client key appears in the state, cdktf.out or the logs", () => {
     const secrets = [
       ...needles(run.first.read("talosconfig", CLUSTER, "secrets.yaml")),
       ...needles(readFileSync(client.talosconfig, "utf8"), (path) => path.endsWith(".key")),
@@ -108,18 +108,18 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
     () => run.project,
   );
 
-  check("what it runs is written down, for e2e/ran.json", () => recordVersions(client, run.first.stack, run.file));
+  check("the tested versions are recorded in e2e/ran.json", () => recordVersions(client, run.first.stack, run.file));
 
-  step("applied again at once, there is no difference", () => run.first.expectNoDiff());
+  step("a plan right after the first apply shows no changes", () => run.first.expectNoDiff());
 
-  step("a fresh clone with nothing but the state sees no difference", async () => {
+  step("a plan in a fresh clone that has only the state shows no changes", async () => {
     const clone = new Checkout(run.project, "clone");
     await clone.prepare(run.file);
     await clone.expectNoDiff();
     expect(existsSync(clone.talosconfigDir)).toBe(false);
   });
 
-  step("with secrets.yaml in it, the restore command brings back a kubeconfig that works", async () => {
+  step("npm run access restores a working kubeconfig in a fresh clone that has secrets.yaml", async () => {
     const clone = new Checkout(run.project, "restored");
     await clone.prepare(run.file);
     mkdirSync(clone.talosconfigDir, { recursive: true, mode: 0o700 });
@@ -140,7 +140,7 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
     });
   });
 
-  step("a destroy that protection lets pass leaves nothing behind but the image, which is kept", async () => {
+  step("a destroy with protect=false leaves only the Talos image behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve", "-var=protect=false", "-suppress-forget-errors");
     const images = [...(run.before["images"] ?? []), TALOS_IMAGE].sort();
     expect(await inventory(run.project.cloud)).toEqual({ ...run.before, images });

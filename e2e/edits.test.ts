@@ -52,7 +52,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     others.push([what, outcome, does]);
   };
 
-  step("a cluster is applied, and remembers what it is", async () => {
+  step("a cluster with default protection is applied, and the next plan shows no changes", async () => {
     await addLoadBalancerImage(run.project);
     file = editedCluster(run.file, IMAGE);
     // The default counts the control planes of the cluster, and not only those of the file.
@@ -63,7 +63,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
   });
 
   for (const edit of EDITS) {
-    check(`${edit.edit}: ${edit.outcome.is}`, async () => {
+    check(`the edit "${edit.edit}" has the outcome "${edit.outcome.is}"`, async () => {
       const changed = edited(edit);
       const { outcome } = edit;
       if (outcome.is === "refused") {
@@ -87,7 +87,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     });
   }
 
-  check("another name is refused: by the synth where the cluster was made, by the plan elsewhere", async () => {
+  check("renaming a cluster is refused: by the synth in the original checkout, by the plan in a new one", async () => {
     const renamed: ClusterFile = { ...file, name: "other", state: { ...file.state, key: STATE_KEY } };
     await expect(run.first.synth(renamed)).rejects.toThrow(
       /belongs to cluster e2e, .* but its name is now other: set name/,
@@ -116,7 +116,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     other("the same, `destroy -var protect=false`", "refused", "would forget a cluster that lives");
   });
 
-  check("another region of the cloud is refused", async () => {
+  check("a plan for another region of the same cloud is refused", async () => {
     const cloud = await secondRegion(run.project);
     try {
       await run.first.synth(file);
@@ -131,7 +131,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     other("another region of the same cloud", "refused", "would make a second cluster, and forget this one");
   });
 
-  check("secrets of another cluster are refused, and none at all are no difference", async () => {
+  check("a plan refuses another cluster's secrets.yaml, and shows no changes with an empty one", async () => {
     const path = join(run.first.talosconfigDir, "secrets.yaml");
     const own = readFileSync(path, "utf8");
     const args = ["gen", "secrets", "--force", "--output-file", path];
@@ -154,7 +154,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
   reviewChecks(tale, run, () => file);
 
   step(
-    "a destroy is refused until it is asked for twice, also where somebody follows OpenTofu's own hint",
+    "an unconfirmed destroy is refused, and OpenTofu's -exclude hint deletes no node either",
     async () => {
       expectRefused(await planned(file, ["-destroy"]), WORD_OF_PROTECTION);
       const hint = "-exclude=terraform_data.protected_unless_var_protect_is_false";
@@ -165,7 +165,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     },
   );
 
-  step("a destroy with the protection off leaves the image and the data volumes, whose keep is true", async () => {
+  step("a destroy with protect=false leaves the image and the data volumes, which have keep: true", async () => {
     // Without the flag, OpenTofu ends with 1 when it has left something behind, as it was told to.
     await run.first.tofu("destroy", "-input=false", "-auto-approve", UNPROTECTED, "-suppress-forget-errors");
     const left = await inventory(run.project.cloud);
@@ -176,7 +176,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     });
   });
 
-  step("the report is written", () => {
+  step("the results are written to e2e/edits/report.md", () => {
     report(file, rows, others);
   });
 });

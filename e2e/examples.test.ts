@@ -9,18 +9,18 @@ describe("the example cluster files", () => {
   const run = useRun(tale);
   let cloud: ExampleCloud;
 
-  tale.step("the lab's cloud gets what examples find in theirs", async () => {
+  tale.step("the lab is set up with the existing resources that the examples refer to", async () => {
     cloud = await makeExampleCloud(run.project);
     takeAlong(run.first);
   });
 
   for (const example of EXAMPLES) {
-    tale.check(`OpenTofu can plan what ${example} becomes`, async () => {
+    tale.check(`OpenTofu plans the example ${example} without an error`, async () => {
       const checkout = new Checkout(run.project, "first", example);
       await checkout.prepare(onTheLab(run, example, cloud.counterparts(example)));
       await checkout.tofu("plan", "-input=false", "-lock=false");
     });
   }
 
-  tale.step("what was made for them goes, also what is not the project's own", () => cloud.delete());
+  tale.step("the resources that were set up for the examples are deleted", () => cloud.delete());
 });

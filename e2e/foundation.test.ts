@@ -24,19 +24,19 @@ describe("from a cluster file to servers on an OpenStack", () => {
   const run = useRun(tale);
   let fresh: Checkout;
 
-  step("the file is synthesized, and OpenTofu finds the result valid", async () => {
+  step("the cluster file synthesizes, and tofu validate accepts the result", async () => {
     // Nobody looks into the nodes here, so no machines stand behind their servers.
     run.file.image.properties.lab_machine = "none";
     await run.first.prepare(run.file);
     await run.first.tofu("validate");
   });
 
-  step("a plan is saved, which makes nothing", async () => {
+  step("saving a plan creates nothing in the cloud", async () => {
     await run.first.tofu("plan", "-input=false", BEFORE_BOOTSTRAP, `-out=${PLAN}`);
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("the saved plan is applied", async () => {
+  step("the saved plan applies without an error", async () => {
     await run.first.tofu("apply", "-input=false", PLAN);
   });
 
@@ -44,9 +44,9 @@ describe("from a cluster file to servers on an OpenStack", () => {
   computeChecks(tale, run);
   machineConfigChecks(tale, run);
 
-  step("a second plan sees no difference", () => run.first.expectNoDiff(BEFORE_BOOTSTRAP));
+  step("a plan after the apply shows no changes", () => run.first.expectNoDiff(BEFORE_BOOTSTRAP));
 
-  step("a plan in a fresh directory, without any of the generated files, sees no difference", async () => {
+  step("a plan in a fresh checkout without generated files shows no changes", async () => {
     fresh = new Checkout(run.project, "fresh");
     // The providers of the first checkout, as if it had committed its lock file.
     const lock = run.first.read("cdktf.out", "stacks", CLUSTER, LOCK_FILE);
@@ -65,7 +65,7 @@ describe("from a cluster file to servers on an OpenStack", () => {
     expect(filesBelow(fresh.directory).filter((path) => path.startsWith(fresh.talosconfigDir))).toEqual([]);
   });
 
-  step("a second writer is refused while the first one holds the lock, and not afterwards", async () => {
+  step("a second apply is refused while the first holds the state lock, which is released afterwards", async () => {
     const apply = run.first.start("apply");
     const end = ended(apply);
     await prints(apply, "Enter a value:");

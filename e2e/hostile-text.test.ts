@@ -56,7 +56,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-test("OpenTofu reads every text of the stacks as it was written, and evaluates none", () => {
+test("OpenTofu reads hostile strings from the cluster file literally, and evaluates none of them", () => {
   const written = new Set<string>();
   for (const { accepted, json } of [values, keys]) {
     for (const text of accepted.values()) written.add(escapeTemplate(text));
@@ -94,7 +94,7 @@ test("OpenTofu reads every text of the stacks as it was written, and evaluates n
   expect(read.values.value.filter((text) => text.trim() === hostname())).toEqual([]);
 });
 
-test("talosctl puts each text of a patch into the machine config as it was written", async () => {
+test("talosctl copies hostile strings from a patch into the machine config unchanged", async () => {
   const secrets = join(directory, "secrets.yaml");
   execFileSync("talosctl", ["gen", "secrets", "--output-file", secrets]);
   const { locals } = JSON.parse(values.json) as { readonly locals: Readonly<Record<string, readonly string[]>> };

@@ -15,7 +15,7 @@ describe("the nodes' image is the whole one, and the one that was meant", () => 
   const { step } = tale;
   const run = useRun(tale);
 
-  step("a file that lies where the provider looked for downloads is not uploaded", async () => {
+  step("a file planted in the provider's image cache is not uploaded to Glance", async () => {
     await run.first.prepare(run.file);
     const { option, url, address } = target(run);
     // Its name in provider 1.x, and in 3.x.
@@ -30,11 +30,11 @@ describe("the nodes' image is the whole one, and the one that was meant", () => 
     expect(existsSync(join(run.first.stack, "images", TALOS_IMAGE))).toBe(false);
   });
 
-  step("a plan afterwards sees no difference, though each download would lie in another place", () =>
+  step("a plan after the image upload shows no changes, although the download path differs each time", () =>
     run.first.expectNoDiff(target(run).option),
   );
 
-  step("a download that is cut makes no image of what came, and the next apply makes the whole one", async () => {
+  step("a truncated image download fails the apply, and the next apply uploads the complete image", async () => {
     run.images.trouble = "cut";
     const { option, again } = target(run);
     const { code, text } = await apply(run.project, run.first, again);
@@ -45,7 +45,7 @@ describe("the nodes' image is the whole one, and the one that was meant", () => 
     expect(await usable(run)).toContainEqual(whole(run));
   });
 
-  step("half of a download, left by an apply that was killed, is not uploaded by the next one", async () => {
+  step("a partial download from a killed apply is not uploaded by the next apply", async () => {
     run.images.trouble = "silent";
     const { option, again } = target(run);
     const { moment } = await killed(run.project, run.first, /images_image_v2\..*: Still creating/, "all", again);
@@ -58,7 +58,7 @@ describe("the nodes' image is the whole one, and the one that was meant", () => 
     expect(await usable(run)).toContainEqual(whole(run));
   });
 
-  step("an image with another checksum than the file names fails, and the right one takes its place", async () => {
+  step("an image that does not match image.sha256 fails the apply, and the correct checksum passes", async () => {
     const { option, again, address } = target(run);
     const sum = hash("sha256", run.images.contentOf(address));
     await run.first.synth({ ...run.file, image: { ...run.file.image, sha256: "ab".repeat(32) } });
@@ -74,7 +74,7 @@ describe("the nodes' image is the whole one, and the one that was meant", () => 
     await run.first.expectNoDiff(option);
   });
 
-  step("a plain mirror of files is asked for the image alone", async () => {
+  step("with registerSchematic: false, the image is downloaded from a plain file mirror", async () => {
     const schematic = { extensions: [], kernelArgs: ["console=ttyS1"] };
     const file = { ...run.file, image: { ...run.file.image, schematic, registerSchematic: false } };
     await fetch(`${run.images.url}/schematics`, { method: "POST", body: schematicYaml(schematic) });

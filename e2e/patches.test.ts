@@ -53,7 +53,7 @@ async function refusals(patched: Patched): Promise<readonly string[]> {
   return found.map(({ text, remedy }) => `${text}; ${remedy}`.replace(`${directory}/`, ""));
 }
 
-test.each(PATCH_CASES.filter(([, { then }]) => then === undefined))("nodes get %s", async (_, patched) => {
+test.each(PATCH_CASES.filter(([, { then }]) => then === undefined))("the rendered machine configs are as expected for %s", async (_, patched) => {
   expect.hasAssertions();
   const configs = await rendered(patched);
   for (const [i, role] of (["control plane", "worker"] as const).entries()) {
@@ -68,7 +68,7 @@ test.each(PATCH_CASES.filter(([, { then }]) => then === undefined))("nodes get %
 });
 
 test.each(PATCH_CASES.filter(([, { invalid }]) => invalid !== undefined))(
-  "talosctl refuses %s, and the message has its line",
+  "talosctl refuses %s, and the error names the line in cluster.yaml",
   async (_, patched) => {
     const found = await refusals(patched);
     expect(found.join("\n")).toContain(patched.invalid);
@@ -84,11 +84,11 @@ test.each(
   advised.filter(
     ([, then], i) => advised.findIndex(([, other]) => JSON.stringify(other) === JSON.stringify(then)) === i,
   ),
-)("the advice for %s ends in valid configs", async (_, then) => {
+)("following the error's advice for %s gives valid machine configs", async (_, then) => {
   expect(await rendered(then)).toHaveLength(2);
 });
 
-test("every mistake in a file of patches is named by its own line, and one in a secret file without its text", async () => {
+test("each error in a patch file is reported with its line, and a secret patch's content is not printed", async () => {
   const documents = [
     "machine: { sysctls: { vm.swappiness: '10' } }",
     "machine: { nodeLabels: { example.org/card: Model 40 } }",
@@ -107,12 +107,12 @@ test("every mistake in a file of patches is named by its own line, and one in a 
   expect(found.join()).not.toContain("hunter");
 });
 
-test("talosctl finds nothing in patches that complete each other, or a volume of the file", async () => {
+test("talosctl accepts partial patches that complete each other or a volume from the cluster file", async () => {
   const cases = PATCH_CASES.filter(([title]) => /later patch completes|a volume of the file/.test(title));
   expect(await Promise.all(cases.map(([, patched]) => refusals(patched)))).toEqual([[], []]);
 });
 
-test("a secret patch encrypts a volume of the file with a passphrase, and the volume keeps its disk", async () => {
+test("a secret patch adds a passphrase to a data volume, and the volume keeps its disk selector", async () => {
   const encryption = { provider: "luks2", keys: [{ slot: 0, static: { passphrase: "0123: yes" } }] };
   const patch = { apiVersion: "v1alpha1", kind: "UserVolumeConfig", name: "data", encryption };
   writeFileSync(join(directory, "passphrase.yaml"), JSON.stringify(patch));

@@ -32,13 +32,13 @@ describe("a cloud that is asked whether an apply can work", () => {
     troubles: [expect.stringMatching(trouble) as unknown],
   });
 
-  step("all is well, and nothing was made or left", async () => {
+  step("preflight passes for a valid cluster file, and leaves nothing in the cloud or the bucket", async () => {
     expect(await ask()).toEqual({ code: 0, unknown: [], troubles: [] });
     expect(await inventory(run.project.cloud)).toEqual(run.before);
     expect(run.project.bucket.keys()).toEqual([]);
   });
 
-  check("a store that does not lock", async () => {
+  check("preflight reports a state store that does not support locking", async () => {
     const door = await openStore();
     door.locks = false;
     try {
@@ -51,7 +51,7 @@ describe("a cloud that is asked whether an apply can work", () => {
   });
 
   check(
-    "credentials that may write the state and its lock alone: the lock itself is tried, and given back",
+    "preflight tests and releases the real lock if the credentials may write only the state and its lock",
     async () => {
       const door = await openStore();
       door.refuses = /preflight-/;
@@ -67,12 +67,12 @@ describe("a cloud that is asked whether an apply can work", () => {
     },
   );
 
-  check("a flavor that is not there", async () => {
+  check("preflight reports a flavor that does not exist", async () => {
     const controlPlane = { ...run.file.controlPlane, flavor: "m1.nowhere" };
     expect(await ask({ controlPlane })).toEqual(only(/^flavors: controlPlane: the cloud has no flavor m1\.nowhere$/));
   });
 
-  check("a zone that is not there, of servers and of volumes", async () => {
+  check("preflight reports compute and volume zones that do not exist", async () => {
     const { general } = run.file.workers;
     const volumes = [{ name: "data", sizeGiB: 1, zone: "nowhere" }];
     expect(await ask({ workers: { general: { ...general, zones: ["elsewhere"], volumes } } })).toEqual({
@@ -85,7 +85,7 @@ describe("a cloud that is asked whether an apply can work", () => {
     });
   });
 
-  check("a quota that is too small", async () => {
+  check("preflight reports a compute quota that is too small", async () => {
     const { admin, cloud } = run.project;
     const path = `/os-quota-sets/${cloud.projectId}`;
     await admin.send("PUT", "compute", path, { quota_set: { cores: 3 } });
@@ -96,7 +96,7 @@ describe("a cloud that is asked whether an apply can work", () => {
     }
   });
 
-  check("a record of somebody else", async () => {
+  check("preflight reports that the cluster's DNS name is already taken", async () => {
     const { cloud, zone } = run.project;
     const { zones } = await cloud.get<{ zones: { id: string }[] }>("dns", `/v2/zones?name=${zone}.`);
     const record = { name: `${fqdnOf(run.project)}.`, type: "A", records: ["192.0.2.7"] };
@@ -105,7 +105,7 @@ describe("a cloud that is asked whether an apply can work", () => {
     await cloud.send("DELETE", "dns", `/v2/zones/${zones[0]?.id ?? ""}/recordsets/${made.id}`);
   });
 
-  check("a quota of Octavia that is too small", async () => {
+  check("preflight reports an Octavia quota that is too small", async () => {
     const { admin, cloud } = run.project;
     const quota = `/v2/lbaas/quotas/${cloud.projectId}`;
     await admin.send("PUT", "load-balancer", quota, { quota: { load_balancer: 0 } });
@@ -119,7 +119,7 @@ describe("a cloud that is asked whether an apply can work", () => {
   });
 
   check(
-    "a provider that Octavia does not have: --write puts the other one into the file, and changes no other line",
+    "preflight --write replaces an unavailable Octavia provider, and changes no other line",
     async () => {
       expect(await ask({ loadBalancer: { kind: "octavia", provider: "ovn" } })).toEqual(
         only(/^Octavia: the cloud has no provider ovn$/),
@@ -132,7 +132,7 @@ describe("a cloud that is asked whether an apply can work", () => {
     },
   );
 
-  check("a store of backups: its credentials, its bucket, and that nothing is left there", async () => {
+  check("preflight checks the backup store's credentials and bucket, and leaves no object there", async () => {
     const { bucket, cloud } = run.project;
     const backup = (name: string) => ({
       etcd: { s3: { endpoint: S3_ENDPOINT, region: "RegionOne", bucket: name, credentialsFile: "backup.ini" } },
@@ -147,7 +147,7 @@ describe("a cloud that is asked whether an apply can work", () => {
     expect(bucket.keys()).toEqual([]);
   });
 
-  check("npm run bucket makes a bucket ready, without versions where the store would not lock then", async () => {
+  check("npm run bucket creates the state bucket, and leaves versioning off if it would break locking", async () => {
     const state = { ...run.file.state, bucket: `${run.file.state.bucket}-new` };
     writeFileSync(path(), stringify({ ...run.file, state }));
     const ready = () =>
@@ -158,7 +158,7 @@ describe("a cloud that is asked whether an apply can work", () => {
   });
 
   // What Ceph RGW 16.2 does, and nobody would expect.
-  check("a store that does not lock where it keeps versions", async () => {
+  check("preflight reports a state store that does not lock in a versioned bucket", async () => {
     run.project.bucket.keepVersions();
     expect(await ask()).toEqual(only(/^state: the store does not lock in a bucket that keeps versions/));
   });

@@ -1,7 +1,7 @@
 /**
- * A cluster, and a bastion of your own from which its nodes are reached: `node --import tsx examples/bastion.ts`.
+ * A cluster with your own bastion host for access to its nodes: `node --import tsx examples/bastion.ts`.
  *
- * The bastion is in the cluster's network, and a rule of the stack lets it use the Talos API of every node.
+ * The bastion is in the cluster's network, and a security group rule allows it to use the Talos API of every node.
  */
 import { App, LocalBackend, TerraformOutput, TerraformStack } from "cdktf";
 import { ComputeInstanceV2 } from "@cdktf/provider-openstack/compute-instance-v2";
@@ -40,7 +40,7 @@ new NetworkingSecgroupRuleV2(stack, "ssh", {
   portRangeMax: 22,
   remoteIpPrefix: "192.0.2.0/24",
 });
-const [nodes = ""] = cluster.securityGroups.worker; // the group that every node has
+const [nodes = ""] = cluster.securityGroups.worker; // the security group of all nodes
 new NetworkingSecgroupRuleV2(stack, "talos-from-bastion", {
   securityGroupId: nodes,
   direction: "ingress",

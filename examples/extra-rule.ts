@@ -1,8 +1,8 @@
 /**
- * A cluster whose Services one application may use, and nobody else: `node --import tsx examples/extra-rule.ts`.
+ * A cluster whose Services are open to one application only: `node --import tsx examples/extra-rule.ts`.
  *
- * `access.rules` of the config opens ports to networks. A rule of the stack can name a security group instead, here that of
- * an application which is not in Kubernetes.
+ * `access.rules` in the config opens ports to networks. A rule in your stack can allow a security group instead, here
+ * the group of an application outside Kubernetes.
  */
 import { App, LocalBackend, TerraformStack } from "cdktf";
 import { DataOpenstackNetworkingSecgroupV2 } from "@cdktf/provider-openstack/data-openstack-networking-secgroup-v2";
@@ -31,7 +31,7 @@ const cluster = new TalosCluster(stack, "demo", {
 });
 
 const shop = new DataOpenstackNetworkingSecgroupV2(stack, "shop", { name: "shop" });
-const [nodes = ""] = cluster.securityGroups.worker; // the group that every node has
+const [nodes = ""] = cluster.securityGroups.worker; // the security group of all nodes
 new NetworkingSecgroupRuleV2(stack, "node-ports-from-shop", {
   securityGroupId: nodes,
   description: "node ports, from the shop",

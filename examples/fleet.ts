@@ -1,12 +1,12 @@
 /**
- * Clusters from a table, each a stack with a state of its own: `node --import tsx examples/fleet.ts`.
+ * Clusters from a table, each with its own stack and state: `node --import tsx examples/fleet.ts`.
  *
- * Each row says only what its cluster has alone, in the words of a cluster file. One is applied without the others.
+ * Each row overrides the common settings, with the keys of a cluster file. Each cluster is applied separately.
  */
 import { App } from "cdktf";
 import { type ClusterFile, ClusterStack, parseFile } from "../constructs";
 
-/** What all clusters have in common. */
+/** Settings shared by all clusters. */
 const common = {
   domain: "k8s.example.org",
   talos: { version: "v1.14.1" },

@@ -1,8 +1,8 @@
 /**
- * A cluster, and charts in it: `node --import tsx examples/helm.ts`.
+ * A cluster with Helm charts: `node --import tsx examples/helm.ts`.
  *
- * Two stacks, since a provider has to know its cluster before it can plan: apply `helm`, then `helm-charts`. The second one
- * reads the address of the load balancer from the state of the first by itself.
+ * The Helm provider needs a running cluster to plan, so there are two stacks: apply `helm`, then `helm-charts`. The second
+ * reads the load balancer's address from the state of the first automatically.
  */
 import { App, LocalBackend, TerraformLocal, TerraformStack } from "cdktf";
 import { NullProvider, OpenstackProvider, parseConfig, TalosCluster } from "../constructs";
@@ -32,7 +32,7 @@ const cluster = new TalosCluster(stack, "demo", {
 const charts = new TerraformStack(app, "helm-charts");
 new LocalBackend(charts, { path: "../../../terraform.helm-charts.tfstate" });
 const address = new TerraformLocal(charts, "address", cluster.endpoint.addresses[0]);
-// As in HCL, which needs no bindings; "cdktf get" makes classes of a provider that you use more of.
+// Overrides work like HCL and need no bindings. If you use a provider more, generate its classes with "cdktf get".
 charts.addOverride("terraform.required_providers.helm", { source: "hashicorp/helm", version: "~> 3.0" });
 charts.addOverride("provider.helm", { kubernetes: { config_path: cluster.kubeconfigPath } });
 charts.addOverride("resource.helm_release.traefik", {
@@ -46,7 +46,7 @@ charts.addOverride("resource.helm_release.traefik", {
     { name: "service.type", value: "NodePort" },
     { name: "ports.web.nodePort", value: String(ingress.httpNodePort) },
     { name: "ports.websecure.nodePort", value: String(ingress.httpsNodePort) },
-    // What Ingresses say that they are reached at.
+    // The address that Ingresses publish in their status.
     { name: "providers.kubernetesIngress.publishedService.enabled", value: "false" },
     { name: "additionalArguments[0]", value: `--providers.kubernetesingress.ingressendpoint.ip=${address.asString}` },
   ],

@@ -1,8 +1,8 @@
 /**
- * A cluster with arguments that neither the config nor a construct has: `node --import tsx examples/override.ts`.
+ * A cluster with resource arguments that no config key or construct exposes: `node --import tsx examples/override.ts`.
  *
- * An aspect sees every resource of the cluster; `addOverride` takes arguments by their names in OpenTofu. What it sets
- * is yours to keep: no test here knows of it, and an upgrade may make the resource in another way.
+ * An aspect visits every resource of the cluster; `addOverride` takes OpenTofu's argument names. You maintain your overrides:
+ * this project does not test them, and a later release may create the resource differently.
  */
 import { App, Aspects, LocalBackend, TerraformStack } from "cdktf";
 import { ComputeInstanceV2 } from "@cdktf/provider-openstack/compute-instance-v2";
@@ -30,7 +30,7 @@ const cluster = new TalosCluster(stack, "demo", {
 
 Aspects.of(cluster).add({
   visit(node) {
-    if (node instanceof ComputeInstanceV2) node.addOverride("timeouts.create", "60m"); // a cloud of bare-metal servers
+    if (node instanceof ComputeInstanceV2) node.addOverride("timeouts.create", "60m"); // for bare-metal servers
   },
 });
 

@@ -1,8 +1,8 @@
 /**
- * Parts without a `TalosCluster`: `node --import tsx examples/parts.ts`.
+ * Individual constructs without a `TalosCluster`: `node --import tsx examples/parts.ts`.
  *
- * Servers, load balancer and name for machine configs that something else makes, for example talhelper or a pipeline of
- * yours: `configs/edge-0.yaml` and so on. When the apply has ended, `talosctl bootstrap` is yours too.
+ * Servers, a load balancer and a DNS name for machine configs from another tool, such as talhelper or your own
+ * pipeline: `configs/edge-0.yaml` and so on. After the apply, run `talosctl bootstrap` yourself.
  */
 import { App, LocalBackend, TerraformStack } from "cdktf";
 import { DataOpenstackImagesImageV2 } from "@cdktf/provider-openstack/data-openstack-images-image-v2";

@@ -1,5 +1,5 @@
 /**
- * A cluster in a network that another stack made, whoever applies that one: `node --import tsx examples/remote-network.ts`.
+ * A cluster in a network that a separately managed stack created: `node --import tsx examples/remote-network.ts`.
  *
  * The other stack has the outputs `network_id` and `subnet_id`; this one reads them from its state. It may be written in HCL.
  */
@@ -27,7 +27,7 @@ new TalosCluster(stack, "demo", {
     domain: "k8s.example.org",
     talos: { version: "v1.14.1" },
     kubernetes: { version: "v1.37.3" },
-    network: { cidr: "10.20.0.0/16" }, // of the subnet, so that pods and services keep off it
+    network: { cidr: "10.20.0.0/16" }, // the subnet's range, which pods and services must not overlap
     loadBalancer: { flavor: "m1.small", image: "debian-12", keyPair: "ops", floatingIpPool: "public" },
     dns: { kind: "external" },
     access: { kubernetesApi: ["192.0.2.0/24"], talosApi: ["192.0.2.0/24"] },

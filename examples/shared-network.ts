@@ -1,7 +1,7 @@
 /**
- * Two clusters in one network that the stack makes: `node --import tsx examples/shared-network.ts`.
+ * Two clusters in one network that the stack creates: `node --import tsx examples/shared-network.ts`.
  *
- * Their address ranges for pods and services may be the same; they meet nowhere.
+ * They may use the same address ranges for pods and services, since these stay inside each cluster.
  */
 import { App, LocalBackend, TerraformStack } from "cdktf";
 import {
@@ -13,7 +13,7 @@ import {
   TalosCluster,
 } from "../constructs";
 
-/** What both clusters have in common; the same keys as in cluster.yaml. */
+/** Settings shared by both clusters, with the keys of cluster.yaml. */
 const common = {
   domain: "k8s.example.org",
   talos: { version: "v1.14.1" },

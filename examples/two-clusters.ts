@@ -1,12 +1,12 @@
 /**
- * Two clusters in a stack of your own: `node --import tsx examples/two-clusters.ts`.
+ * Two clusters in your own stack: `node --import tsx examples/two-clusters.ts`.
  *
- * `TalosCluster` makes no provider, backend, variable or output; those are yours.
+ * `TalosCluster` creates no provider, backend, variable or output; add them yourself.
  */
 import { App, LocalBackend, TerraformOutput, TerraformStack } from "cdktf";
 import { type ClusterConfig, NullProvider, OpenstackProvider, parseConfig, TalosCluster } from "../constructs";
 
-/** What both clusters have in common; the same keys as in cluster.yaml. */
+/** Settings shared by both clusters, with the keys of cluster.yaml. */
 const common = {
   domain: "k8s.example.org",
   talos: { version: "v1.14.1" },

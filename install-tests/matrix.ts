@@ -12,7 +12,7 @@ export interface Kind {
   readonly compilerOptions: Readonly<Record<string, unknown>>;
 }
 
-/** The three that Node programs are written in. `esModuleInterop` is what the declarations of zod need; NodeNext implies it. */
+/** The three module systems of Node programs. The declarations of zod need `esModuleInterop`; NodeNext implies it. */
 export const KINDS: readonly Kind[] = [
   {
     name: "CommonJS",

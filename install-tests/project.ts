@@ -12,7 +12,7 @@ export const PROGRAMS = readdirSync(EXAMPLES)
   .filter((file) => file.endsWith(".ts"))
   .map((file) => file.replace(/\.ts$/, ""));
 
-/** Runs a command; an error says what it printed. */
+/** Runs a command; a failure throws with its output. */
 export function run(command: readonly string[], cwd: string, env = process.env): string {
   const [program = "", ...args] = command;
   const { status, stdout, stderr, error } = spawnSync(program, args, { cwd, env, encoding: "utf8" });
@@ -41,11 +41,11 @@ export const synthHere = (directory: string): Stacks =>
     PROGRAMS.map((program) => join(EXAMPLES, `${program}.ts`)),
   );
 
-/** An empty project, as somebody else would start one, with the package and a compiler in it. */
+/** A new user project with only the package and a compiler installed. */
 export class Project {
   public readonly directory: string;
 
-  /** `source` is what the package is installed from, as package.json says it. */
+  /** `source` is the package's dependency specifier in package.json. */
   public constructor(directory: string, manager: keyof typeof PACKAGE_MANAGERS, source: string) {
     this.directory = directory;
     mkdirSync(directory);
@@ -80,12 +80,12 @@ export class Project {
     );
   }
 
-  /** What the package's command says, as npm or another package manager has put it there. */
+  /** Help output of the command that the package manager installed. */
   public help(): string {
     return run([join(this.directory, "node_modules", ".bin", PACKAGE), "--help"], this.directory);
   }
 
-  /** Makes a cluster file by the package's command, without a cloud, and synthesizes it. */
+  /** Creates a cluster file with the package's command, without a cloud, and synthesizes it. */
   public synthByCommand(node: string, name: string): void {
     const door = join(this.directory, "node_modules", packageJson.name, packageJson.bin[PACKAGE]);
     const environment = { PATH: process.env["PATH"], HOME: this.directory, CLUSTER_FILE: `${name}.yaml` };
@@ -93,7 +93,7 @@ export class Project {
     run([node, door, "synth"], this.directory, environment);
   }
 
-  /** The files of the installed package, without those of the packages that it brings along. */
+  /** The files of the installed package, without its bundled dependencies. */
   public files(): readonly string[] {
     const root = join(this.directory, "node_modules", packageJson.name);
     return readdirSync(root, { recursive: true, encoding: "utf8" })
@@ -101,7 +101,7 @@ export class Project {
       .sort();
   }
 
-  /** What a program gets that loads the package. */
+  /** Names that the package exports. */
   public exported(): readonly string[] {
     const names = `console.log(JSON.stringify(Object.keys(require("${packageJson.name}")).sort()))`;
     return JSON.parse(run([process.execPath, "--eval", names], this.directory)) as string[];

@@ -8,7 +8,7 @@ import { Project, PROGRAMS, run, synthHere } from "./project";
 
 const ROOT = join(__dirname, "..");
 const REPORT = join(__dirname, "report.md");
-/** Most that the package may weigh, in bytes. */
+/** Maximum size of the package, in bytes. */
 const MAX_SIZE = 1_000_000;
 
 /** The binary of a major version of Node: the one that runs this, or one from the registry. */
@@ -63,7 +63,7 @@ function measure(directory: string): { rows: string[][]; size: number } {
   return { rows, size };
 }
 
-/** Installs the last commit of this repository, which has to give what the packed package gives. */
+/** Installs the last commit of this repository, which must match the packed package. */
 function fromGit(directory: string, tarball: string, binaries: readonly string[]): readonly string[] {
   const packed = new Project(join(directory, "packed"), "npm", `file:${tarball}`);
   const project = new Project(join(directory, "git"), "npm", `git+${pathToFileURL(ROOT).href}`);

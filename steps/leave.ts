@@ -67,7 +67,7 @@ class Leaving {
   readonly #lock: Lock;
   /** The nodes of the cluster file that Kubernetes knows, and this one. */
   #seen: ReadonlyMap<string, KubernetesNode> = new Map();
-  /** Nodes that were missing or not Ready at the last look. */
+  /** Nodes that were missing or not Ready at the last check. */
   #awaited: readonly string[] = [];
 
   public constructor(input: LeaveInput, cluster: Cluster) {
@@ -163,7 +163,7 @@ class Leaving {
         `${name} keeps its server, the Kubernetes API does not answer: ${found.reason}. Repair the cluster, then apply again.${lost} To remove the node without draining: ${this.#forced}`,
       );
     }
-    // The operator's word covers the pods of a node, not the majority of etcd.
+    // FORCE_NODES skips the drain, but not the check of etcd's majority.
     if (isControlPlane(node) && !isRestored && !(await this.#isOnlyControlPlane())) await this.#leaveEtcd(true);
     const object = returns ? "" : `. Its Node object stays; later: kubectl delete node ${name}`;
     say(`${name} is removed without draining; the Kubernetes API does not answer: ${found.reason}${object}`);
@@ -226,7 +226,7 @@ class Leaving {
     );
   }
 
-  /** True if the node is down and may be removed without draining. Silence alone proves nothing: Kubernetes must miss it too. */
+  /** True if the node is down and may be removed without draining. Being unreachable is not enough: it must also be not Ready. */
   async #isDown(): Promise<boolean> {
     const { node: name, address, returns, seconds } = this.#input;
     const { talos } = this.#cluster;

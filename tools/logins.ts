@@ -30,7 +30,7 @@ const stack = ({ choice = {} }: LoginCase) => ({
   },
 });
 
-/** Runs OpenTofu with these variables and none of this terminal; returns what it says. */
+/** Runs OpenTofu with these variables instead of the caller's environment; returns its output. */
 function tofu(
   directory: string,
   data: string,
@@ -53,7 +53,7 @@ const errorIn = (said: string): string | undefined => /^[│\s]*Error: ([^\n]*)/
 const withoutPlaces = (text: string, directory: string): string =>
   text.replaceAll(directory, "$DIR").replace(/127\.0\.0\.1:\d+/g, "$HOST");
 
-/** Each needs a second, most of it to start. */
+/** Each case takes a second, mostly for startup. */
 const AT_ONCE = 8;
 
 async function record(only: readonly string[]): Promise<void> {

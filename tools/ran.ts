@@ -24,17 +24,17 @@ export interface Ran {
 export const readRan = (): Readonly<Record<string, Ran>> =>
   JSON.parse(readFileSync(FILE, "utf8")) as Readonly<Record<string, Ran>>;
 
-/** Puts a cluster in the place of the last one by this name. */
+/** Replaces the recorded versions for this name. */
 export const writeRan = (name: string, ran: Ran): void => {
   writeFileSync(FILE, `${JSON.stringify({ ...readRan(), [name]: ran }, null, 2)}\n`);
 };
 
-/** A hash of what a shipped file says; its comments do not count. */
+/** Hash of a shipped file's content, without comments. */
 export const hashOf = (file: string): string =>
   createHash("sha256")
     .update(JSON.stringify(shippedDocuments(file)))
     .digest("hex")
     .slice(0, 12);
 
-/** An image without its digest: a registry of one's own has builds of its own. */
+/** An image without its digest: a private registry has its own builds. */
 export const withoutDigest = (image: string): string => image.replace(/(:[^:@/]+)@.*$/, "$1");

@@ -17,7 +17,7 @@ function write(target = PARSED_AHEAD): void {
   writeFileSync(target, `${JSON.stringify(documents, null, 1)}\n`);
 }
 
-/** Writes the versions that the options name, and those that somebody has written into one place, into all others. */
+/** Writes the versions that the options name, and those that were edited in one place, into all others. */
 function setPins(option: (name: string) => readonly string[]): void {
   const wanted = Object.keys(PINS).flatMap((name) => option(name).map((version) => [name, version] as const));
   for (const [name, version] of wanted) repin(name, version);

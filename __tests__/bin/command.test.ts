@@ -36,7 +36,7 @@ function run(args: readonly string[], option: string) {
 }
 
 describe.each(COMMANDS)("npm run %s", (name, args) => {
-  test("--help says how it is called, what it does and gives an example; it does nothing else", async () => {
+  test("a script's --help prints its usage, a description and an example, and writes no files", async () => {
     const [runner, program = ""] = args;
     // talos-openstack.test.ts starts each of these.
     const isBundled = runner === "bin/run.mjs";
@@ -51,9 +51,9 @@ describe.each(COMMANDS)("npm run %s", (name, args) => {
   });
 });
 
-// All of them have it from `command`; one is started as operators' commands are, one as developers'.
+// All commands share this through `command`, so one operator command and one developer command are enough.
 test.each(COMMANDS.filter(([name]) => ["status", "schema"].includes(name)))(
-  "npm run %s fails on an option that it does not have: exit status 2, and how it is called",
+  "npm run %s exits with 2 and prints its usage on an unknown option",
   (name, args) => {
     const { status, stdout, stderr } = run(args, "--no-such-option");
     expect([status, stdout]).toEqual([2, ""]);

@@ -43,11 +43,11 @@ function run(...args: readonly string[]) {
   return { status, stdout, stderr };
 }
 
-test("runs a program of several files, with its arguments", () => {
+test("run.mjs runs a program of several files, and passes its arguments", () => {
   expect(run("a", "-b")).toEqual({ status: 0, stdout: "first a,-b\n", stderr: "" });
 });
 
-test("compiles nothing when nothing has changed, and everything when a file has", () => {
+test("run.mjs reuses its bundle until a source file changes", () => {
   run();
   const word = join(directory, "constructs", "word.ts");
   const { atime, mtime } = statSync(word);
@@ -61,7 +61,7 @@ test("compiles nothing when nothing has changed, and everything when a file has"
   expect(run().stdout).toBe("2nd \n");
 });
 
-test("fails on a mistake in a source: where it is, and nothing of what was built before runs", () => {
+test("run.mjs reports the position of a syntax error, and does not run the previous bundle", () => {
   run();
   writeFileSync(join(directory, "main.ts"), "const = 1;");
   const { status, stdout, stderr } = run();

@@ -17,20 +17,20 @@ afterEach(() => {
 
 const door = (...args: readonly string[]) => runProgram(shell, "bin/talos-openstack.ts", args);
 
-test("--help says what each command does, and what its exit status means", async () => {
+test("talos-openstack --help describes each command and the exit statuses", async () => {
   const { status, stdout, stderr } = await door("--help");
   expect([status, stderr]).toEqual([0, ""]);
   for (const [name, does] of Object.entries(COMMANDS)) expect(stdout).toMatch(new RegExp(`^  ${name} +${does}$`, "m"));
   expect(stdout).toContain("Exit status:\n  0  success");
 });
 
-test.each(["talos-openstack.ts", "status.ts"])("%s ends silently when its output is closed", (program) => {
+test.each(["talos-openstack.ts", "status.ts"])("%s exits with 0 and prints no error if its stdout is closed", (program) => {
   const run = `{ sleep 0.2; ${process.execPath} ${join(ROOT, "bin", "run.mjs")} bin/${program} --help; echo "$?" >&2; } | true`;
   expect(spawnSync("bash", ["-c", run], { encoding: "utf8" }).stderr).toBe("0\n");
 });
 
 // Loading what a synth needs takes longer than a third of a second.
-test("--help loads nothing but files of its own", () => {
+test("the talos-openstack entry point imports no third-party package at startup", () => {
   const packages = new Set<string>();
   const seen = new Set<string>();
   const visit = (file: string) => {
@@ -48,7 +48,7 @@ test("--help loads nothing but files of its own", () => {
   expect([...packages]).toEqual([]);
 });
 
-test("an unknown command: what was meant, and exit status 2", async () => {
+test("an unknown command exits with 2, and suggests the closest match", async () => {
   expect(await door("acess")).toEqual({
     status: 2,
     stdout: "",
@@ -58,24 +58,24 @@ test("an unknown command: what was meant, and exit status 2", async () => {
   expect((await door()).status).toBe(2);
 });
 
-test("help COMMAND is its --help", async () => {
+test("help COMMAND prints the same as COMMAND --help", async () => {
   expect(await door("help", "review")).toEqual(await door("review", "--help"));
 });
 
-test("it has every program that npm scripts run", () => {
+test("talos-openstack has a command for every npm script that uses run.mjs", () => {
   const scripts = Object.entries(packageJson.scripts).filter(([, line]) => line.startsWith("node bin/run.mjs "));
   const others = ["init", "completion"];
   expect(Object.keys(COMMANDS).sort()).toEqual([...scripts.map(([name]) => name), ...others].sort());
 });
 
-test.each(Object.keys(COMMANDS))("%s --help calls it as it was called", async (name) => {
+test.each(Object.keys(COMMANDS))("talos-openstack %s --help shows its usage as talos-openstack, not npm run", async (name) => {
   const { status, stdout } = await door(name, "--help");
   expect(status).toBe(0);
   expect(stdout).toMatch(new RegExp(`^usage: (npx )?talos-openstack ${name}\\b`));
   expect(stdout).not.toContain("npm run");
 });
 
-test("bash completes commands, and the options of their help", async () => {
+test("bash completion offers commands and their options", async () => {
   const { stdout } = await door("completion", "bash");
   const run = `exec ${process.execPath} ${join(ROOT, "bin", "run.mjs")} bin/talos-openstack.ts "$@"`;
   shell.stub("talos-openstack", run);

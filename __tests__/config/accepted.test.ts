@@ -6,7 +6,7 @@ import { loadConfig } from "../../constructs/load";
 const ACCEPTED = join(__dirname, "..", "fixtures", "accepted");
 
 /** Each fixture is valid since release 60e8eaa, and comes close to the rule in its name. Lines with "warns:" quote its warnings. */
-test.each(readdirSync(ACCEPTED))("%s stays valid, with its warnings and no others", (file) => {
+test.each(readdirSync(ACCEPTED))("the cluster file %s stays valid, and has exactly its expected warnings", (file) => {
   const path = join(ACCEPTED, file);
   const expected = [...readFileSync(path, "utf8").matchAll(/^# warns: (.+)$/gm)].map(([, text = ""]) => text);
   expect(configWarnings(loadConfig(path).config)).toEqual(

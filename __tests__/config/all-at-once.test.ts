@@ -15,7 +15,7 @@ const CLUSTER: ClusterFile = {
   openstack: { tags: ["team-a"] },
 };
 
-/** Mistakes of all kinds: the place, what is written there, and the beginning of what is said. */
+/** Errors of all kinds: the path, the invalid value, and the start of the message. */
 const MISTAKES: readonly (readonly [place: string, value: unknown, said: string])[] = [
   ["name", "Demo", "name: must be a DNS label"],
   ["domain", "${domain}", "domain: must be a lower-case domain name"],
@@ -79,23 +79,23 @@ const beginnings = (file: ClusterFile, mistakes: readonly (typeof MISTAKES)[numb
   return mistakes.map(([, , begin]) => begin).filter((begin) => !problems.some((text) => text.startsWith(begin)));
 };
 
-test("the cluster without mistakes is valid", () => {
+test("the base cluster file of the error tests is valid", () => {
   expect(said(CLUSTER)).toEqual([]);
 });
 
-test.each(MISTAKES)("a mistake at %s is said, and nothing that follows from it", (...mistake) => {
+test.each(MISTAKES)("an invalid %s is reported once, without follow-up errors", (...mistake) => {
   expect(said(withMistakes([mistake]))).toEqual([expect.stringContaining(mistake[2])]);
 });
 
 const PAIRS = MISTAKES.flatMap((a, i) => MISTAKES.slice(i + 1).map((b) => [a, b] as const));
 
-test(`each of ${MISTAKES.length} mistakes is said beside each of the others`, () => {
+test(`none of ${MISTAKES.length} errors in the cluster file hides another in any pair`, () => {
   const hidden = PAIRS.flatMap((pair) =>
     beginnings(withMistakes(pair), pair).map((begin) => `${pair.map(([place]) => place).join(" and ")} hide: ${begin}`),
   );
   expect(hidden).toEqual([]);
 });
 
-test("all of them at once are said at once", () => {
+test("a cluster file with errors in every section gets them all reported in one run", () => {
   expect(beginnings(withMistakes(MISTAKES), MISTAKES)).toEqual([]);
 });

@@ -20,7 +20,7 @@ const inputTakesType = (file: ClusterFile): Input => file;
 const everyKeyOfInput = (input: Deep<Input>): Deep<ClusterFile> => input;
 const everyKeyOfType = (file: Deep<ClusterFile>): Deep<Input> => file;
 
-test("what the schema takes is what the types say", () => {
+test("the ClusterFile type matches the input type of the schema", () => {
   const checks = [typeTakesInput, inputTakesType, everyKeyOfInput, everyKeyOfType];
   expect(checks.map((check) => check.length)).toEqual([1, 1, 1, 1]);
 });

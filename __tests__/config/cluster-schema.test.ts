@@ -21,14 +21,14 @@ test.each([
   expect(read(ROOT, file)).toBe(content);
 });
 
-test("an editor says in words what a pattern wants", () => {
+test("the JSON schema gives editors a readable error message for a pattern", () => {
   const { access } = clusterJsonSchema().properties ?? {};
   expect(access?.properties?.["talosApi"]?.items).toMatchObject({
     patternErrorMessage: "must be an IPv4 network in CIDR notation, for example 192.0.2.0/24",
   });
 });
 
-test("references are inlined, so that descriptions and defaults beside them count", () => {
+test("the JSON schema has no $ref, so editors see every description and default", () => {
   expect(JSON.stringify(clusterJsonSchema())).not.toContain("$ref");
 });
 
@@ -36,13 +36,13 @@ test.each([
   [ROOT, "cluster.yaml"],
   [FIXTURES, "minimal.yaml"],
   [FIXTURES, "full.yaml"],
-])("%s/%s fulfils the schema", (directory, file) => {
+])("%s/%s is valid against the JSON schema", (directory, file) => {
   expect(problemsOf(read(directory, file))).toEqual([]);
 });
 
 // URLs are a format, which editors check and this test does not.
 const schemaFixtures = readdirSync(join(FIXTURES, "invalid")).filter((file) => /^schema-(?!url)/.test(file));
 
-test.each(schemaFixtures)("fails on %s as the program does", (file) => {
+test.each(schemaFixtures)("the JSON schema refuses the invalid fixture %s", (file) => {
   expect(problemsOf(read(FIXTURES, "invalid", file))).not.toEqual([]);
 });

@@ -14,7 +14,7 @@ const designate: ClusterFile = {
   access: { kubernetesApi: ["10.0.0.0/8"], talosApi: ["192.0.2.0/24"] },
 };
 
-test("defaults follow from other values", () => {
+test("defaults such as the FQDN, DNS zone and state path are derived from other keys", () => {
   const config = configOf(designate);
   expect(config.fqdn).toBe("demo.k8s.example.org");
   expect(config.talos.contract).toBe("v1.13");
@@ -25,19 +25,19 @@ test("defaults follow from other values", () => {
   expect(settingsOf(designate).state).toMatchObject({ kind: "local", path: "terraform.demo.tfstate" });
 });
 
-test("a path from home is one of whoever synthesizes", () => {
+test("~ in a path expands to the home directory of the user who runs synth", () => {
   const loadBalancer = { ...designate.loadBalancer, sshPrivateKeyFile: "~/.ssh/id_ed25519" };
   const config = configOf({ ...designate, loadBalancer });
   expect(config.loadBalancer).toMatchObject({ sshPrivateKeyFile: join(homedir(), ".ssh", "id_ed25519") });
 });
 
-test("versions get their v", () => {
+test("Talos and Kubernetes versions get a leading v if it is missing", () => {
   const config = configOf({ ...designate, talos: { version: "1.12.3" }, kubernetes: { version: "1.33.0" } });
   expect(config.talos).toMatchObject({ version: "v1.12.3", contract: "v1.12" });
   expect(config.kubernetes.version).toBe("v1.33.0");
 });
 
-test("an S3 endpoint means paths instead of host names", () => {
+test("a custom S3 endpoint turns on path-style addressing", () => {
   const state = { kind: "s3", bucket: "states" } as const;
   expect(settingsOf({ ...designate, state }).state).toMatchObject({ pathStyle: false, key: "demo/terraform.tfstate" });
   expect(settingsOf({ ...designate, state: { ...state, endpoint: "https://s3.example.org" } }).state).toMatchObject({
@@ -45,7 +45,7 @@ test("an S3 endpoint means paths instead of host names", () => {
   });
 });
 
-test("a load balancer in another network gets no floating IP unless it is said", () => {
+test("a load balancer in another network gets a floating IP only if floatingIpPool is set", () => {
   const other = { ...designate.loadBalancer, network: "front" };
   const file = { ...designate, network: { create: { externalNetwork: "public", router: "main" } } };
   expect(configOf({ ...file, loadBalancer: other }).loadBalancer).toMatchObject({ floatingIpPool: undefined });
@@ -53,7 +53,7 @@ test("a load balancer in another network gets no floating IP unless it is said",
   expect(configOf({ ...file, loadBalancer: both }).loadBalancer).toMatchObject({ floatingIpPool: "public" });
 });
 
-test("nodes take zones in turn and fill server groups one after the other", () => {
+test("nodes are spread over zones round-robin, and fill server groups in order", () => {
   const { controlPlane, workers } = loadConfig(join(__dirname, "..", "fixtures", "full.yaml")).config;
   expect(controlPlane.nodes.map(({ name, zone, group }) => [name, zone, group])).toEqual([
     ["full-control-plane-0", "az1", 0],
@@ -66,7 +66,7 @@ test("nodes take zones in turn and fill server groups one after the other", () =
   expect(workers[0]?.nodes[0]?.zone).toBeUndefined();
 });
 
-test("pools are in the order of their names, whatever their order in the file", () => {
+test("the order of pools does not depend on their order in the file", () => {
   const pool = { count: 1, flavor: "m1.large" };
   const names = (workers: ClusterFile["workers"]) =>
     configOf({ ...designate, workers }).workers.map(({ name }) => name);
@@ -80,12 +80,12 @@ test.each([
   ["10%", 7, 1],
   ["100%", 7, 7],
   ["50%", 0, 1],
-])("with maxUnavailable %s, of %i workers %i may be changed at once", (maxUnavailable, count, atOnce) => {
+])("maxUnavailable %s in a pool of %i workers lets %i change at once", (maxUnavailable, count, atOnce) => {
   const workers = { general: { count, flavor: "m1.large", maxUnavailable } };
   expect(configOf({ ...designate, workers }).workers.map((pool) => pool.maxUnavailable)).toEqual([atOnce]);
 });
 
-test("what only the stack needs stands apart from the cluster", () => {
+test("keys that only the stack needs are parsed into settings, separate from the cluster's config", () => {
   const { config, settings } = parseFile({ ...designate, openstack: { cloud: "example", region: "a", tags: ["t"] } });
   expect(settings).toMatchObject({ cloud: "example", region: "a", providers: { openstack: "~> 3.4" } });
   expect(config).not.toHaveProperty("state");

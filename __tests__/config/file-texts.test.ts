@@ -11,10 +11,10 @@ test.each<[string, object, string]>([
   ["a key of a mapping", { image: { properties: { 'x${file("/etc/hostname")}': "y" } } }, "image.properties.x${file"],
   ["a value of a mapping", { image: { properties: { a: "${a}" } } }, "image.properties.a"],
   ["the name of a pool", { workers: { "${a}": pool() } }, "workers.${a}"],
-  ["one kind of a section", { dns: { kind: "rfc2136", server: "${a}" } }, "dns.server"],
-  ["the kind that needs no name", { loadBalancer: { flavor: "${a}" } }, "loadBalancer.flavor"],
-  ["what no schema knows", { unknown: { deep: ["${a}"] } }, "unknown.deep.0"],
-])("is found in %s", (_name, file, path) => {
+  ["a section with an explicit kind", { dns: { kind: "rfc2136", server: "${a}" } }, "dns.server"],
+  ["a section of the default kind", { loadBalancer: { flavor: "${a}" } }, "loadBalancer.flavor"],
+  ["an unknown key", { unknown: { deep: ["${a}"] } }, "unknown.deep.0"],
+])("OpenTofu template syntax is detected in %s", (_name, file, path) => {
   expect(paths({ ...good, ...file })).toEqual([expect.stringContaining(path)]);
 });
 
@@ -35,11 +35,11 @@ test.each<[string, object]>([
     },
   ],
   ["kernel arguments", { image: { schematic: { kernelArgs: ["a=${b}"] } } }],
-])("may stand in %s, which are escaped", (_name, file) => {
+])("OpenTofu template syntax is allowed in %s, which are escaped", (_name, file) => {
   expect(paths({ ...good, ...file })).toEqual([]);
 });
 
-test("is found in a section that the schema refuses for another reason", () => {
+test("OpenTofu template syntax is reported even in a section that has a schema error", () => {
   const parse = () => parseFile({ ...good, controlPlane: { flavor: "${a}", cuont: 3 } as typeof good.controlPlane });
   expect(parse).toThrow(/controlPlane\.flavor: must not contain/);
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 const CONFIG = join(__dirname, "..", "..", "constructs", "config");
 const PACKAGES = ["zod", "node:path", "node:crypto"];
-/** What one file alone may use, since it is the only one that knows the matter. */
+/** Imports that are allowed in one file only, which wraps them. */
 const DOORS: Readonly<Record<string, readonly string[]>> = {
   "ip.ts": ["{ Address4, Address6 } from ip-address"],
   "releases.ts": ["{ compare, parse } from semver"],
@@ -16,7 +16,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
 
 const files = readdirSync(CONFIG, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
 
-test.each(files)("%s imports only what the config layer may", (file) => {
+test.each(files)("%s imports only what the config layer allows", (file) => {
   const imports = [
     ...readFileSync(join(CONFIG, file), "utf8").matchAll(/^(?:import|export) ([^"]*?) from "([^"]+)";$/gm),
   ];

@@ -30,22 +30,22 @@ function report(file: string): readonly string[] {
 }
 
 /** Each fixture violates one rule; its first line says what must be reported, word for word. */
-test.each(files)("fails on %s", (file) => {
+test.each(files)("the invalid cluster file %s is refused with its expected message", (file) => {
   const expected = /^# expect: (.+)\n/.exec(readFileSync(join(INVALID, file), "utf8"))?.[1];
   expect(report(file)).toEqual([expected]);
 });
 
-test.each(ids)("rule %s has a fixture", (id) => {
+test.each(ids)("rule %s has an invalid fixture", (id) => {
   expect(files.map((file) => file.split(".")[0])).toContain(id);
 });
 
-test("each fixture is of a rule, the reader or the schema", () => {
+test("every invalid fixture is named after a rule, the reader or the schema", () => {
   const unknown = files
     .map((file) => file.split(".")[0] ?? "")
     .filter((id) => !/^(reader|schema)-/.test(id) && !ids.includes(id));
   expect(unknown).toEqual([]);
 });
 
-test("ids of rules are unique", () => {
+test("the IDs of validation rules are unique", () => {
   expect(new Set(ids).size).toBe(ids.length);
 });

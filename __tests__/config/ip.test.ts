@@ -17,7 +17,7 @@ test.each([
   ["192.0.2.0/24", 4],
   ["2001:db8::7", 6],
   ["::/0", 6],
-])("%s is of family %i", (address, family) => {
+])("%s is recognized as IPv%i", (address, family) => {
   expect(familyOf(address)).toBe(family);
 });
 
@@ -26,7 +26,7 @@ test.each([
   ["10.0.0.0/9", "10.0.0.0/9", 9, 2 ** 23],
   ["192.0.2.1/32", "192.0.2.1/32", 32, 1],
   ["2001:db8::7/64", "2001:db8::/64", 64, 2 ** 64],
-])("%s belongs to %s", (cidr, network, prefix, size) => {
+])("the network of %s is %s", (cidr, network, prefix, size) => {
   expect([networkOf(cidr), prefixOf(cidr), sizeOf(cidr)]).toEqual([network, prefix, size]);
 });
 
@@ -36,26 +36,26 @@ test.each([
   ["10.0.0.0/24", "10.0.1.0/24", false],
   ["0.0.0.0/0", "::/0", false],
   ["2001:db8::/48", "2001:db8::/32", true],
-])("whether %s and %s overlap: %s", (a, b, expected) => {
+])("the overlap test for %s and %s returns %s", (a, b, expected) => {
   expect(overlap(a, b)).toBe(expected);
 });
 
-test("a network is within one that holds it, not the other way round", () => {
+test("a subnet is within its supernet, but not the reverse", () => {
   expect(isWithin("10.0.0.0/24", "10.0.0.0/8")).toBe(true);
   expect(isWithin("10.0.0.0/8", "10.0.0.0/24")).toBe(false);
 });
 
-test("networks of documents are known, whatever part of them is named", () => {
+test("documentation networks and their subnets are recognized", () => {
   expect(["192.0.2.0/24", "203.0.113.128/25", "2001:db8:1::/48"].map(isDocumentation)).toEqual([true, true, true]);
   expect(["192.0.0.0/16", "10.0.0.0/8"].map(isDocumentation)).toEqual([false, false]);
 });
 
-test("a network that holds a reserved one is told which", () => {
+test("a reserved range inside a network is found, with its purpose", () => {
   expect(reservedIn("169.0.0.0/8")).toEqual([{ network: "169.254.0.0/16", purpose: "link-local, metadata service" }]);
   expect(reservedIn("10.0.0.0/8")).toEqual([]);
 });
 
-test("a machine may have neither the first nor the last address of a network, and Neutron's router has the second", () => {
+test("host addresses exclude a network's first and last, and the router gets the second", () => {
   const addresses = ["10.0.0.0", "10.0.0.1", "10.0.0.254", "10.0.0.255", "10.0.1.1"];
   expect(addresses.filter((address) => isHostIn(address, "10.0.0.0/24"))).toEqual(["10.0.0.1", "10.0.0.254"]);
   expect(routerIn("10.0.0.0/24")).toBe("10.0.0.1");
@@ -68,6 +68,6 @@ test.each([
     ["10.0.0.2-10.0.0.2", "10.0.0.4-10.0.0.8", "10.0.0.11-10.0.0.254"],
   ],
   [["10.0.0.254", "10.0.0.2"], ["10.0.0.3-10.0.0.253"]],
-])("without %j, these ranges of a subnet are left", (addresses, ranges) => {
+])("excluding %j from a subnet leaves the ranges around those addresses", (addresses, ranges) => {
   expect(rangesWithout("10.0.0.0/24", addresses).map(({ start, end }) => `${start}-${end}`)).toEqual(ranges);
 });

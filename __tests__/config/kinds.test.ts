@@ -26,28 +26,28 @@ const problems = (raw: unknown): readonly string[] =>
     .error?.issues.flatMap((issue) => explain(issue, raw))
     .map(({ path, message }) => `${path.join(".")}: ${message}`) ?? [];
 
-test("a file that names no kind is of the default one", () => {
+test("a section without a kind gets the default kind", () => {
   expect(resolve(schema.parse({ flavor: "small" }), context)).toEqual({ kind: "server", server: "demo on small" });
 });
 
-test("each kind has keys of its own, and is resolved by itself", () => {
+test("each kind of a section has its own keys and its own resolver", () => {
   const written = schema.parse({ kind: "elsewhere", addresses: ["192.0.2.10"] });
   expect(resolve(written, context)).toEqual({ kind: "elsewhere", addresses: ["192.0.2.10"] });
 });
 
-test("fails on another kind: what is allowed, what was meant", () => {
+test("an unknown kind is refused, with the allowed kinds and a suggestion", () => {
   expect(problems({ kind: "elsewere" })).toEqual([
     'kind: must be one of server, elsewhere; got "elsewere"; did you mean "elsewhere"?',
   ]);
 });
 
-test("fails on a key of another kind: what this one allows", () => {
+test("a key of another kind is refused, with the keys that this kind allows", () => {
   expect(problems({ flavor: "small", addresses: [] })).toEqual([
     'addresses: unknown key "addresses"; allowed: kind, flavor',
   ]);
 });
 
-test("a single kind is no union, so that its keys are documented like those of any other section", () => {
+test("a section with a single kind is a plain object in the JSON schema, not a union", () => {
   const single = kindsOf({ server }).schema;
   expect(z.toJSONSchema(single, { io: "input" })).toMatchObject({ type: "object", required: ["flavor"] });
 });

@@ -9,7 +9,7 @@ test.each([
   "topology.kubernetes.io/zone",
   "kubernetes.io/os",
   "notkubernetes.io/pool",
-])("a kubelet may set %s on its node", (key) => {
+])("a kubelet may set the label %s on its node", (key) => {
   expect(nodeRestriction(key)).toBeUndefined();
 });
 
@@ -19,7 +19,7 @@ test.each([
   ["node-restriction.kubernetes.io/pool", /NodeRestriction/],
   ["kubernetes.io/role", /NodeRestriction/],
   ["example.k8s.io/pool", /NodeRestriction/],
-])("a kubelet may not set %s", (key, message) => {
+])("a kubelet may not set the label %s", (key, message) => {
   expect(nodeRestriction(key)).toMatch(message);
 });
 
@@ -29,7 +29,7 @@ test.each([
   ["example.org/a/b", false],
   ["Example.org/disk", false],
   [`example.org/${"a".repeat(64)}`, false],
-])("whether %s is a key of a label: %s", (key, expected) => {
+])("validating the label key %s returns %s", (key, expected) => {
   expect(isQualifiedName(key)).toBe(expected);
 });
 
@@ -38,6 +38,6 @@ test.each([
   ["fast_1.2", true],
   ["-fast", false],
   ["two words", false],
-])("whether %j is a value of a label: %s", (value, expected) => {
+])("validating the label value %j returns %s", (value, expected) => {
   expect(isLabelValue(value)).toBe(expected);
 });

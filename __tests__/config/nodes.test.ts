@@ -5,7 +5,7 @@ import { good } from "./good";
 const pool = { count: 2, flavor: "m1.large" };
 const config = parseConfig({ ...good, workers: { storage: pool, general: pool } });
 
-test("nodes are in the order control planes, pools by name", () => {
+test("nodes are ordered with control planes first, then pools by name", () => {
   expect(nodeNames(config)).toEqual([
     "demo-control-plane-0",
     "demo-control-plane-1",
@@ -18,7 +18,7 @@ test("nodes are in the order control planes, pools by name", () => {
   expect(nodeCount(config)).toBe(7);
 });
 
-test("a node knows its pool and what it is for", () => {
+test("each node has its pool, machine type and index", () => {
   const found = allNodes(config).map(({ pool: name, machineType, index }) => [name, machineType, index]);
   expect([found[2], found[6]]).toEqual([
     ["control-plane", "controlplane", 2],
@@ -26,7 +26,7 @@ test("a node knows its pool and what it is for", () => {
   ]);
 });
 
-test("a pool of workers is found by its key, the control plane by its own", () => {
+test("a pool's path in the cluster file is controlPlane or workers.NAME", () => {
   expect([config.controlPlane, ...config.workers].map(poolPath)).toEqual([
     ["controlPlane"],
     ["workers", "general"],
@@ -34,7 +34,7 @@ test("a pool of workers is found by its key, the control plane by its own", () =
   ]);
 });
 
-test("a node that leaves takes its name with it, and the others keep theirs", () => {
+test("node names listed in without are skipped, and the other nodes keep theirs", () => {
   const workers = { general: { ...pool, count: 3, without: ["demo-general-0", "demo-general-2"] } };
   const { workers: found } = parseConfig({ ...good, workers });
   expect(found[0]?.nodes.map(({ name, index }) => [name, index])).toEqual([
@@ -44,7 +44,7 @@ test("a node that leaves takes its name with it, and the others keep theirs", ()
   ]);
 });
 
-test("a node has the numbers of replace that are about it", () => {
+test("a node's generation combines replace.all with its own replace entry", () => {
   const workers = { general: { ...pool, replace: { all: 2, "demo-general-1": 1 } } };
   const { workers: found } = parseConfig({ ...good, workers });
   expect(found[0]?.nodes.map(({ generation }) => generation)).toEqual([{ pool: 2 }, { pool: 2, node: 1 }]);

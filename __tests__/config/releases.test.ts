@@ -9,7 +9,7 @@ import {
 } from "../../constructs/config/releases";
 
 test.each([DEFAULT_VERSIONS, NEW_CLUSTERS])(
-  "the shipped versions are known and go together",
+  "the shipped Talos and Kubernetes versions are supported and compatible",
   ({ talos, kubernetes }) => {
     expect([isTooOldTalos(talos), isUnknownTalos(talos), unfitKubernetes(talos, kubernetes)]).toEqual([
       false,
@@ -20,7 +20,7 @@ test.each([DEFAULT_VERSIONS, NEW_CLUSTERS])(
 );
 
 // New nodes of a running cluster would get another minor than the others.
-test("the defaults of a file without versions are those of the first release", () => {
+test("a cluster file without versions defaults to those of the first release", () => {
   expect(DEFAULT_VERSIONS).toMatchObject({ talos: "v1.13.9", kubernetes: "v1.36.3" });
 });
 
@@ -29,7 +29,7 @@ test.each([
   ["v1.13.9", "v1.13"],
   ["v1.14.0-beta.1", "v1.13"],
   ["v1.20.0", "v1.13"],
-])("machine configs of Talos %s are written by the contract %s", (talos, contract) => {
+])("machine configs for Talos %s use the version contract %s", (talos, contract) => {
   expect(contractOf(talos)).toBe(contract);
 });
 

@@ -19,14 +19,14 @@ test("an ordinary cluster has no warnings", () => {
   expect(warnings(pools)).toEqual([]);
 });
 
-test("warns that the provider ovn ignores the source ranges of Services", () => {
+test("synth warns that the ovn provider ignores the source ranges of Services", () => {
   const access = { ...good.access, nodePorts: ["10.9.0.0/16"] };
   expect(warnings({ ...pools, access, cloudProvider: { loadBalancers: { provider: "ovn" } } })).toContainEqual(
     expect.stringMatching(/^cloudProvider\.loadBalancers: the provider ovn ignores loadBalancerSourceRanges/),
   );
 });
 
-test("warns of nodes that wait for a cloud controller, if that of the cluster does not initialize them", () => {
+test("synth warns about externalCloudProvider if the shipped cloud controller does not initialize nodes", () => {
   const patches = { global: [{ cluster: { externalCloudProvider: { enabled: true } } }] };
   const network = { name: "nodes", cidr: "10.0.0.0/24" };
   expect(warnings({ ...pools, network, patches })).toEqual([]);
@@ -35,7 +35,7 @@ test("warns of nodes that wait for a cloud controller, if that of the cluster do
   ]);
 });
 
-test("warns of name servers that only exist in the cluster itself", () => {
+test("synth warns if all name servers are inside the cluster itself", () => {
   const network = (...dnsServers: readonly string[]) => ({ create: { externalNetwork: "public", dnsServers } });
   expect(warnings({ ...pools, network: network("10.96.0.10", "192.0.2.53") })).toEqual([]);
   expect(warnings({ ...pools, network: network("10.96.0.10") })).toEqual([
@@ -43,14 +43,14 @@ test("warns of name servers that only exist in the cluster itself", () => {
   ]);
 });
 
-test("warns of values for Cilium that are written as for helm --set", () => {
+test("synth warns about Cilium values with dotted keys, as written for helm --set", () => {
   const cilium = { values: { "hubble.relay.enabled": true, podAnnotations: { "example.org/a": "b" } } };
   expect(warnings({ ...pools, cni: { cilium } })).toEqual([
     'cni.cilium.values["hubble.relay.enabled"]: has no effect, since dots separate keys only in helm --set; write hubble: { relay: { enabled: … } }',
   ]);
 });
 
-test("warns of a Cilium that leaves Services to a kube-proxy that nobody installs", () => {
+test("synth warns if Cilium leaves Services to a kube-proxy that is not installed", () => {
   const cni = { cilium: { values: { kubeProxyReplacement: false } } };
   const patches = { controlPlane: [{ cluster: { proxy: { disabled: false } } }] };
   const hybrid = { cilium: { values: { kubeProxyReplacement: false, nodePort: { enabled: true } } } };
@@ -67,20 +67,20 @@ test.each([
     "a passphrase of a volume",
     { ...talos, kind: "VolumeConfig", encryption: { keys: [{ static: { passphrase: "p" } }] } },
   ],
-  ["a key of WireGuard", { machine: { network: { interfaces: [{ wireguard: { privateKey: "k" } }] } } }],
-  ["a password of a proxy", { machine: { env: { https_proxy: "http://user:secret@proxy.example.org:3128" } } }],
+  ["a WireGuard key", { machine: { network: { interfaces: [{ wireguard: { privateKey: "k" } }] } } }],
+  ["a proxy's password", { machine: { env: { https_proxy: "http://user:secret@proxy.example.org:3128" } } }],
   [
     "a key of an extension",
     { ...talos, kind: "ExtensionServiceConfig", name: "tailscale", environment: ["TS_AUTHKEY=tskey-1"] },
   ],
   ["a private key in a file", { machine: { files: [{ path: "/var/k", content: "-----BEGIN PRIVATE KEY-----" }] } }],
-])("warns of %s in a patch, and does not repeat it", (_name, patch) => {
+])("synth warns about %s in a patch, without printing it", (_name, patch) => {
   const [warning, ...more] = warnings({ ...pools, patches: { global: [patch] } });
   expect(warning).toMatch(/^patches\.global\[0\]: [\w[\].]+ looks like a secret, .*patches\.secret/);
   expect(more).toEqual([]);
 });
 
-test("what is public in a patch is no warning", () => {
+test("a certificate or a URL without a password in a patch gets no warning", () => {
   const patch = {
     machine: {
       files: [{ path: "/var/ca.crt", content: "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0t" }],
@@ -91,12 +91,12 @@ test("what is public in a patch is no warning", () => {
   expect(warnings({ ...pools, patches: { global: [patch] } })).toEqual([]);
 });
 
-test("access to the Talos API that was deleted before is as narrow as the patch", () => {
+test("narrowing Talos API access gets no warning if an earlier patch deletes the default", () => {
   const none = { machine: { features: { kubernetesTalosAPIAccess: { $patch: "delete" } } } };
   expect(warnings({ ...pools, patches: { controlPlane: [none, access] } })).toEqual([]);
 });
 
-test("a metadata service that is open on purpose is no warning where pods find no keys", () => {
+test("metadataService: open gets no warning if pods cannot read keys from it", () => {
   expect(warnings({ ...pools, talos: { metadataService: "open" } })).toEqual([]);
 });
 
@@ -106,19 +106,19 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
     { talos: { installer: "ghcr.io/siderolabs/installer" } },
     /^talos.installer: ghcr.io\/siderolabs\/installer is not called openstack-installer/,
   ],
-  ["a newer Talos", { talos: { version: "v1.15.0" } }, /^talos.version: v1.15.0 is newer than 1.14/],
+  ["a Talos version newer than the known ones", { talos: { version: "v1.15.0" } }, /^talos.version: v1.15.0 is newer than 1.14/],
   [
-    "a newer Kubernetes",
+    "a Kubernetes version newer than the known ones",
     { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.38.0" } },
     /^kubernetes.version: v1.38.0/,
   ],
   [
-    "a gate that is always on",
+    "a feature gate that is always on",
     { patches: { global: [gates] } },
     /^patches.global\[0\]: feature gate UserNamespacesSupport/,
   ],
   [
-    "an image that is right until the next upgrade",
+    "a kubelet image that is pinned in a patch",
     {
       kubernetes: { version: "v1.36.3" },
       patches: { global: [{ machine: { kubelet: { image: "registry.example.org/kubelet:v1.36.3@sha256:abc" } } }] },
@@ -126,7 +126,7 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
     /^patches.global\[0\]: machine.kubelet.image .*; use kubernetes.images.kubelet: registry.example.org\/kubelet instead$/,
   ],
   [
-    "a list that a patch cannot make shorter",
+    "a namespace list that a patch cannot shorten",
     { patches: { controlPlane: [access] } },
     /^patches.controlPlane\[0\]: pods of kube-system keep their access to the Talos API/,
   ],
@@ -137,20 +137,20 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
   ],
   ["a single control plane", { controlPlane: { ...controlPlane, count: 1 } }, /^controlPlane.count: one control plane/],
   [
-    "control planes on one host",
+    "control planes that may share a host",
     { controlPlane: { ...controlPlane, serverGroupPolicy: "none" } },
     /all control planes may be on one host/,
   ],
-  ["a domain that names nothing", { dns: { kind: "none" } }, /^domain: has no effect on the API/],
-  ["nowhere to run pods", { workers: {} }, /^workers: no node runs ordinary pods/],
-  ["a state without lock", { state: { kind: "s3", bucket: "states", lockFile: false } }, /^state.lockFile: /],
+  ["a domain that has no effect", { dns: { kind: "none" } }, /^domain: has no effect on the API/],
+  ["a cluster in which no node runs ordinary pods", { workers: {} }, /^workers: no node runs ordinary pods/],
+  ["a state without locking", { state: { kind: "s3", bucket: "states", lockFile: false } }, /^state.lockFile: /],
   [
     "a state over http",
     { state: { kind: "s3", bucket: "states", endpoint: "http://s3.example.org" } },
     /^state.endpoint: /,
   ],
   [
-    "a manifest of a branch",
+    "an unpinned manifest",
     { manifests: { extra: ["https://example.org/main/a.yaml"] } },
     /^manifests.extra: .* not pinned/,
   ],
@@ -163,20 +163,20 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
     ],
   ],
   [
-    "an older Talos, which cannot hinder them",
+    "an older Talos that cannot block the metadata service",
     { talos: { version: "v1.12.4" }, kubernetes: { version: "v1.35.0" } },
     /^talos.metadataService: .*; use Talos 1.13 or newer, or block/,
   ],
   [
-    "pods on control planes that nothing keeps from the keys, even if the file says so",
+    "schedulable control planes with an open metadata service",
     { talos: { metadataService: "open" }, controlPlane: { ...controlPlane, schedulable: true } },
     /^talos.metadataService: every pod can read the machine config of a control plane, which contains all keys.*; remove /,
   ],
-])("warns of %s", (_name, change, text) => {
+])("synth warns about %s", (_name, change, text) => {
   expect(warnings({ ...pools, ...change })).toEqual([text].flat().map((one) => expect.stringMatching(one) as string));
 });
 
-test("load balancers of Services without a node behind them", () => {
+test("synth warns if no node can be a member of the load balancers of Services", () => {
   const label = "node.kubernetes.io/exclude-from-external-load-balancers";
   const file: ClusterFile = {
     ...{ ...good, network: { create: { externalNetwork: "public" } }, cloudProvider: { loadBalancers: {} } },
@@ -189,7 +189,7 @@ test("load balancers of Services without a node behind them", () => {
   expect(about({ workers: { general: { count: 1, flavor: "m1.large" } } })).toEqual([]);
 });
 
-test("addresses of Services for which nobody may answer", () => {
+test("synth warns about Cilium load balancers without workers or without the shipped Cilium", () => {
   const file: ClusterFile = {
     ...pools,
     cloudProvider: { loadBalancers: { kind: "cilium" } },

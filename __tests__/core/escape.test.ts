@@ -14,34 +14,34 @@ const AWKWARD: readonly (readonly [string, string])[] = [
   ["two dollars", "$$"],
   ["a price", "$5 or 5%"],
   ["an expression in text", "a ${b} c %{d} e"],
-  ["what is escaped already", "$${a}"],
-  ["brackets without a sign", "{a} {}"],
-  ["a sign at the end", "a$"],
-  ["letters of elsewhere", "ü 漢 🙂"],
+  ["an escaped expression", "$${a}"],
+  ["braces without a prefix", "{a} {}"],
+  ["a trailing dollar sign", "a$"],
+  ["non-ASCII characters", "ü 漢 🙂"],
 ];
 
-test.each(AWKWARD)("%s arrives as it was written", (_name, text) => {
+test.each(AWKWARD)("escapeTemplate round-trips %s", (_name, text) => {
   expect(unescape(escapeTemplate(text))).toBe(text);
 });
 
-test.each(AWKWARD)("%s starts no template", (_name, text) => {
+test.each(AWKWARD)("escapeTemplate leaves no template sequence in %s", (_name, text) => {
   // What is left of the signs after the escapes are taken away must open nothing.
   expect(escapeTemplate(text).replace(/\$\$\{|%%\{/g, "")).not.toMatch(/[$%]\{/);
 });
 
-test.each(AWKWARD)("%s arrives in a patch as it was written", (_name, text) => {
+test.each(AWKWARD)("renderJson round-trips %s inside a patch", (_name, text) => {
   const patch = { machine: { env: { KEY: text }, list: [text, [text]] } };
   expect(JSON.parse(unescape(renderJson(patch)))).toEqual(patch);
 });
 
-test("a patch is one line", () => {
+test("renderJson writes a patch on one line", () => {
   expect(renderJson({ a: "one\ntwo", b: [1, true, null] })).toBe('{"a":"one\\ntwo","b":[1,true,null]}');
 });
 
-test("what looks like a token of cdktf is escaped like any other text", () => {
+test("renderJson escapes text that looks like a cdktf token", () => {
   expect(renderJson({ a: "${TfToken[TOKEN.0]}${file(x)}" })).toBe('{"a":"$${TfToken[TOKEN.0]}$${file(x)}"}');
 });
 
-test("keys start no template either", () => {
+test("renderJson escapes template sequences in keys", () => {
   expect(renderJson({ "${a}": "b" })).not.toMatch(/(^|[^$])\$\{/);
 });

@@ -16,7 +16,7 @@ test.each([
   "\u0000\u0001\b\f\n\r\t\u007f\u0085\u2028",
   "ü 漢 🙂",
   "<<EOF\nx\nEOF",
-])("the literal text %j arrives as it was written, as value and as key", (text) => {
+])("nativeValue round-trips the literal %j, as a value and as a key", (text) => {
   const escaped = escapeTemplate(text);
   const value = { [escaped]: [escaped, { a: escaped }] };
   expect(readNative(nativeValue(value))).toEqual(value);
@@ -26,16 +26,16 @@ test.each([
 test.each([
   ["by itself", "${a.b}", '"${a.b}"'],
   ["in a text that needs escapes", '"${a.b}"\n', '"\\"${a.b}\\"\\n"'],
-  ["behind a text that looks like one", "$${x}${a.b}", '"$${x}${a.b}"'],
+  ["after an escaped expression", "$${x}${a.b}", '"$${x}${a.b}"'],
   ["twice", "\\${a.b}\\${a.c}", '"\\\\${a.b}\\\\${a.c}"'],
   ["with braces", '${{a = "b"}.a}"', '"${{a = "b"}.a}\\""'],
-  ["with braces in its texts", '${join("}", ["{", "\\"}"])}"', '"${join("}", ["{", "\\"}"])}\\""'],
-  ["with an expression in its text", '${"a${"}"}b"}"', '"${"a${"}"}b"}\\""'],
-  ["with a text that looks like one", '${length("$${")}"', '"${length("$${")}\\""'],
-])("an expression stays as it is: %s", (_name, text, native) => {
+  ["with braces in its strings", '${join("}", ["{", "\\"}"])}"', '"${join("}", ["{", "\\"}"])}\\""'],
+  ["with an expression in its string", '${"a${"}"}b"}"', '"${"a${"}"}b"}\\""'],
+  ["with an escaped expression in its string", '${length("$${")}"', '"${length("$${")}\\""'],
+])("nativeValue leaves an expression unescaped: %s", (_name, text, native) => {
   expect(nativeValue(text)).toBe(native);
 });
 
-test("data is written in OpenTofu's own language, without what is undefined", () => {
+test("nativeValue writes data as HCL and omits undefined values", () => {
   expect(nativeValue({ a: [true, 1.5, null], b: undefined, "c d": {} })).toBe('{"a" = [true, 1.5, null], "c d" = {}}');
 });

@@ -6,16 +6,16 @@ import { newApp } from "../support/synth";
 
 const stack = () => new TerraformStack(newApp(), "demo");
 
-test("a relative path is seen from the stack's own directory, where OpenTofu runs", () => {
+test("fromStack makes a path relative to the stack's directory, where OpenTofu runs", () => {
   expect(fromStack(stack(), "kubeconfigs")).toBe("../../../kubeconfigs");
   expect(fromStack(stack(), join("..", "elsewhere"))).toBe("../../../../elsewhere");
 });
 
-test("a construct inside of the stack sees it the same way", () => {
+test("fromStack gives the same path for a construct inside the stack", () => {
   expect(fromStack(new Construct(stack(), "inside"), "keys/ops")).toBe("../../../keys/ops");
 });
 
-test("absolute paths and tokens stay as they are", () => {
+test("fromStack leaves absolute paths and tokens unchanged", () => {
   const token = Lazy.stringValue({ produce: () => "a" });
   expect(fromStack(stack(), "/var/lib/talos")).toBe("/var/lib/talos");
   expect(fromStack(stack(), token)).toBe(token);

@@ -17,7 +17,7 @@ const resource = (input: Partial<StepInput<"check-image">> = {}, options?: StepO
     "terraform_data",
   );
 
-test("a step is run by the program beside the stack, and OpenTofu prints its name alone", () => {
+test("a step's provisioner runs the bundled program with only the step's name as its command", () => {
   const { interpreter, command, environment } = localExecOf(resource());
   expect([interpreter, command, Object.keys(environment)]).toEqual([
     ["node", "talos-openstack.cjs"],
@@ -26,7 +26,7 @@ test("a step is run by the program beside the stack, and OpenTofu prints its nam
   ]);
 });
 
-test("it is told what the apply knows as an expression, and all else as it was written", () => {
+test("a step's input has apply-time values as expressions and literal text unchanged", () => {
   const source = 'a "page"\\ of ${HOME}, %{ if true }\n}';
   expect(inputOf(resource({ source: escapeTemplate(source) }), "check-image")).toEqual({
     ...INPUT,
@@ -35,7 +35,7 @@ test("it is told what the apply knows as an expression, and all else as it was w
   });
 });
 
-test("functions of OpenTofu may be in it, with texts of their own", () => {
+test("a step's input may contain OpenTofu function calls with string arguments", () => {
   const file = Fn.join("}", ["a", Fn.rawString('"{')]);
   expect(inputOf(resource({ file, sha256: "ab" }), "check-image")).toMatchObject({
     file: '${join("}", ["a", "\\"{"])}',
@@ -43,12 +43,12 @@ test("functions of OpenTofu may be in it, with texts of their own", () => {
   });
 });
 
-test("it runs when a resource is made, unless it says that it is for the end", () => {
+test("a step runs at creation by default, and at destroy with when: destroy", () => {
   expect(localExecOf(resource())).not.toHaveProperty("when");
   expect(localExecOf(resource({}, { when: "destroy" })).when).toBe("destroy");
 });
 
-test("a long input is a local, of which each variable has a part", () => {
+test("a long step input is stored in a local and split across several variables", () => {
   expect(localExecOf(resource({}, { isLong: true })).environment).toMatchObject({
     STEP_INPUT: "${substr(local.input, 0, 120000)}",
     STEP_INPUT_1: "${substr(local.input, 120000, 120000)}",

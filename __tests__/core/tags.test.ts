@@ -14,25 +14,25 @@ function tagged(tags: readonly string[], own?: string[]): TerraformStack {
   return stack;
 }
 
-test("resources that can have tags get them", () => {
+test("the Tags aspect tags resources that support tags", () => {
   expect(only(jsonOf(tagged(["cluster=demo", "team-a"])), "openstack_networking_network_v2")["tags"]).toEqual([
     "cluster=demo",
     "team-a",
   ]);
 });
 
-test("tags that a resource has already are kept, and none is there twice", () => {
+test("the Tags aspect keeps a resource's existing tags and adds no duplicates", () => {
   const json = jsonOf(tagged(["cluster=demo", "own"], ["own"]));
   expect(only(json, "openstack_networking_network_v2")["tags"]).toEqual(["own", "cluster=demo"]);
 });
 
-test("what is looked up is not searched by tags, and types without tags get none", () => {
+test("the Tags aspect skips data sources and resource types without tags", () => {
   const json = jsonOf(tagged(["cluster=demo"]));
   expect(only(json, "data.openstack_networking_network_v2")).toEqual({ name: "b" });
   expect(only(json, "null_resource")).toEqual({});
 });
 
-test("a second synth adds nothing", () => {
+test("the Tags aspect adds nothing on a second synth", () => {
   const stack = tagged(["cluster=demo", "team-a"]);
   expect(Testing.synth(stack)).toBe(Testing.synth(stack));
 });

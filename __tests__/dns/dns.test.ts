@@ -27,12 +27,12 @@ const gateName = (json: StackJson) =>
 const gate = (json: StackJson): Body => all(json, "null_resource")[gateName(json)] ?? {};
 
 describe.each([
-  ["Designate's", { kind: "designate", zone: "example.org", ttl: 300 }],
-  ["nsupdate's", { ...NSUPDATE, ttl: 300 }],
-  ["a program's", { ...COMMAND, ttl: 300 }],
-  ["somebody else's", { kind: "external" }],
+  ["in Designate", { kind: "designate", zone: "example.org", ttl: 300 }],
+  ["created by nsupdate", { ...NSUPDATE, ttl: 300 }],
+  ["created by a script", { ...COMMAND, ttl: 300 }],
+  ["external", { kind: "external" }],
 ] as const)("when the record is %s", (_name, dns) => {
-  test("the gate waits until the name resolves to the address, for a time that is bounded", () => {
+  test("the DNS gate waits, with a timeout, until the name resolves to the address", () => {
     expect(inputOf(gate(records(dns)), "await-names")).toMatchObject({
       names: ["demo.k8s.example.org"],
       addresses: ["192.0.2.10"],
@@ -40,16 +40,16 @@ describe.each([
     });
   });
 
-  test("another address passes through the gate again", () => {
+  test("the DNS gate runs again when the name or the address changes", () => {
     expect(gate(records(dns))["triggers"]).toMatchObject({ name: "demo.k8s.example.org", address: "192.0.2.10" });
   });
 
-  test("several addresses are waited for together", () => {
+  test("the DNS gate waits for all addresses of the endpoint", () => {
     const addresses = ["192.0.2.10", "192.0.2.11"];
     expect(inputOf(gate(records(dns, addresses)), "await-names").addresses).toEqual(addresses);
   });
 
-  test("more names are waited for too, and another one passes through the gate again", () => {
+  test("the DNS gate also waits for dns.names, and runs again when they change", () => {
     const names = ["api.example.org", "k8s.example.net"];
     const more = gate(records({ ...dns, names }));
     expect(inputOf(more, "await-names").names).toEqual(["demo.k8s.example.org", ...names]);
@@ -59,10 +59,10 @@ describe.each([
   });
 });
 
-describe("when the record is Designate's", () => {
+describe("when the record is in Designate", () => {
   const json = () => records({ kind: "designate", zone: "example.org", ttl: 300 });
 
-  test("it is made in the zone, with the name's trailing dot", () => {
+  test("the Designate record is created in the zone, with a trailing dot in its name", () => {
     expect(only(json(), "data.openstack_dns_zone_v2")).toEqual({ name: "example.org." });
     expect(only(json(), RECORD)).toMatchObject({
       zone_id: `\${data.openstack_dns_zone_v2.${nameOf(json(), "data.openstack_dns_zone_v2")}.id}`,
@@ -73,15 +73,15 @@ describe("when the record is Designate's", () => {
     });
   });
 
-  test("the provider does not wait for it, since it forgets a record whose wait was interrupted", () => {
+  test("the provider does not wait for the Designate record, which it would forget if interrupted", () => {
     expect(only(json(), RECORD)["disable_status_check"]).toBe(true);
   });
 
-  test("the gate comes after it", () => {
+  test("the DNS gate depends on the Designate record", () => {
     expect(gate(json())["depends_on"]).toEqual([`${RECORD}.${nameOf(json(), RECORD)}`]);
   });
 
-  test("a wildcard is a record of its own", () => {
+  test("a wildcard gets a separate Designate record", () => {
     const both = records({ kind: "designate", zone: "example.org", wildcard: "apps" });
     expect(Object.values(all(both, RECORD)).map(({ name }) => name)).toEqual([
       "demo.k8s.example.org.",
@@ -90,13 +90,13 @@ describe("when the record is Designate's", () => {
     expect(gate(both)["depends_on"]).toHaveLength(2);
   });
 
-  test("each more name of the zone has a record of its own, by an address that no other name changes", () => {
+  test("the Designate record of an extra name keeps its resource address when other names are added", () => {
     const address = (names: string[]) =>
       nameOf(records({ kind: "designate", zone: "example.org", names }), RECORD, "api");
     expect(address(["api.example.org"])).toBe(address(["b.example.org", "api.example.org", "api.example.net"]));
   });
 
-  test("IPv6 addresses have records of their own type", () => {
+  test("IPv6 addresses get a separate AAAA record in Designate", () => {
     const both = records({ kind: "designate", zone: "example.org" }, ["192.0.2.10", "2001:db8::1", "192.0.2.11"]);
     const made = Object.values(all(both, RECORD)).map(({ type, records }) => [type, records]);
     expect(Object.fromEntries(made)).toEqual({ A: ["192.0.2.10", "192.0.2.11"], AAAA: ["2001:db8::1"] });
@@ -105,13 +105,13 @@ describe("when the record is Designate's", () => {
 
 describe.each([
   [
-    "nsupdate's",
+    "created by nsupdate",
     NSUPDATE,
     { SERVER: "192.0.2.53:5353", KEY_FILE: "../../../keys/tsig.key" },
     { server: "192.0.2.53:5353", keyFile: "../../../keys/tsig.key", program: "" },
   ],
   [
-    "a program's",
+    "created by a script",
     COMMAND,
     { DIRECTORY: "../../..", PROGRAM: "examples/dns/powerdns.sh", CALL_SECONDS: "60" },
     { server: "", directory: "../../..", program: "examples/dns/powerdns.sh", callSeconds: "60" },
@@ -119,7 +119,7 @@ describe.each([
 ] as const)("when the record is %s", (_name, dns, way, service) => {
   const common = { ZONE: "example.org", TTL: "60", ...way };
 
-  test("the state keeps what its removal needs: paths, and no content of a file", () => {
+  test("the state keeps what is needed to remove a DNS record: file paths, but no file contents", () => {
     expect(only(records(dns), DATA)).toMatchObject({
       for_each: {
         "demo.k8s.example.org A in example.org": {
@@ -133,7 +133,7 @@ describe.each([
     });
   });
 
-  test("each name and each type of address has an instance, which goes when it has left the file", () => {
+  test("each DNS name gets one resource instance per record type", () => {
     const json = records({ ...dns, wildcard: "apps", names: ["api.example.org", "k8s.example.net"] }, [
       "192.0.2.10",
       "2001:db8::1",
@@ -146,7 +146,7 @@ describe.each([
     );
   });
 
-  test("a step makes it where there is none, and one removes it, both from what the state holds", () => {
+  test("the steps that create and remove a DNS record both read their input from the state", () => {
     const body = only(records(dns), DATA);
     const provisioners = body["provisioner"] as readonly { readonly "local-exec": object }[];
     expect(provisioners.map((one) => one["local-exec"])).toEqual([
@@ -165,7 +165,7 @@ describe.each([
     expect(told.sort()).toEqual(Object.keys(common).map(fromState).sort());
   });
 
-  test("a block of its own updates it in place when anything of it changes", () => {
+  test("a separate resource updates DNS records in place when any of their values changes", () => {
     const update = block(records({ ...dns, wildcard: "apps" }, ["192.0.2.10", "192.0.2.11"]), "update");
     expect(update["triggers"]).toEqual({
       RECORDS: "demo.k8s.example.org A 192.0.2.10 192.0.2.11\n*.apps.demo.k8s.example.org A 192.0.2.10 192.0.2.11",
@@ -178,7 +178,7 @@ describe.each([
     });
   });
 
-  test("at the destroy, the removal comes after everything that uses the name", () => {
+  test("the DNS gate and the update depend on the records, so a destroy removes the records last", () => {
     const json = records(dns);
     const made = `${DATA}.${nameOf(json, DATA)}`;
     const update = `null_resource.${nameOf(json, "null_resource", "dns_update_")}`;
@@ -187,18 +187,18 @@ describe.each([
   });
 });
 
-test("fails on a program that is not there, before anything is made, in a composed cluster too", () => {
+test("parseConfig refuses a dns.script that does not exist", () => {
   const dns = { ...COMMAND, script: "dns/records.sh" };
   expect(() => parseConfig({ ...good, dns })).toThrow("dns.script: file dns/records.sh does not exist");
 });
 
-test("without a key file an update is not signed", () => {
+test("nsupdate gets no key when dns.keyFile is not set", () => {
   const { kind, zone, server } = NSUPDATE;
   expect(block(records({ kind, zone, server }), "update")["triggers"]).toMatchObject({ KEY_FILE: "" });
 });
 
 // Replaced, they would remove the records in between.
-test("what earlier versions made to remove nsupdate's records becomes what there is now", () => {
+test("the nsupdate records of earlier releases are moved to their new addresses, not replaced", () => {
   const json = records({ ...NSUPDATE, wildcard: "apps", names: ["api.example.org"] });
   const made = `${DATA}.${nameOf(json, DATA)}`;
   expect(json.moved).toEqual([
@@ -211,13 +211,13 @@ test("what earlier versions made to remove nsupdate's records becomes what there
   expect(records(COMMAND).moved).toBeUndefined();
 });
 
-test("when the record is somebody else's, there is nothing but the gate", () => {
+test("external DNS creates no resource except the DNS gate", () => {
   expect(addresses(records({ kind: "external" })).filter((address) => !address.startsWith("local."))).toEqual([
     `null_resource.${gateName(records({ kind: "external" }))}`,
   ]);
 });
 
-test("the operator is told which records somebody else has to make", () => {
+test("the DNS gate's hint lists the records that the user must create", () => {
   const hint = (dns: ClusterFile["dns"]) => inputOf(gate(records(dns)), "await-names").hint;
   expect(hint({ kind: "external", wildcard: "apps" })).toMatch(
     /: demo\.k8s\.example\.org and \*\.apps\.demo\.k8s\.example\.org must resolve to$/,
@@ -245,7 +245,7 @@ describe("when the cluster has no name", () => {
     return { json, hosts };
   };
 
-  test("its address stands for the name, for nodes the one inside; nothing is made, and nothing waited for", () => {
+  test("with dns.kind none, addresses replace the name, and nothing is created or awaited", () => {
     const { json, hosts } = build({ addresses: ["192.0.2.10"], nodeAddress: "10.0.0.10" });
     expect(hosts).toEqual({
       host: "192.0.2.10",

@@ -39,11 +39,11 @@ test("docs/backup.md installs the versions of Velero that the lab builds", () =>
   expect(page).toContain(`--plugins velero/velero-plugin-for-aws:${built("velero-plugin-for-aws")} `);
 });
 
-test("docs/commands.md lists the commands; npm run commands writes them", () => {
+test("docs/commands.md has the table of commands that npm run commands writes", () => {
   expect(read("docs/commands.md")).toContain(` -->\n\n${commandsTable()}\n<!-- /commands -->`);
 });
 
-test("every script of package.json is in some document", () => {
+test("every script in package.json is mentioned in the docs", () => {
   const isNamed = (script: string) => new RegExp(`${called(script)}(?![\\w:-])`).test(everything);
   expect(scripts.filter((script) => !isNamed(script))).toEqual([]);
 });
@@ -53,7 +53,7 @@ test("every script that a document names is in package.json", () => {
   expect([...new Set(named)].filter((script) => !scripts.includes(script))).toEqual([]);
 });
 
-test("every page that a message names is in the package", () => {
+test("every docs page that a message refers to is shipped in the package", () => {
   const { files } = JSON.parse(read("package.json")) as { files: readonly string[] };
   const sources = ["bin", "constructs", "runtime", "steps"].flatMap((directory) =>
     readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" })
@@ -86,7 +86,7 @@ test("docs/commands.md has every variable that operators set", () => {
 /** Folders whose files documents name by their paths. */
 const NAMED = /`((?:constructs|__tests__|e2e|lab|bin|tools|examples|patches|manifests|schemas|docs)\/[\w./-]*\w)\/?`/g;
 
-test.each(pages.map(({ path }) => path))("every file that %s names is there", (path) => {
+test.each(pages.map(({ path }) => path))("every file that %s mentions exists", (path) => {
   const page = pages.find((one) => one.path === path);
   const named = [...(page?.prose ?? "").matchAll(NAMED)].map(([, file = ""]) => file);
   expect(named.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);

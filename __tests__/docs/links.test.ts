@@ -17,12 +17,12 @@ function wrong(from: string, target: string): string | undefined {
   return page !== undefined && anchorsOf(page.prose).includes(anchor) ? undefined : `${target} has no such heading`;
 }
 
-test.each([...pages.keys()])("every link of %s leads somewhere", (path) => {
+test.each([...pages.keys()])("every local link in %s points to an existing file or heading", (path) => {
   const links = linksOf(pages.get(path)?.prose ?? "");
   expect(links.flatMap((target) => wrong(path, target) ?? [])).toEqual([]);
 });
 
-test("the README names every page of docs, but the pages of the reference", () => {
+test("the README links to every top-level docs page and to the reference index", () => {
   const named = linksOf(pages.get("README.md")?.prose ?? "").map((target) => target.split("#")[0]);
   const listed = [...pages.keys()].filter((path) => /^docs\/([^/]+|reference\/README)\.md$/.test(path));
   expect(listed.filter((path) => !named.includes(path))).toEqual([]);

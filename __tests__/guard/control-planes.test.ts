@@ -3,7 +3,7 @@ import { fileWith, nameOf, only, synthCluster } from "../support/synth";
 const json = synthCluster(fileWith({ controlPlane: { flavor: "m1.large", count: 5 } }));
 const counted = only(json, "terraform_data", "counted");
 
-test("control planes are counted by their ports", () => {
+test("the guard counts control planes by the ports with their tag and security group", () => {
   const group = nameOf(json, "openstack_networking_secgroup_v2", "control-plane");
   expect(only(json, "data.openstack_networking_port_ids_v2", "control-planes")).toEqual({
     tags: ["cluster=demo"],
@@ -15,14 +15,14 @@ test("control planes are counted by their ports", () => {
   });
 });
 
-test("without tags, they are counted by their group alone", () => {
+test("without tags, the guard counts control planes by their security group alone", () => {
   const untagged = synthCluster(fileWith({ openstack: { tags: false } }));
   expect(Object.keys(only(untagged, "data.openstack_networking_port_ids_v2", "control-planes"))).toEqual([
     "security_group_ids",
   ]);
 });
 
-test("a plan with fewer than there are fails while nothing has them leave etcd, and never after that", () => {
+test("the guard refuses fewer control planes only in the first plan, before they can leave etcd", () => {
   expect(counted["depends_on"]).toEqual(["terraform_data.members"]);
   expect(counted["lifecycle"]).toMatchObject({ ignore_changes: ["input"] });
   const first = only(json, "terraform_data", "first-count");

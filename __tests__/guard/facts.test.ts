@@ -20,7 +20,7 @@ const checkOf = (fact: string) => {
   return found;
 };
 
-test("a cluster remembers what it is", () => {
+test("the facts resource records the cluster's name, project, networks and other fixed values", () => {
   expect(inputOf({ network: { create: { cidr: "10.7.0.0/24", externalNetwork: "public" } } })).toEqual({
     name: "demo",
     domain: "k8s.example.org",
@@ -37,18 +37,18 @@ test("a cluster remembers what it is", () => {
   });
 });
 
-test("what it remembers stays, whatever the file says later", () => {
+test("the facts resource ignores later changes of its recorded values", () => {
   expect(factsOf()["lifecycle"]).toMatchObject({ ignore_changes: ["input"] });
 });
 
-test("every fact is compared with what is so today, and one that was never recorded with nothing", () => {
+test("every fact has a postcondition, which passes if the fact was never recorded", () => {
   const facts = Object.keys(inputOf()).filter((fact) => fact !== "project_name");
   for (const fact of facts) expect(checkOf(fact).condition).toMatch(/^\$\{try\(.*, true\)\}$/);
   // One more is about what is in OpenStack.
   expect(checksOf(factsOf())).toHaveLength(facts.length + 1);
 });
 
-test("an existing network is the same one, by name or by ID", () => {
+test("the facts record an existing network by its ID, whether the file has its name or its ID", () => {
   const id = "3d6a0000-0000-4000-8000-000000000000";
   expect(inputOf({ network: { id } })["network"]).toBe(id);
   expect(inputOf({ network: { name: "nodes" } })["network"]).toMatch(
@@ -56,7 +56,7 @@ test("an existing network is the same one, by name or by ID", () => {
   );
 });
 
-test("other networks are the same ones, by name or by ID", () => {
+test("the facts record an external network by its name, even if the file has its ID", () => {
   const id = "3d6a0000-0000-4000-8000-000000000000";
   const name = /\$\{data\.openstack_networking_network_v2\.[\w-]+\.name\}$/;
   const facts = inputOf({ network: { create: { externalNetwork: id } } });
@@ -81,11 +81,11 @@ test.each<[string, Partial<ClusterFile>]>([
     { loadBalancer: { kind: "none", virtualAddress: true }, network: NETWORK },
   ],
   ["external", { loadBalancer: { kind: "external", addresses: ["192.0.2.20"], sources: ["10.9.0.0/24"] } }],
-])("what the API's address depends on: %s", (fact, changes) => {
+])("the load balancer is recorded in the facts as: %s", (fact, changes) => {
   expect(inputOf(changes)["load_balancer"]).toBe(fact);
 });
 
-test("haproxy and octavia take turns at one address, so only that is compared", () => {
+test("the facts allow switching between haproxy and octavia at the same address", () => {
   const { condition } = checkOf("load_balancer");
   expect(condition).toMatch(
     /^\$\{try\(replace\(self\.input\.load_balancer, "([^"]+)", ""\) == replace\(local\.\w+\.load_balancer, "\1", ""\), true\)\}$/,
@@ -99,7 +99,7 @@ test("haproxy and octavia take turns at one address, so only that is compared", 
   );
 });
 
-test("text of the file is no expression here", () => {
+test("template sequences from the cluster file are escaped in the facts", () => {
   const stack = synth((scope) => {
     const network = {
       kind: "create" as const,
@@ -117,22 +117,22 @@ test("text of the file is no expression here", () => {
   );
 });
 
-test("a machine without secrets.yaml compares no fingerprint, and a cloud without regions no region", () => {
+test("the facts skip the comparison of the CA and the region when a value is empty", () => {
   for (const fact of ["ca", "region"]) expect(checkOf(fact).condition).toContain(`self.input.${fact} == "" || local.`);
 });
 
-describe("a message", () => {
+describe("error messages about changed facts", () => {
   const texts = checksOf(factsOf())
     .map(({ error_message: text }) => text)
     // The resource carries the check for what a killed apply has left too.
     .filter((text) => !text.includes("npm run adopt"));
 
-  test.each(texts)("is one sentence with both values and the way back: %s", (text) => {
+  test.each(texts)("the error about a changed fact names the cluster, the value and the fix: %s", (text) => {
     expect(text).toMatch(/^cluster \$\{self\.input\.name\} [^.]*(\.input\.|local\.)/);
     expect(text).toMatch(/: (set|use|restore) /);
   });
 
-  test("names the one way to mean it, by the address that the resource really has", () => {
+  test("the error about a changed fact suggests -replace with the resource's actual address", () => {
     const alone = only(synthCluster(fileWith()), DATA, "facts");
     expect(checksOf(alone)[0]?.error_message).toContain("add -replace=terraform_data.facts, once");
     const composed: StackJson = synth((stack) => {
@@ -145,7 +145,7 @@ describe("a message", () => {
     );
   });
 
-  test.each(["name", "pods", "services"])("offers no way to mean another %s: that is another cluster", (fact) => {
+  test.each(["name", "pods", "services"])("the error about changed %s offers no -replace, because that would be another cluster", (fact) => {
     expect(checkOf(fact).error_message).not.toContain("-replace");
     expect(checkOf(fact).error_message).toContain("another cluster");
   });

@@ -11,7 +11,7 @@ const importsOf = (json: StackJson) =>
   (json as { readonly import: readonly { readonly to: string; readonly for_each: string; readonly id: string }[] })
     .import;
 
-test("ports and subnets say when they were planned, once", () => {
+test("ports and subnets record the time of their first plan in their description", () => {
   const json = of({ network: { create: { externalNetwork: "public" } } });
   const made = [
     ...Object.values(all(json, "openstack_networking_port_v2")),
@@ -24,7 +24,7 @@ test("ports and subnets say when they were planned, once", () => {
   }
 });
 
-test("those that a plan would make are looked for by name, tag and project, and no others", () => {
+test("the orphan check looks up only newly planned ports and subnets, by name, tag and project", () => {
   const json = of({ network: { create: { externalNetwork: "public" } } });
   const project = { tenant_id: expect.stringMatching(/project_id\}$/) as string };
   const asked = { name: "${each.key}", tags: ["cluster=demo"], ...project };
@@ -44,7 +44,7 @@ test("those that a plan would make are looked for by name, tag and project, and 
 });
 
 // A virtual address comes and goes with other ports of the same names, and the old ones are there until they are deleted.
-test("ports of several load balancers are not looked for", () => {
+test("the orphan check skips the ports of load balancers that share an address", () => {
   const json = of({ loadBalancer: { flavor: "m1.small", image: "debian-12", keyPair: "ops", count: 2 } });
   const [, local = ""] = /local\.([\w-]+)/.exec(String(only(json, PORT_IDS, "orphans")["for_each"])) ?? [];
   const looked = json.locals?.[local] ?? "";
@@ -53,13 +53,13 @@ test("ports of several load balancers are not looked for", () => {
   expect(ports.filter((port) => !isLooked(port)).map(([, { name }]) => name)).toEqual(["demo-lb-a", "demo-lb-b"]);
 });
 
-test("without tags, by name and project", () => {
+test("the orphan check does not filter by tag when openstack.tags is false", () => {
   expect(Object.keys(only(of({ openstack: { tags: false } }), PORT_IDS, "orphans"))).toEqual(
     expect.not.arrayContaining(["tags"]) as string[],
   );
 });
 
-test("a plan that would make them again fails, and names the command that mends it", () => {
+test("a plan that would duplicate orphaned ports fails and suggests npm run adopt", () => {
   const json = of();
   const checks = lifecycle(only(json, "terraform_data", "facts"))["postcondition"] as readonly Body[];
   const check = checks.find(({ error_message: text }) => String(text).startsWith("OpenStack has"));
@@ -68,7 +68,7 @@ test("a plan that would make them again fails, and names the command that mends 
   expect(check?.["error_message"]).toContain("npm run adopt");
 });
 
-test("each server is imported if the state has its port, which a server is on, and not the server", () => {
+test("a server that is missing from the state is imported if its port is in the state", () => {
   const json = of();
   const imports = importsOf(json);
   expect(imports.map(({ to }) => to).sort()).toEqual(
@@ -84,7 +84,7 @@ test("each server is imported if the state has its port, which a server is on, a
   }
 });
 
-test("a server on another port than the state's is told, with the command that replaces it", () => {
+test("a server attached to an unexpected port fails a postcondition that suggests -replace", () => {
   const json = of();
   const server = nameOf(json, "openstack_compute_instance_v2", "load-balancer");
   const [check] = lifecycle(only(json, "openstack_compute_instance_v2", "load-balancer"))[

@@ -27,7 +27,7 @@ function overrides(build: (app: App) => string): string {
   }
 }
 
-test("covers each control plane, each pool with nodes and each data volume, and no worker that holds no data", () => {
+test("protection covers control planes, non-empty pools and data volumes, but not individual workers", () => {
   const volumes = [{ name: "data", sizeGiB: 1 }];
   expect(
     protectedBy({
@@ -38,27 +38,27 @@ test("covers each control plane, each pool with nodes and each data volume, and 
   );
 });
 
-test("covers data volumes of control planes too", () => {
+test("protection covers the data volumes of control planes", () => {
   const controlPlane = { flavor: "m1.large", count: 1, volumes: [{ name: "registry", sizeGiB: 1 }] };
   expect(protectedBy({ controlPlane })["for_each"]).toContain('"demo-control-plane-0-registry"');
 });
 
-test("covers further networks, whose ports running nodes have", () => {
+test("protection covers the additional networks of a pool", () => {
   const workers = { db: pool({ networks: [{ name: "storage" }] }) };
   expect(protectedBy({ workers })["for_each"]).toContain('"network storage of db"');
 });
 
 test.each<[string, boolean, Partial<ClusterFile>]>([
-  ["on for several control planes", true, {}],
-  ["on for one if the file says so", true, { controlPlane: one, protect: true }],
-  ["off for one if the file says so", false, { controlPlane: one, protect: false }],
-  ["off if the file says so", false, { protect: false }],
-])("is %s", (_name, expected, changes) => {
+  ["on by default for several control planes", true, {}],
+  ["on for one control plane with protect: true", true, { controlPlane: one, protect: true }],
+  ["off for one control plane with protect: false", false, { controlPlane: one, protect: false }],
+  ["off for several control planes with protect: false", false, { protect: false }],
+])("protection is %s", (_name, expected, changes) => {
   expect(protectedBy(changes)["lifecycle"]).toEqual({ prevent_destroy: expected });
   expect(synthCluster(fileWith(changes)).variable?.["protect"]).toMatchObject({ type: "bool", default: expected });
 });
 
-test("waits for every server, so that a destroy that leaves it out leaves them out too", () => {
+test("the protection resource depends on every node's server, so excluding it excludes them too", () => {
   const json = synthCluster(fileWith({ workers: { web: pool() } }));
   const servers = Object.keys(json.resource?.["openstack_compute_instance_v2"] ?? {}).filter((name) =>
     name.includes("pools"),
@@ -68,7 +68,7 @@ test("waits for every server, so that a destroy that leaves it out leaves them o
   );
 });
 
-test("is overruled by the stack's variable, and holds against credentials of another project", () => {
+test("prevent_destroy follows var.protect, and is always on with another project's credentials", () => {
   const file = fileWith();
   const text = overrides((app) => new ClusterStack(app, "demo", file).node.id);
   expect(text).toMatch(
@@ -76,7 +76,7 @@ test("is overruled by the stack's variable, and holds against credentials of ano
   );
 });
 
-test("is on for one control plane while the cluster still has several, unless the file or the variable says otherwise", () => {
+test("with one control plane in the file, protection defaults to on while several still exist", () => {
   const file = fileWith({ controlPlane: one });
   const several = String.raw`length\(data\.openstack_networking_port_ids_v2\.[\w-]+\.ids\) > 1`;
   expect(synthCluster(file).variable?.["protect"]).toMatchObject({ type: "bool", default: null, nullable: true });
@@ -93,7 +93,7 @@ test("is on for one control plane while the cluster still has several, unless th
   expect(own).toMatch(new RegExp(`prevent_destroy = coalesce\\(null, ${several}\\)`));
 });
 
-test("clusters of one stack have a block each", () => {
+test("each cluster in a stack gets its own protection override", () => {
   const text = overrides((app) => {
     const stack = new TerraformStack(app, "both");
     new OpenstackProvider(stack, "openstack");

@@ -13,24 +13,24 @@ const registry = (credentialsFile: string) => ({ "registry.example.org": { crede
 
 const behind = (http: string) => ({ talos: { proxy: { http } }, network: { name: "nodes", cidr: "10.20.0.0/24" } });
 
-test("an ordinary cluster has none", () => {
+test("a cluster without boot-time settings has an empty boot settings hash", () => {
   expect(settings()).toBe("");
   expect(settings({ patches: { global: [{ machine: { sysctls: { "vm.max_map_count": "262144" } } }] } })).toBe("");
 });
 
 test.each<[string, Partial<ClusterFile>, Partial<ClusterFile>]>([
   ["the proxy", behind("http://a"), behind("http://b")],
-  ["the name of a password's file", { registries: registry("a") }, { registries: registry("b") }],
+  ["the name of a credentials file", { registries: registry("a") }, { registries: registry("b") }],
   [
     "settings of etcd",
     { patches: { controlPlane: [{ cluster: { etcd: { extraArgs: { "quota-backend-bytes": "1" } } } }] } },
     { patches: { controlPlane: [{ cluster: { etcd: { extraArgs: { "quota-backend-bytes": "2" } } } }] } },
   ],
-])("are others with another value: %s", (_, before, after) => {
+])("the boot settings hash changes with %s", (_, before, after) => {
   expect(settings(before)).toMatch(/^[0-9a-f]{8}$/);
   expect(settings(after)).not.toBe(settings(before));
 });
 
-test("a password is none of them since Talos 1.14", () => {
+test("registry credentials are not a boot setting since Talos 1.14", () => {
   expect(settings({ registries: registry("a"), talos: { version: "v1.14.1" } })).toBe("");
 });

@@ -38,14 +38,14 @@ const environment = (of: Job): Record<string, string> =>
 const values = (of: Job) => JSON.parse(environment(of)["CILIUM_VALUES"] ?? "") as Record<string, unknown>;
 
 describe("the Job's name", () => {
-  test("is the same in the three places that must agree", () => {
+  test("the Cilium Job's name matches its selector and its pod label", () => {
     const { metadata, spec } = job();
     expect(metadata.name).toMatch(/^cilium-install-[0-9a-f]{8}$/);
     expect(spec.selector.matchLabels).toEqual({ [INSTANCE]: metadata.name });
     expect(spec.template.metadata.labels).toEqual({ [INSTANCE]: metadata.name });
   });
 
-  test("is the same for the same input", () => {
+  test("the Cilium Job is identical for the same input", () => {
     expect(job()).toEqual(job());
     expect(job({ values: { a: 1 } })).toEqual(job({ values: { a: 1 } }));
   });
@@ -54,45 +54,45 @@ describe("the Job's name", () => {
   test.each<[string, Cilium]>([
     ["version", { version: "1.19.0" }],
     ["chart", { chart: "oci://registry.example.org/cilium" }],
-    ["image of Helm", { helmImage: "registry.example.org/helm:4.3.0" }],
+    ["Helm image", { helmImage: "registry.example.org/helm:4.3.0" }],
     ["value", { values: { hubble: { enabled: true } } }],
-  ])("is another for another %s", (_name, cilium) => {
+  ])("the Cilium Job's name changes with a different %s", (_name, cilium) => {
     expect(job(cilium).metadata.name).not.toBe(job().metadata.name);
   });
 
-  test("does not change with the version of new clusters: running ones keep theirs, and the Job that installed it", () => {
+  test("the default Cilium Job keeps its name across releases, so running clusters keep their Cilium", () => {
     expect(job().metadata.name).toBe("cilium-install-b79caa3b");
   });
 
-  test("does not change with the number of nodes, but for the first", () => {
+  test("the Cilium Job's name is the same for 2 and for 30 workers", () => {
     const of = (count: number) => job({}, { workers: { general: pool({ count }) } }).metadata.name;
     expect(of(2)).toBe(of(30));
   });
 });
 
 describe("the Job", () => {
-  test("selects its pods by hand, since Kubernetes' own selector makes Talos refuse an unchanged Job", () => {
+  test("the Cilium Job uses a manual selector, since Talos refuses an unchanged Job with a generated one", () => {
     expect(job().spec.manualSelector).toBe(true);
   });
 
-  test("stays as a record, since Talos before 1.13 would make it anew", () => {
+  test("the Cilium Job has no TTL, since Talos before 1.13 would recreate it", () => {
     expect(job().spec).not.toHaveProperty("ttlSecondsAfterFinished");
   });
 
-  test("runs an image by digest, as cluster-admin it must be what it was", () => {
+  test("the Cilium Job's image is pinned by digest, since it runs as cluster-admin", () => {
     for (const { image } of job().spec.template.spec.containers) {
       expect(image).toMatch(/^[a-z0-9./-]+:\d+\.\d+\.\d+@sha256:[0-9a-f]{64}$/);
     }
   });
 
-  test("uses each of its variables", () => {
+  test("the Cilium Job defines every variable that its arguments use", () => {
     const [container] = job().spec.template.spec.containers;
     const used = [...(container?.args.join(" ") ?? "").matchAll(/\$\((\w+)\)/g)].map(([, name]) => name);
     expect(used.sort()).toEqual(["CILIUM_CHART", "CILIUM_VALUES", "CILIUM_VERSION"]);
     expect(Object.keys(environment(job()))).toEqual(expect.arrayContaining(used));
   });
 
-  test("fetches the chart by the nodes' proxy, and asks the API server without it", () => {
+  test("the Cilium Job uses the nodes' proxy, except for localhost", () => {
     const proxy = { http: "http://proxy.example.org:3128" };
     const behind = job({}, { network: { name: "nodes", cidr: "10.20.0.0/24" }, talos: { proxy } });
     expect(environment(behind)).toMatchObject({
@@ -102,7 +102,7 @@ describe("the Job", () => {
     expect(Object.keys(environment(job())).filter((name) => name.endsWith("_proxy"))).toEqual([]);
   });
 
-  test("leaves the shipped file as it is for the next cluster", () => {
+  test("building the Cilium Job does not mutate the shipped manifest", () => {
     const before = structuredClone(shippedDocuments("manifests/cilium-install.yaml"));
     job({ version: "1.19.0" });
     expect(shippedDocuments("manifests/cilium-install.yaml")).toEqual(before);
@@ -111,7 +111,7 @@ describe("the Job", () => {
 });
 
 describe("the values", () => {
-  test("ask for the API server where the Job itself does: KubePrism", () => {
+  test("Cilium and its install Job both reach the API server through KubePrism by default", () => {
     expect(values(job())).toMatchObject({ k8sServiceHost: "localhost", k8sServicePort: 7445 });
     expect(environment(job())).toMatchObject({ KUBERNETES_SERVICE_HOST: "localhost", KUBERNETES_SERVICE_PORT: "7445" });
   });
@@ -120,7 +120,7 @@ describe("the values", () => {
     ["has another port", { port: 7446 }, { k8sServicePort: 7446 }],
     ["is off", { enabled: false }, { k8sServiceHost: "demo.k8s.example.org", k8sServicePort: 6443 }],
   ])(
-    "do not lead the Job, which asks the API server of its control plane if KubePrism %s",
+    "the Cilium Job uses its control plane's own API server if KubePrism %s",
     (_name, kubePrism, given) => {
       const patches = { global: [{ machine: { features: { kubePrism } } }] };
       expect(environment(job({ values: given }, { patches }))).toMatchObject({
@@ -130,15 +130,15 @@ describe("the values", () => {
     },
   );
 
-  test("replace kube-proxy", () => {
+  test("Cilium's default values replace kube-proxy", () => {
     expect(values(job())["kubeProxyReplacement"]).toBe(true);
   });
 
-  test("load no kernel modules, which Talos allows no pod", () => {
+  test("Cilium's default values do not request SYS_MODULE, which Talos denies to pods", () => {
     expect(JSON.stringify(values(job()))).not.toContain("SYS_MODULE");
   });
 
-  test("of the file are merged over the shipped ones: maps merged, lists and the rest replaced", () => {
+  test("Cilium values from the cluster file are merged over the defaults, and lists are replaced", () => {
     const merged = values(
       job({
         values: {
@@ -159,7 +159,7 @@ describe("the values", () => {
     expect(merged).toHaveProperty("securityContext.capabilities.ciliumAgent");
   });
 
-  test("have one operator where there is one node, since two keep off each other", () => {
+  test("Cilium defaults to one operator replica in a single-node cluster", () => {
     const single = { controlPlane: { ...good.controlPlane, count: 1 } };
     expect(values(job({}, single))["operator"]).toEqual({ replicas: 1 });
     expect(values(job({}, { controlPlane: { ...good.controlPlane, count: 3 } }))).not.toHaveProperty("operator");
@@ -173,7 +173,7 @@ describe("for addresses of Services", () => {
     access: { ...good.access, ingress: ["0.0.0.0/0"] },
   };
 
-  test("the agents answer for them, and may ask for more leases", () => {
+  test("addresses for Services enable Cilium's L2 announcements and raise its API rate limit", () => {
     expect(values(job())).not.toHaveProperty("l2announcements");
     expect(values(job({}, announced))).toMatchObject({
       l2announcements: { enabled: true },
@@ -181,7 +181,7 @@ describe("for addresses of Services", () => {
     });
   });
 
-  test("the file may say how fast another node takes over", () => {
+  test("the cluster file can set the lease duration of Cilium's L2 announcements", () => {
     const given = { l2announcements: { leaseDuration: "3s" } };
     expect(values(job({ values: given }, announced))["l2announcements"]).toEqual({
       enabled: true,
@@ -190,14 +190,14 @@ describe("for addresses of Services", () => {
   });
 });
 
-test("version and chart are the file's, the version without v", () => {
+test("the Cilium Job gets the chart and the version from the cluster file, without the leading v", () => {
   expect(environment(job({ version: "v1.19.0", chart: "oci://registry.example.org/cilium" }))).toMatchObject({
     CILIUM_VERSION: "1.19.0",
     CILIUM_CHART: "oci://registry.example.org/cilium",
   });
 });
 
-test("the image of Helm is the file's", () => {
+test("the Cilium Job runs the Helm image from the cluster file", () => {
   const images = ({ spec }: Job) => spec.template.spec.containers.map(({ image }) => image);
   expect(images(job({ helmImage: "registry.example.org/helm:4.3.0" }))).toEqual(["registry.example.org/helm:4.3.0"]);
 });

@@ -9,17 +9,17 @@ const names = (objects: readonly unknown[]) =>
     [kind, metadata.name].join(" "),
   );
 
-test("a cluster file without the section installs nothing", () => {
+test("no cloud provider component is installed without a cloudProvider section", () => {
   expect([cloudController(config()), cinderCsi(config()), volumeClasses(config())]).toEqual([[], [], []]);
 });
 
-test("the snapshot controller is left out where another driver brings it", () => {
+test("the snapshot controller is omitted when snapshotController is false", () => {
   const controller = "Deployment snapshot-controller";
   expect(names(cinderCsi(config({})))).toContain(controller);
   expect(names(cinderCsi(config({ snapshotController: false })))).not.toContain(controller);
 });
 
-test("nodes know how many volumes they can attach, and compare sizes before they grow a file system", () => {
+test("the Cinder CSI node config has the attach limit and enables rescan-on-resize", () => {
   expect(cinderCsi(config({ maxPerNode: 7 }))).toContainEqual(
     expect.objectContaining({
       data: { "node.conf": "[BlockStorage]\nnode-volume-attach-limit = 7\nrescan-on-resize = true\n" },
@@ -27,7 +27,7 @@ test("nodes know how many volumes they can attach, and compare sizes before they
   );
 });
 
-test("a StorageClass is the default one if it is the only one, or if the file says so", () => {
+test("a StorageClass is the default if it is the only one or has default: true", () => {
   const defaults = (classes: Volumes["classes"]) =>
     (volumeClasses(config(classes === undefined ? {} : { classes })) as { metadata: { annotations: object } }[])
       .slice(0, -1)
@@ -37,7 +37,7 @@ test("a StorageClass is the default one if it is the only one, or if the file sa
   expect(defaults({ a: {}, b: { default: true } })).toEqual(["false", "true"]);
 });
 
-test("a StorageClass has its type and its zones", () => {
+test("a StorageClass gets the volume type and the zones from the cluster file", () => {
   const [first] = volumeClasses(config({ classes: { a: { type: "ssd", zone: "ceph-1", nodeZones: ["az1"] } } }));
   expect(first).toMatchObject({
     allowVolumeExpansion: true,

@@ -9,28 +9,28 @@ const objects = (etcd: Partial<Etcd> = {}) => etcdBackup(fileWith({ backup: { et
 const at = (path: string, etcd?: Partial<Etcd>) => valuesAt(objects(etcd), path);
 const POD = "spec.jobTemplate.spec.template.spec";
 
-test("a file without backup.etcd has nothing of it", () => {
+test("no backup objects are rendered without backup.etcd", () => {
   expect(etcdBackup(fileWith({}).config)).toEqual([]);
 });
 
-test("the pod may take snapshots of etcd, and nothing else", () => {
+test("the backup pod has only the os:etcd:backup role and no service account token", () => {
   expect(at("spec.roles")).toEqual([["os:etcd:backup"]]);
   expect(at(`${POD}.automountServiceAccountToken`)).toEqual([false]);
 });
 
-test("talosctl is of the version that the nodes run", () => {
+test("the backup pod uses the talosctl image of the cluster's Talos version", () => {
   const { config } = fileWith({ talos: { version: "v1.13.2" }, backup: { etcd: { s3: S3 } } });
   expect(JSON.stringify(etcdBackup(config))).toContain('"ghcr.io/siderolabs/talosctl:v1.13.2"');
 });
 
-test("schedule, store and number of snapshots are what the file says", () => {
+test("the backup CronJob gets its schedule, prefix and retention from the cluster file", () => {
   const text = JSON.stringify(objects({ schedule: "30 2 * * *", keep: 7 }));
   expect(at("spec.schedule", { schedule: "30 2 * * *" })).toEqual(["30 2 * * *"]);
   expect(text).toContain('{"name":"KEEP","value":"7"}');
   expect(text).toContain('{"name":"S3_PREFIX","value":"demo/etcd"}');
 });
 
-test("a backup may take an hour, or as long as an apply waits for it", () => {
+test("the backup deadline is one hour, or timeouts.nodesReady if that is longer", () => {
   const limit = (timeouts: ClusterFile["timeouts"]) =>
     valuesAt(
       etcdBackup(fileWith({ timeouts, backup: { etcd: { s3: S3 } } }).config),
@@ -39,11 +39,11 @@ test("a backup may take an hour, or as long as an apply waits for it", () => {
   expect([limit({ nodesReady: 60 }), limit({ nodesReady: 7200 })]).toEqual([[3600], [7200]]);
 });
 
-test("no path of the operator's machine is in it: the keys are a Secret", () => {
+test("the backup objects contain no local paths of key files", () => {
   expect(JSON.stringify(objects({ encryptionKeyFile: "keys/backup.key" }))).not.toContain("keys/");
 });
 
-test("the store may have a certificate of a CA that only the file knows", () => {
+test("the backup pod mounts talos.trustedCAs so that it trusts the store's certificate", () => {
   const { config } = fileWith({
     talos: { trustedCAs: ["__tests__/fixtures/ca.pem", "examples/ca.pem"] },
     backup: { etcd: { s3: S3 } },
@@ -63,12 +63,12 @@ test("the store may have a certificate of a CA that only the file knows", () => 
   });
 });
 
-test("without a CA of one's own nothing is mounted for it", () => {
+test("the backup pod mounts no CAs without talos.trustedCAs", () => {
   expect(JSON.stringify(objects())).not.toMatch(/ConfigMap|SSL_CERT_DIR|trusted/);
 });
 
 // Kubernetes replaces $(NAME) in a command by the variable of that name.
-test("Kubernetes finds nothing to replace in the script", () => {
+test("the backup script contains nothing that Kubernetes would expand as a variable", () => {
   const names = [...JSON.stringify(objects()).matchAll(/\{"name":"([A-Z0-9_]+)","value/g)].map(([, name = ""]) => name);
   expect(names).toContain("S3_BUCKET");
   const script = String((at(`${POD}.containers`)[0] as unknown as { command: string[] }[])[0]?.command[2]);

@@ -14,7 +14,7 @@ function own(changes: Partial<Pool>, index = 0, rest: Partial<ClusterFile> = {})
   return nodePatches(cluster, general, node).slice(1);
 }
 
-test("a node is called like its server, by the document that does not conflict with gen config's own", () => {
+test("a HostnameConfig document gives a node the name of its server", () => {
   const cluster = config({ workers: { general: pool() } });
   const [general] = cluster.workers;
   const [, second] = general?.nodes ?? [];
@@ -26,11 +26,11 @@ test("a node is called like its server, by the document that does not conflict w
   });
 });
 
-test("a plain pool adds nothing", () => {
+test("a pool with default keys adds no node patch except the hostname", () => {
   expect(own({})).toEqual([]);
 });
 
-test("labels and annotations are the file's", () => {
+test("a pool's labels and annotations become a node patch", () => {
   expect(own({ labels: { "example.org/disk": "fast" }, annotations: { "example.org/owner": "team" } })).toEqual([
     {
       machine: { nodeLabels: { "example.org/disk": "fast" }, nodeAnnotations: { "example.org/owner": "team" } },
@@ -38,7 +38,7 @@ test("labels and annotations are the file's", () => {
   ]);
 });
 
-test("taints come with the kubelet, since a worker may not change them afterwards", () => {
+test("a pool's taints are set by registerWithTaints, since a worker may not change them later", () => {
   const taints = [
     { key: "example.org/gpu", value: "yes", effect: "NoSchedule" },
     { key: "example.org/gpu", effect: "NoExecute" },
@@ -48,14 +48,14 @@ test("taints come with the kubelet, since a worker may not change them afterward
   ]);
 });
 
-test("patches come in the order pool, node", () => {
+test("a node's own patches are applied after those of its pool", () => {
   const [first, second] = [{ machine: { env: { A: "pool" } } }, { machine: { env: { A: "node" } } }];
   const patches = { nodes: { "demo-general-1": [second] } };
   expect(own({ patches: [first] }, 1, { patches })).toEqual([first, second]);
   expect(own({ patches: [first] }, 0, { patches })).toEqual([first]);
 });
 
-test("control planes take what workers take, and labels that a worker may not give itself", () => {
+test("control planes accept taints, and labels that a worker may not set on itself", () => {
   const cluster = config({
     controlPlane: {
       flavor: "m1.large",
@@ -83,7 +83,7 @@ describe("the taints of a KubeNodeConfig", () => {
   const gone = { $patch: "delete" };
   const talos = { version: "v1.14.1" };
 
-  test("override and delete by key, in the order role, pool's key, pool, node", () => {
+  test("KubeNodeConfig taints override and delete by key: role, pool taints, pool patches, then node", () => {
     const patches = {
       global: [document({ a: "global:NoSchedule", b: "global:NoSchedule", c: "NoSchedule", d: "global:NoExecute" })],
       worker: [document({ d: "NoSchedule" })],
@@ -100,12 +100,12 @@ describe("the taints of a KubeNodeConfig", () => {
     expect(own(general, 1, { talos, patches })).toEqual([registered({ key: "a", value: "node", effect: "NoExecute" })]);
   });
 
-  test("can all be deleted for a pool", () => {
+  test("a pool's patch can delete all KubeNodeConfig taints", () => {
     const patches = { global: [document({ a: "NoSchedule" })] };
     expect(own({ patches: [document(gone)] }, 0, { talos, patches })).toEqual([]);
   });
 
-  test("leave out a key that a patch gives to the kubelet", () => {
+  test("a KubeNodeConfig taint is skipped if a patch sets the same key in registerWithTaints", () => {
     const patches = { worker: [registered({ key: "a", effect: "NoSchedule" }), document({ a: "NoSchedule" })] };
     expect(own({}, 0, { talos, patches })).toEqual([]);
   });

@@ -8,8 +8,8 @@ import { config } from "../support/synth";
 const controlPlane = (changes: Partial<ClusterFile> = {}) => rolePatches(config(changes), "controlplane");
 const worker = (changes: Partial<ClusterFile> = {}) => rolePatches(config(changes), "worker");
 
-describe("what a worker gets", () => {
-  test.each(["cilium", "flannel", "none"] as const)("has nothing of a control plane with %s", (kind) => {
+describe("patches of a worker", () => {
+  test.each(["cilium", "flannel", "none"] as const)("a worker's patches contain no control plane keys with CNI %s", (kind) => {
     const cluster = config({
       cni: { kind },
       manifests: { extra: ["https://example.org/v1.0.0/a.yaml"] },
@@ -23,13 +23,13 @@ describe("what a worker gets", () => {
     expect(keys.filter((key) => foreign.test(key))).toEqual([]);
   });
 
-  test("is what every node gets, and the worker's own", () => {
+  test("a worker gets the common patches and the worker patch", () => {
     expect(valuesAt(worker(), "machine.type")).toEqual(["worker"]);
     expect(valuesAt(worker(), "machine.sysctls")).toHaveLength(1);
   });
 });
 
-test.each(["controlplane", "worker"] as const)("the networks of the file reach a %s", (machineType) => {
+test.each(["controlplane", "worker"] as const)("the patches of a %s contain the pod and service CIDRs of the cluster file", (machineType) => {
   const patches = rolePatches(
     config({ kubernetes: { podCidr: "10.128.0.0/14", serviceCidr: "10.112.0.0/16" } }),
     machineType,
@@ -45,7 +45,7 @@ describe("the pod network", () => {
     ["cilium", ["none"], [true]],
     ["flannel", [], []],
     ["none", ["none"], []],
-  ] as const)("for %s has the CNI %j and kube-proxy disabled %j on control planes", (kind, cni, disabled) => {
+  ] as const)("cni.kind %s sets the CNI name %j and proxy.disabled %j on control planes", (kind, cni, disabled) => {
     const patches = controlPlane({ cni: { kind } });
     expect(valuesAt(patches, "cluster.network.cni.name")).toEqual(cni);
     expect(valuesAt(patches, "cluster.proxy.disabled")).toEqual(disabled);
@@ -53,7 +53,7 @@ describe("the pod network", () => {
 });
 
 describe("control planes", () => {
-  test("run ordinary pods only if the file says so", () => {
+  test("control planes run ordinary pods only if schedulable is true", () => {
     const allowed = (schedulable: boolean) =>
       valuesAt(
         controlPlane({ controlPlane: { ...good.controlPlane, schedulable } }),
@@ -62,7 +62,7 @@ describe("control planes", () => {
     expect([allowed(false), allowed(true)]).toEqual([[], [true]]);
   });
 
-  test("let others read their metrics only if the file says so, and a patch of the file wins", () => {
+  test("control planes expose their metrics only with access.monitoring, and a patch overrides the URL", () => {
     const key = "cluster.etcd.extraArgs.listen-metrics-urls";
     const own = { cluster: { etcd: { extraArgs: { "listen-metrics-urls": "http://10.0.0.10:2381" } } } };
     const watched = { access: { ...good.access, monitoring: true }, patches: { controlPlane: [own] } };
@@ -76,13 +76,13 @@ describe("control planes", () => {
     expect(worker({ access: watched.access })).toEqual(worker());
   });
 
-  test("apply the manifests of the file by their addresses", () => {
+  test("the URLs in manifests.extra become the control planes' extraManifests", () => {
     const extra = ["https://example.org/v1.0.0/a.yaml"];
     expect(valuesAt(controlPlane({ manifests: { extra } }), "cluster.extraManifests")).toEqual([extra]);
     expect(valuesAt(controlPlane(), "cluster.extraManifests")).toEqual([]);
   });
 
-  test("apply no manifest when the file wants none", () => {
+  test("control planes have no inline manifests when all shipped ones are disabled", () => {
     const none = { kubeletServingCertApprover: false, metricsServer: false };
     expect(valuesAt(controlPlane({ manifests: none, cni: { kind: "none" } }), "cluster.inlineManifests")).toEqual([]);
   });
@@ -97,23 +97,23 @@ describe("inline manifests", () => {
     [{ cni: { cilium: { install: false } } }, ["kubelet-serving-cert-approver", "metrics-server"]],
     [{ manifests: { metricsServer: false } }, ["kubelet-serving-cert-approver", "cilium-install"]],
     [{ manifests: { kubeletServingCertApprover: false } }, ["metrics-server", "cilium-install"]],
-  ] as const)("of %j are %j", (changes, names) => {
+  ] as const)("the inline manifests for %j are %j", (changes, names) => {
     expect(wanted(changes)).toEqual(names);
   });
 
-  test("have names of their own, since Talos refuses one that is there twice", () => {
+  test("inline manifests have unique names, since Talos refuses duplicates", () => {
     const all = valuesAt(controlPlane(), "cluster.inlineManifests").flat() as { name: string }[];
     expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);
   });
 
-  test("carry no comments, user data is small", () => {
+  test("inline manifests contain no comments, to keep user data small", () => {
     for (const [name, contents] of manifestsOf(controlPlane())) {
       expect([name, contents.match(/^\s*#.*/gm)]).toEqual([name, null]);
     }
   });
 
   // Before 1.13 Talos makes a Job that has vanished anew, and refuses one that has changed.
-  test("hold a Job in the installation of Cilium only", () => {
+  test("cilium-install is the only inline manifest that contains a Job", () => {
     const withJobs = [...manifestsOf(controlPlane())].filter(([, text]) =>
       objectsOf(text).some(({ kind }) => kind === "Job"),
     );
@@ -125,17 +125,17 @@ describe("patches of the file", () => {
   const global = { machine: { time: { disabled: true } } };
   const own = { machine: { env: { ROLE: "own" } } };
 
-  test("come after the shipped ones, the role's after the global", () => {
+  test("patches from the cluster file come last, the global ones before the role's", () => {
     expect(controlPlane({ patches: { global: [global], controlPlane: [own] } }).slice(-2)).toEqual([global, own]);
     expect(worker({ patches: { global: [global], worker: [own] } }).slice(-2)).toEqual([global, own]);
   });
 
-  test("of one role do not reach the other", () => {
+  test("patches for one role are not applied to the other role", () => {
     expect(worker({ patches: { controlPlane: [own] } })).toEqual(worker());
     expect(controlPlane({ patches: { worker: [own] } })).toEqual(controlPlane());
   });
 
-  test("of several documents are taken apart, in order", () => {
+  test("a patch with several documents is split into separate patches, in order", () => {
     expect(worker({ patches: { global: [[global, own]] } }).slice(-2)).toEqual([global, own]);
   });
 });

@@ -2,7 +2,7 @@ import { schematicId, schematicYaml } from "../../constructs/machine/schematic";
 
 // IDs that the public Image Factory gives to these schematics.
 test.each([
-  ["nothing", [], "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba"],
+  ["no extensions", [], "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba"],
   [
     "the guest agent",
     ["siderolabs/qemu-guest-agent"],
@@ -19,15 +19,15 @@ test.each([
     "53513e54bb39202f35694412577a6bc53d484744d35a126e5d42ef34785c0d83",
   ],
   [
-    "the same in another order",
+    "three extensions in another order",
     ["siderolabs/iscsi-tools", "siderolabs/qemu-guest-agent", "siderolabs/util-linux-tools"],
     "88d1f7a5c4f1d3aba7df787c448c1d3d008ed29cfb34af53fa0df4336a56040b",
   ],
-])("the ID of a schematic with %s is the factory's", (_name, extensions, id) => {
+])("the ID of a schematic with %s matches the Image Factory's", (_name, extensions, id) => {
   expect(schematicId({ extensions, kernelArgs: [] })).toBe(id);
 });
 
-test("a schematic is written as the factory writes it", () => {
+test("a schematic is serialized in the Image Factory's YAML format", () => {
   expect(schematicYaml({ extensions: ["siderolabs/gvisor"], kernelArgs: ["console=ttyS1"] })).toMatchInlineSnapshot(`
    "customization:
        extraKernelArgs:

@@ -13,17 +13,17 @@ const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
 const withoutComments = (file: string) => read(file).replace(/(^|\s)#.*$/gm, "");
 
 describe.each([...patches, ...manifests])("%s", (file) => {
-  test("is YAML without mistakes, each document a mapping", () => {
+  test("a shipped file is valid YAML without warnings, and each document is a mapping", () => {
     const documents = parseAllDocuments(read(file));
     expect(documents.flatMap(({ errors, warnings }) => [...errors, ...warnings])).toEqual([]);
     for (const document of documents) expect(document.toJS()).toEqual(expect.any(Object));
   });
 
-  test("holds no template: nothing stands between it and Talos", () => {
+  test("a shipped file contains no template syntax", () => {
     expect(read(file)).not.toMatch(/[$%]\{|\{\{/);
   });
 
-  test("says why, with a comment at the top", () => {
+  test("a shipped file begins with a comment", () => {
     expect(read(file)).toMatch(/^# /);
   });
 });
@@ -32,26 +32,26 @@ describe.each(patches)("%s", (file) => {
   const documents = shippedDocuments(file);
 
   // Feature gates go or are locked with new minors, Talos 1.12 always has RBAC, and NodeRestriction refuses labels of workers.
-  test("sets no feature gate, no rbac and no node label", () => {
+  test("a shipped patch sets no feature gate, no rbac key and no node label", () => {
     const keys = documents.flatMap((document) => keysOf(document));
     expect(keys.filter((key) => /featureGates|feature-gates|features\.rbac|nodeLabels/.test(key))).toEqual([]);
     expect(withoutComments(file)).not.toMatch(/feature-gates/);
   });
 
-  test("is a strategic merge patch, not a list of operations", () => {
+  test("a shipped patch is a strategic merge patch, not a list of operations", () => {
     for (const document of documents) expect(Array.isArray(document)).toBe(false);
   });
 });
 
 describe.each(manifests)("%s", (file) => {
-  test("fetches nothing that changes by itself", () => {
+  test("a shipped manifest pins its images and refers to no moving tag or branch", () => {
     const images = withoutComments(file).match(/\bimage: \S+/g) ?? [];
     const urls = withoutComments(file).match(/\bhttps?:\/\/\S+/g) ?? [];
     expect(images.filter((image) => !/:v?\d+\.\d+\.\d+(@sha256:[0-9a-f]{64})?$/.test(image))).toEqual([]);
     expect([...images, ...urls].filter((what) => /latest|\/(main|master|HEAD)\b/.test(what))).toEqual([]);
   });
 
-  test("names each object once", () => {
+  test("a shipped manifest defines each object once", () => {
     const objects = shippedDocuments(file).map((document) => {
       const { kind, metadata } = document as { kind: string; metadata: { name: string; namespace?: string } };
       return [kind, metadata.namespace ?? "", metadata.name].join(" ");
@@ -62,21 +62,21 @@ describe.each(manifests)("%s", (file) => {
 
 const value = (path: string): Json | undefined => valuesAt(shippedPatches("controlplane"), path)[0];
 
-test("patches/cluster.yaml says nothing about the cluster, so that workers can take it whole", () => {
+test("patches/cluster.yaml has only machine keys, so it is valid for workers too", () => {
   expect(shippedPatches("cluster").map((patch) => Object.keys(patch as object))).toEqual([["machine"]]);
 });
 
-test("patches/worker.yaml is a guard and nothing else", () => {
+test("patches/worker.yaml sets only the machine type", () => {
   expect(shippedPatches("worker")).toEqual([{ machine: { type: "worker" } }]);
 });
 
 describe("patches/controlplane.yaml", () => {
-  test("is refused by a worker's config, by its type", () => {
+  test("patches/controlplane.yaml sets the machine type, so a worker's config refuses it", () => {
     expect(value("machine.type")).toBe("controlplane");
   });
 
   // A rule of level None without a condition would silence every rule after it.
-  test("audits every request but those for health", () => {
+  test("the shipped audit policy logs every request except health checks", () => {
     const { rules } = value("cluster.apiServer.auditPolicy") as unknown as {
       rules: { level: string; nonResourceURLs?: string[] }[];
     };

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { PARSED_AHEAD } from "../../constructs/machine/shipped";
 import { ROOT } from "../support/root";
 
-test("what was parsed ahead is what the shipped files hold; else run npm run shipped", () => {
+test("the pre-parsed copy of the shipped files is up to date (if not, run npm run shipped)", () => {
   const directory = mkdtempSync(join(tmpdir(), "shipped-"));
   try {
     const target = join(directory, "shipped.json");

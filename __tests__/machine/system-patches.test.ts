@@ -7,22 +7,22 @@ import { config, fileConfig } from "../support/synth";
 
 const patches = (changes: Partial<ClusterFile>) => systemPatches(config(changes));
 
-// Whoever has a cluster gets no other machine configs by a new version of this program.
-test("a file that says nothing of them gets nothing", () => {
+// A new version of this program must not change the machine configs of existing clusters.
+test("a cluster file with default keys produces no system patches", () => {
   expect(patches({})).toEqual([]);
 });
 
-test("time servers and clocks of the hypervisor are one list, asked without NTS", () => {
+test("talos.timeServers puts NTP servers and PTP devices into one list", () => {
   expect(patches({ talos: { timeServers: ["192.0.2.123", "/dev/ptp0"] } })).toEqual([
     { machine: { time: { servers: ["192.0.2.123", "/dev/ptp0"] } } },
   ]);
 });
 
-test("discovery is turned off", () => {
+test("talos.discovery: false disables cluster discovery", () => {
   expect(patches({ talos: { discovery: false } })).toEqual([{ cluster: { discovery: { enabled: false } } }]);
 });
 
-test("a proxy is not asked for what the cluster has itself", () => {
+test("no_proxy covers localhost and the cluster's own names and networks", () => {
   const network = { name: "nodes", cidr: "10.0.0.0/24" };
   const proxy = { http: "http://proxy.example.org:3128", without: ["example.org"] };
   expect(patches({ network, talos: { proxy } })).toEqual([
@@ -39,7 +39,7 @@ test("a proxy is not asked for what the cluster has itself", () => {
   ]);
 });
 
-test("mirrors of a registry are asked as they stand when they say where their images are", () => {
+test("a registry mirror whose URL has a path gets overridePath", () => {
   const mirrors = ["https://mirror.example.org", "https://harbor.example.org/v2/hub"];
   expect(patches({ registries: { "docker.io": { mirrors, fallback: false }, "registry.k8s.io": {} } })).toEqual([
     {
@@ -52,7 +52,7 @@ test("mirrors of a registry are asked as they stand when they say where their im
   ]);
 });
 
-test("users log in by the issuer of the file, on control planes alone", () => {
+test("kubernetes.oidc becomes API server arguments on control planes only", () => {
   const kubernetes = { oidc: { issuerUrl: "https://login.example.org", clientId: "k8s", groupsClaim: "groups" } };
   const extraArgs = {
     "oidc-issuer-url": "https://login.example.org",
@@ -63,7 +63,7 @@ test("users log in by the issuer of the file, on control planes alone", () => {
   expect(JSON.stringify(rolePatches(config({ kubernetes }), "worker"))).not.toContain("oidc");
 });
 
-test("Talos decodes all of it", () => {
+test("the system patches of the full cluster file fit the Talos schema", () => {
   const all = systemPatches(fileConfig("__tests__/fixtures/full.yaml"));
   expect(all.length).toBeGreaterThan(4);
   const kindOf = (document: unknown) =>

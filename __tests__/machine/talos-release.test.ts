@@ -9,7 +9,7 @@ function release(changes: Partial<ClusterFile>) {
 /** Known to everybody: https://github.com/siderolabs/image-factory */
 const EMPTY_SCHEMATIC = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
 
-test("a file that says nothing of Talos upgrades nobody", () => {
+test("no node is upgraded when the cluster file sets no Talos version or schematic", () => {
   expect(release({})).toEqual({
     version: "",
     oldestKubernetes: 0,
@@ -19,7 +19,7 @@ test("a file that says nothing of Talos upgrades nobody", () => {
   });
 });
 
-test("what the file says is what running nodes are to have", () => {
+test("the Talos version and schematic in the cluster file become the upgrade target", () => {
   expect(release({ talos: { version: "1.13.8" }, image: { schematic: {} } })).toMatchObject({
     version: "v1.13.8",
     oldestKubernetes: 31,
@@ -27,14 +27,14 @@ test("what the file says is what running nodes are to have", () => {
   });
 });
 
-test("a factory of one's own has its installers too, unless the file says where they are", () => {
+test("the installer comes from image.factoryUrl unless talos.installer is set", () => {
   const image = { factoryUrl: "https://factory.example.org:8443/" };
   expect(release({ image }).installer).toBe("factory.example.org:8443/openstack-installer");
   const installer = "registry.example.org/installers";
   expect(release({ image, talos: { installer } }).installer).toBe(installer);
 });
 
-test("with an image of no factory, nodes are upgraded once the file names an installer", () => {
+test("with an image that is not from a factory, nodes are upgraded only if talos.installer is set", () => {
   const image = { name: "talos" };
   expect(release({ image, talos: { version: "v1.13.8" } })).toMatchObject({ version: "", imageSchematic: "" });
   const installer = "registry.example.org/installer";

@@ -13,30 +13,30 @@ const documents = (file: string): readonly unknown[] =>
   parseAllDocuments(readFileSync(join(ROOT, "patches", file), "utf8")).map((document) => document.toJS() as unknown);
 
 test.each(readdirSync(join(ROOT, "patches")))(
-  "the shipped patches/%s says nothing that Talos does not know",
+  "the shipped patches/%s fits the Talos schema",
   (file) => {
     expect(documents(file).flatMap((document) => said(document))).toEqual([]);
   },
 );
 
-test("is of the Talos that the command reads", () => {
+test("the Talos schema has the same version as the Go module of its generator", () => {
   const module = readFileSync(join(ROOT, "tools", "talos-schema", "go.mod"), "utf8");
   expect(module).toContain(`machinery ${MACHINE_CONFIG_TALOS}\n`);
   expect(talosKinds()).toEqual(expect.arrayContaining(["HostnameConfig", "ImageVerificationConfig", "VolumeConfig"]));
 });
 
-test("what Talos' decoder takes is taken: scalars as text, nothing, old booleans, keys without documentation", () => {
+test("the Talos schema accepts scalars as strings, nulls, YAML 1.1 booleans and free-form keys", () => {
   const sysctls = { a: 1, b: true, c: "d", e: null };
   const network = { interfaces: [{ interface: "eth0", dhcp: "yes" }] };
   expect(said({ machine: { sysctls, network, env: null, kubelet: { extraConfig: { anything: [1] } } } })).toEqual([]);
   expect(said({ cluster: { etcd: { extraArgs: { a: ["b"], c: "d" } } } })).toEqual([]);
 });
 
-test("what is deleted is not looked at", () => {
+test("the Talos schema skips values marked with $patch: delete", () => {
   expect(said({ machine: { sysctls: { $patch: "delete" }, files: [{ paths: "/a", $patch: "delete" }] } })).toEqual([]);
 });
 
-test("slips are found in keys and in types, however deep", () => {
+test("the Talos schema reports unknown keys and wrong types at any depth", () => {
   const install = { dsik: "/dev/vda", wipe: "maybe", extraKernelArgs: "quiet" };
   expect(said({ machine: { install, files: [{ permissions: "0o644" }] } })).toEqual([
     'machine.install.dsik: Talos has no key "dsik" here',
@@ -49,14 +49,14 @@ test("slips are found in keys and in types, however deep", () => {
   ]);
 });
 
-test("a Talos that is newer than the schema may know more", () => {
+test("unknown patch keys are accepted when talos.version is newer than the schema", () => {
   const patches = { global: [{ machine: { ofTomorrow: true } }] };
   const ofToday = { talos: { version: MACHINE_CONFIG_TALOS }, patches };
   expect(() => fileWith(ofToday)).toThrow(/ofTomorrow/);
   expect(() => fileWith({ ...ofToday, talos: { version: "v1.15.0" } })).not.toThrow();
 });
 
-test("an older Talos knows less: kinds and keys that a later one brought are refused, by its name", () => {
+test("kinds and keys of a later Talos are refused, and the error names the version that has them", () => {
   const trim = { kind: "FilesystemTrimConfig", interval: "24h" };
   const volume = { kind: "UserVolumeConfig", name: "data", trim: { enabled: true } };
   const found = (document: { kind: string }, talos: string) =>

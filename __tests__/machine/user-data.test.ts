@@ -9,7 +9,7 @@ import { incompressible, pool } from "../support/clusters";
 import { ROOT } from "../support/root";
 import { config } from "../support/synth";
 
-/** What is wrong with the least cluster and a pool of workers, with these keys of the file changed. */
+/** The problems of the minimal cluster with a pool of workers, after changing these keys. */
 function problems(changes: Partial<ClusterFile>): readonly string[] {
   try {
     config({ workers: { general: pool() }, ...changes });
@@ -22,16 +22,16 @@ function problems(changes: Partial<ClusterFile>): readonly string[] {
 
 const big = (length: number) => [{ machine: { env: { BIG: incompressible(length) } } }];
 
-test("Nova takes 64 KB by config drive, metadata services 16 KB", () => {
+test("the user data limit is 64 KB with a config drive and 16 KB without one", () => {
   expect([maxUserDataBytes(true), maxUserDataBytes(false)]).toEqual([65535, 16384]);
 });
 
-test("the shipped patches fit, with and without config drive", () => {
+test("the shipped patches fit into user data, with and without a config drive", () => {
   expect(problems({})).toEqual([]);
   expect(problems({ talos: { configDrive: false } })).toEqual([]);
 });
 
-test("a patch that is too large for one pool is that pool's problem", () => {
+test("a patch that exceeds the user data limit is reported for the affected pool", () => {
   expect(problems({ patches: { worker: big(85_000) } })).toEqual([
     expect.stringMatching(
       /^workers\.general: the machine config of its nodes will take about \d+ bytes of user data; at most 65535 are possible; the patches take \d+ of them: .*manifests\.extra$/,
@@ -39,23 +39,23 @@ test("a patch that is too large for one pool is that pool's problem", () => {
   ]);
 });
 
-test("without config drive the way out is the config drive", () => {
+test("without a config drive, the error about user data size suggests talos.configDrive", () => {
   expect(problems({ talos: { configDrive: false }, patches: { worker: big(30_000) } })).toEqual([
     expect.stringMatching(/at most 16384 are possible without talos\.configDrive; .* or set talos\.configDrive: true$/),
   ]);
 });
 
-test("a patch of one node counts, whichever node it is", () => {
+test("a single node's patch counts toward the user data limit", () => {
   expect(problems({ patches: { nodes: { "demo-general-1": big(85_000) } } })).toEqual([
     expect.stringMatching(/^workers\.general: /),
   ]);
 });
 
-test("a pool without nodes has no problem", () => {
+test("the user data limit is not checked for an empty pool", () => {
   expect(problems({ workers: { general: pool({ count: 0 }) }, patches: { worker: big(85_000) } })).toEqual([]);
 });
 
-test("fails with the line of the pool, when a file is read", () => {
+test("the error about user data size points to the pool's line in the cluster file", () => {
   const directory = mkdtempSync(join(tmpdir(), "user-data-"));
   try {
     cpSync(join(ROOT, "__tests__/fixtures/minimal.yaml"), join(directory, "cluster.yaml"));
@@ -73,7 +73,7 @@ test("fails with the line of the pool, when a file is read", () => {
   }
 });
 
-test("patches that compress well may be long", () => {
+test("the user data limit applies after compression, so long repetitive patches fit", () => {
   const zeros = [{ machine: { files: [{ path: "/var/zeros", permissions: 0o644, content: "0".repeat(130_000) }] } }];
   expect(problems({ patches: { worker: zeros }, workers: { general: pool({ patches: zeros }) } })).toEqual([]);
 });

@@ -11,17 +11,17 @@ test.each([
   [ID.toUpperCase(), { flavorId: ID.toUpperCase() }],
   ["m1.small", { flavorName: "m1.small" }],
   [`${ID}-copy`, { flavorName: `${ID}-copy` }],
-])("%s is meant by %j", (text, expected) => {
+])("byNameOrId maps %s to %j", (text, expected) => {
   expect(byNameOrId(text, "flavorId", "flavorName")).toEqual(expected);
 });
 
-test("a data source takes a token for an ID", () => {
+test("lookupBy treats a token as an ID and plain text as a name", () => {
   const token = Token.asString({ resolve: () => ID, creationStack: [] });
   expect(lookupBy(token, "networkId")).toEqual({ networkId: token });
   expect(lookupBy("public", "networkId")).toEqual({ name: "public" });
 });
 
-test("no other file has a pattern of IDs", () => {
+test("the UUID pattern is not duplicated outside the config module", () => {
   const files = readdirSync(join(ROOT, "constructs"), { recursive: true, encoding: "utf8" });
   const own = files.filter((file) => file.endsWith(".ts") && !/^config\/(texts|cluster-file)\.ts$/.test(file));
   expect(own.filter((file) => readFileSync(join(ROOT, "constructs", file), "utf8").includes("{8}(-"))).toEqual([]);

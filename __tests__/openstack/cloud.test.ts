@@ -7,11 +7,11 @@ const cloud = (project?: string, keystoneRegion?: string) =>
     new Cloud(stack, "cloud", { project, keystoneRegion });
   });
 
-test("any project will do unless the file names one", () => {
+test("any project is accepted when openstack.project is not set", () => {
   expect(only(cloud(), SCOPE)).toEqual({ name: "credentials" });
 });
 
-test("the project of the file is one by name or by ID, and a plan with others fails before anything is made", () => {
+test("a plan fails unless the credentials' project matches openstack.project by name or ID", () => {
   expect(only(cloud("prod"), SCOPE)["lifecycle"]).toEqual({
     postcondition: [
       {
@@ -24,11 +24,11 @@ test("the project of the file is one by name or by ID, and a plan with others fa
   });
 });
 
-test("its name is text, whatever stands in it", () => {
+test("template sequences in openstack.project are escaped", () => {
   expect(JSON.stringify(only(cloud('a"${b}'), SCOPE))).not.toMatch(/(?<!\$)\$\{b\}/);
 });
 
-test("the region is the one that was asked for, or else the catalogue's", () => {
+test("the cluster's region is the configured one, or else the compute region in the catalogue", () => {
   const json = cloud();
   const name = Object.keys(all(json, SCOPE))[0] ?? "";
   expect(Object.values(json.locals ?? {})).toEqual([
@@ -36,7 +36,7 @@ test("the region is the one that was asked for, or else the catalogue's", () => 
   ]);
 });
 
-test("Keystone is looked for in its own region, which is not that of the cluster", () => {
+test("a separate Keystone region is used for the auth scope, but not as the cluster's region", () => {
   const json = cloud(undefined, "global");
   expect(only(json, SCOPE)).toEqual({ name: "credentials", region: "global" });
   const asked = "data.openstack_networking_subnet_ids_v2";

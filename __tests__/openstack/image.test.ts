@@ -19,19 +19,19 @@ function image(kind: ClusterFile["image"]): { json: StackJson; id: string } {
 
 const made = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
 
-test("an image by id is taken as it is", () => {
+test("an image given by ID is used without a lookup or an upload", () => {
   const { json, id } = image({ id: "5f1c0000-0000-4000-8000-000000000000" });
   expect(id).toBe("5f1c0000-0000-4000-8000-000000000000");
   expect(addresses(json)).toEqual([]);
 });
 
-test("an image by name is looked up, the newest if there are several", () => {
+test("an image given by name is looked up, and the newest match is used", () => {
   const { json, id } = image({ name: "talos" });
   expect(only(json, "data.openstack_images_image_v2")).toEqual({ name: "talos", most_recent: true });
   expect(id).toMatch(/^\$\{data\.openstack_images_image_v2\.image_\w+\.id\}$/);
 });
 
-test("an image from a file is uploaded raw, by its path", () => {
+test("an image from a file is uploaded as a raw disk with its properties", () => {
   expect(made({ file: "talos.raw", properties: { hw_qemu_guest_agent: "yes" } })).toMatchObject({
     name: "demo-talos-v1.13.9-amd64",
     container_format: "bare",
@@ -43,14 +43,14 @@ test("an image from a file is uploaded raw, by its path", () => {
 test.each([
   [undefined, { create_before_destroy: true, destroy: false }],
   [false, { create_before_destroy: true }],
-])("the image before it stays in Glance unless the file lets it go: keep is %s", (keep, lifecycle) => {
+])("a replaced image stays in Glance unless image.keep is false: keep is %s", (keep, lifecycle) => {
   expect(made({ ...(keep === undefined ? {} : { keep }) })["lifecycle"]).toEqual({
     ...lifecycle,
     ignore_changes: ["image_cache_path"],
   });
 });
 
-test("who sees an image, and what boots from it, is the file's choice", () => {
+test("an image's visibility, hidden flag and minimum disk are set only if the cluster file has them", () => {
   expect(made({ visibility: "shared", hidden: true, minDiskGiB: 20 })).toMatchObject({
     visibility: "shared",
     hidden: true,
@@ -61,7 +61,7 @@ test("who sees an image, and what boots from it, is the file's choice", () => {
   }
 });
 
-test("what a cloud makes of an upload is neither compared nor another image, if the file says so", () => {
+test("verifyChecksum: false skips the image's checksum and ignores changes of its disk format", () => {
   const { verify_checksum: verify, lifecycle } = made({ verifyChecksum: false });
   expect([verify, lifecycle]).toEqual([
     false,
@@ -69,11 +69,11 @@ test("what a cloud makes of an upload is neither compared nor another image, if 
   ]);
 });
 
-test("the path of a file is the one that OpenTofu sees", () => {
+test("the path of an image file is relative to the stack's directory", () => {
   expect(made({ file: "talos.raw" })["local_file_path"]).toBe("../../../talos.raw");
 });
 
-describe("what would not reach an image that is there is refused in the plan", () => {
+describe("changes that an existing image cannot take", () => {
   const lifecycle = (kind: ClusterFile["image"]) =>
     made(kind)["lifecycle"] as {
       readonly ignore_changes: readonly string[];
@@ -81,7 +81,7 @@ describe("what would not reach an image that is there is refused in the plan", (
     };
 
   // The provider would rename the old image, and upload nothing.
-  test("a newer disk under the old path", () => {
+  test("a plan fails when the Talos version changes but image.file keeps its path", () => {
     const { ignore_changes, postcondition } = lifecycle({ file: "talos.raw" });
     expect(ignore_changes).toContain('properties["os_version"]');
     expect(postcondition).toEqual([
@@ -93,7 +93,7 @@ describe("what would not reach an image that is there is refused in the plan", (
   });
 
   // The provider sends none that begins with os_, and every plan would change it again.
-  test("a property of Glance's own names", () => {
+  test("a plan fails when an os_ property of an existing image changes", () => {
     const { ignore_changes, postcondition } = lifecycle({ properties: { os_secure_boot: "required", hw_x: "y" } });
     expect(ignore_changes).toEqual(["image_cache_path", 'properties["os_secure_boot"]']);
     expect(postcondition?.map(({ condition }) => condition)).toEqual([
@@ -101,25 +101,25 @@ describe("what would not reach an image that is there is refused in the plan", (
     ]);
   });
 
-  test("and nothing else: another version of Image Factory has another address", () => {
+  test("a default factory image has no postcondition, since each version has its own URL", () => {
     expect(lifecycle({})).not.toHaveProperty("postcondition");
   });
 });
 
 describe("an image from Image Factory", () => {
-  test("has the address of its schematic, computed while synthesizing", () => {
+  test("a factory image's URL contains the schematic ID, computed during the synth", () => {
     expect(made({ schematic })["image_source_url"]).toBe(
       `https://factory.talos.dev/image/${GUEST_AGENT}/v1.13.9/openstack-amd64.raw.xz`,
     );
   });
 
-  test("is the empty schematic's when nothing is asked for", () => {
+  test("a factory image uses the empty schematic by default", () => {
     expect(made({})["image_source_url"]).toBe(
       `https://factory.talos.dev/image/${EMPTY}/v1.13.9/openstack-amd64.raw.xz`,
     );
   });
 
-  test("comes from a mirror, for another architecture, in another format", () => {
+  test("a factory image's URL follows factoryUrl, architecture and format", () => {
     expect(
       made({ factoryUrl: "https://mirror.example.org/talos/", architecture: "arm64", format: "raw.zst" }),
     ).toMatchObject({
@@ -134,11 +134,11 @@ describe("an image from Image Factory", () => {
     ["raw.gz", "raw", true],
     ["raw", "raw", false],
     ["qcow2", "qcow2", false],
-  ] as const)("of the format %s is %s in Glance; unpacked by the provider: %s", (format, diskFormat, decompress) => {
+  ] as const)("a factory image in the format %s is stored as %s, with decompress %s", (format, diskFormat, decompress) => {
     expect(made({ format })).toMatchObject({ disk_format: diskFormat, decompress });
   });
 
-  test("waits until its schematic is registered", () => {
+  test("a factory image depends on the registration of its schematic", () => {
     const { json } = image({ schematic });
     expect(inputOf(only(json, "null_resource"), "register-schematic")).toMatchObject({
       factory: "https://factory.talos.dev",
@@ -150,45 +150,45 @@ describe("an image from Image Factory", () => {
     ]);
   });
 
-  test("registers another schematic again", () => {
+  test("a changed schematic is registered again", () => {
     const triggers = (wanted: ClusterFile["image"]) => only(image(wanted).json, "null_resource")["triggers"];
     expect(triggers({ schematic })).toEqual({ url: "https://factory.talos.dev", schematic: GUEST_AGENT });
     expect(triggers({ schematic: { kernelArgs: ["-quiet"] } })).not.toEqual(triggers({ schematic }));
   });
 
-  test("registers kernel arguments literally, whatever is in them", () => {
+  test("template sequences in a schematic's kernel arguments are escaped", () => {
     const { json } = image({ schematic: { kernelArgs: ["a=${b}"] } });
     expect(inputOf(only(json, "null_resource"), "register-schematic").schematic).toContain("a=$${b}");
   });
 
   test.each([
-    ["the factory knows the empty schematic", {}],
-    ["the file says that it is a plain mirror", { schematic, registerSchematic: false }],
-  ])("registers nothing when %s", (_name, kind) => {
+    ["the schematic is empty", {}],
+    ["registerSchematic is false", { schematic, registerSchematic: false }],
+  ])("no schematic is registered when %s", (_name, kind) => {
     const { json } = image(kind);
     expect(all(json, "null_resource")).toEqual({});
     expect(only(json, "openstack_images_image_v2")).not.toHaveProperty("depends_on");
   });
 });
 
-describe("what is uploaded is what was meant", () => {
+describe("verification of uploaded images", () => {
   const sha256 = "ab".repeat(32);
   const made = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
 
-  test("each download has a directory of its own, where no file is that the provider could take for the image", () => {
+  test("each image download gets a fresh cache directory, so the provider reuses no stale file", () => {
     expect(made({})["image_cache_path"]).toBe(
       'images/demo-talos-v1.13.9-amd64/${formatdate("YYYYMMDDhhmmss", timestamp())}',
     );
   });
 
   // It is another one in every plan, and another one on every machine where the provider chooses it.
-  test("and where that lies changes no image", () => {
+  test("a different cache directory does not change the image", () => {
     expect(made({})["lifecycle"]).toMatchObject({
       ignore_changes: expect.arrayContaining(["image_cache_path"]) as string[],
     });
   });
 
-  test("the image is looked at where it is made, by its own provisioner, so no other resource changes", () => {
+  test("an uploaded image is checked by its own provisioner, without an extra resource", () => {
     expect(inputOf(made({ sha256 }), "check-image")).toMatchObject({
       image: "${self.id}",
       format: "raw",
@@ -200,11 +200,11 @@ describe("what is uploaded is what was meant", () => {
     expect(all(image({ sha256 }).json, "null_resource")).toEqual({});
   });
 
-  test("it is looked at as what Glance takes it for", () => {
+  test("the image check gets the disk format that the image has in Glance", () => {
     expect(inputOf(made({ format: "qcow2" }), "check-image").format).toBe("qcow2");
   });
 
-  test("a file is compared where the cluster file says with what", () => {
+  test("an image file is checked only when image.sha256 is set", () => {
     expect(inputOf(made({ file: "talos.raw", sha256 }), "check-image")).toMatchObject({
       file: "../../../talos.raw",
       cache: "",
@@ -214,7 +214,7 @@ describe("what is uploaded is what was meant", () => {
   });
 });
 
-test("an image with the guest agent gets the property for its channel, and nothing else changes with that", () => {
+test("an image with the guest agent extension gets the hw_qemu_guest_agent property", () => {
   const uploaded = made({ schematic });
   expect(uploaded["properties"]).toMatchObject({ hw_qemu_guest_agent: "yes" });
   expect(uploaded).toMatchObject({

@@ -12,7 +12,7 @@ const behind = ({ depends_on: before = [] }: Body) => before as readonly string[
 test.each([
   ["a new network", CREATED],
   ["an existing network", { name: "nodes" }],
-])("in %s it is destroyed after all ports and servers", (_, network) => {
+])("in %s, the cleanup of Kubernetes' cloud resources runs after all ports and servers are destroyed", (_, network) => {
   const json = stackOf({ network });
   for (const type of ["openstack_networking_port_v2", "openstack_compute_instance_v2"]) {
     const without = Object.entries(all(json, type)).filter(([, body]) => !behind(body).includes(MADE));
@@ -20,7 +20,7 @@ test.each([
   }
 });
 
-test("it is destroyed before a new network, its subnet and its router", () => {
+test("the cleanup of Kubernetes' cloud resources runs before a new network and its router are destroyed", () => {
   const json = stackOf({ network: CREATED });
   const network = nameOf(json, "openstack_networking_network_v2");
   expect(made(json)["input"]).toMatchObject({ network: `\${openstack_networking_network_v2.${network}.id}` });
@@ -30,20 +30,20 @@ test("it is destroyed before a new network, its subnet and its router", () => {
   ]);
 });
 
-test("an existing network stays, so the step need not free it, but knows it", () => {
+test("the cleanup step gets an existing network as existing_network, not as a network to free", () => {
   expect(made(stackOf({ network: { name: "nodes" } }))["input"]).toMatchObject({
     network: "",
     existing_network: expect.stringMatching(/^\$\{data\.openstack_networking_network_v2\..*\.id\}$/) as string,
   });
 });
 
-test("it has a security group of the cluster, which tells its age and is destroyed after it", () => {
+test("the cleanup step gets a security group of the cluster, from which it derives the cluster's age", () => {
   expect(made(stackOf())["input"]).toMatchObject({
     group: expect.stringMatching(/^\$\{openstack_networking_secgroup_v2\..*\.id\}$/) as string,
   });
 });
 
-test("the step runs in a destroy only, and finds the provider's cloud", () => {
+test("the cleanup step runs only at destroy and gets the provider's cloud and endpoints", () => {
   const endpoints = { loadBalancer: "https://lb.example.org/v2.0" };
   const json = stackOf({ openstack: { cloud: "example", provider: { endpoints } }, timeouts: { octavia: 7 } });
   expect((made(json)["provisioner"] as readonly Body[])[0]).toMatchObject({ "local-exec": { when: "destroy" } });
@@ -56,11 +56,11 @@ test("the step runs in a destroy only, and finds the provider's cloud", () => {
   });
 });
 
-test("volumes of claims are deleted only if the cluster file says so", () => {
+test("keepPersistentVolumes: false makes the cleanup step delete volumes", () => {
   const json = stackOf({ openstack: { keepPersistentVolumes: false } });
   expect(inputOf(made(json), STEP).keepVolumes).toBe(false);
 });
 
-test("nothing ever replaces it, so that it cannot run while the cluster lives", () => {
+test("the cleanup resource has no replace trigger, so it cannot run while the cluster exists", () => {
   expect(made(stackOf())).not.toHaveProperty("triggers_replace");
 });

@@ -20,7 +20,7 @@ function reserved(changes: Partial<ServiceAddressesProps> = {}) {
   return { json, made };
 }
 
-test("each address belongs to a port without a server, which no edit of the network moves", () => {
+test("each address for Services is reserved by its own port, which ignores changes of fixed_ip", () => {
   const ports = Object.values(all(reserved().json, PORT));
   expect(ports.map(({ name }) => name)).toEqual(["demo-service-a", "demo-service-b"]);
   expect(ports[0]).toMatchObject({
@@ -29,7 +29,7 @@ test("each address belongs to a port without a server, which no edit of the netw
   });
 });
 
-test("with an external network each has a floating IP on its port, after one look-up for all", () => {
+test("with a floating IP pool, each address for Services gets a floating IP on its port", () => {
   const { json, made } = reserved({ floatingIpPool: "public" });
   expect(only(json, LOOKUP)).toMatchObject({ name: "public", external: true });
   const ports = Object.keys(all(json, PORT)).map((name) => `\${${PORT}.${name}.id}`);
@@ -42,14 +42,14 @@ test("with an external network each has a floating IP on its port, after one loo
   );
 });
 
-test("another number of addresses leaves the others in their places in the state", () => {
+test("adding an address for Services keeps the resource addresses of the existing ones", () => {
   const places = (...names: string[]) => Object.keys(all(reserved({ names }).json, PORT));
   expect(places("demo-service-a", "demo-service-b", "demo-service-c")).toEqual(
     expect.arrayContaining(places("demo-service-a", "demo-service-b")),
   );
 });
 
-test("without addresses nothing is looked up", () => {
+test("no port or lookup is created when there are no addresses for Services", () => {
   const { json } = reserved({ names: [], floatingIpPool: "public" });
   expect([all(json, PORT), all(json, LOOKUP)]).toEqual([{}, {}]);
 });

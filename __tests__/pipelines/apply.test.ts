@@ -14,14 +14,14 @@ afterEach(() => {
 const apply = (environment: Readonly<Record<string, string>> = {}) =>
   step(shell, "apply", { SOPS_AGE_KEY: "a-key", ...environment });
 const applied = () => calls(shell, "tofu").filter((call) => / apply /.test(call));
-test("exactly the plan that was kept for these files is applied", () => {
+test("apply.sh applies exactly the plan that was saved for this git tree", () => {
   const { status, stdout } = apply();
   expect(status).toBe(0);
   expect(stdout).toMatch(/the plan of the change request\n$/);
   expect(applied()).toEqual(["tofu -chdir=cdktf.out/stacks/demo apply -no-color -lock-timeout=10m plan"]);
 });
 
-test("files that nobody has planned are refused: the branch was merged onto others", () => {
+test("apply.sh refuses a git tree that has no saved plan", () => {
   shell.runText(`rm kept/plan-${TREE}.age`, {});
   expect(apply()).toMatchObject({
     status: 1,
@@ -30,13 +30,13 @@ test("files that nobody has planned are refused: the branch was merged onto othe
   expect(applied()).toEqual([]);
 });
 
-test("a plan that the review refuses now is not applied, whoever has kept it", () => {
+test("apply.sh does not apply a saved plan that the review now refuses", () => {
   shell.write("verdict", "would rebuild demo-general-0\n");
   expect(apply()).toMatchObject({ status: 2, last: "error: the review does not let this plan pass" });
   expect(applied()).toEqual([]);
 });
 
-test("a stale plan ends with what OpenTofu says, and what to do", () => {
+test("apply.sh fails on a stale plan with OpenTofu's error and a remedy", () => {
   shell.write("stale", "");
   const { status, stderr } = apply();
   expect([status, stderr]).toEqual([
@@ -45,27 +45,27 @@ test("a stale plan ends with what OpenTofu says, and what to do", () => {
   ]);
 });
 
-test("what SOPS has encrypted is there for its owner only: secrets.yaml, and every other file that the apply reads", () => {
+test("apply.sh decrypts secrets.yaml and other SOPS files with mode 600", () => {
   shell.write("keys/backup.ini.sops", "other keys\n");
   apply();
   expect([shell.read("keys/backup.ini"), shell.mode("keys/backup.ini")]).toEqual(["other keys\n", "600"]);
   expect([shell.read(SECRETS), shell.mode(SECRETS)]).toEqual(["the keys\n", "600"]);
 });
 
-test("without such a file, secrets.yaml comes from beside the state", () => {
+test("apply.sh fetches secrets.yaml from the state bucket if git has no SOPS copy", () => {
   shell.runText(`rm ${SECRETS}.sops`, {});
   shell.write("kept/secrets.yaml.age", "for age1x: other keys\n");
   expect(apply().status).toBe(0);
   expect([shell.read(SECRETS), shell.mode(SECRETS)]).toEqual(["other keys\n", "600"]);
 });
 
-test("without either, nothing is applied", () => {
+test("apply.sh applies nothing if secrets.yaml is neither in git nor in the state bucket", () => {
   shell.runText(`rm ${SECRETS}.sops`, {});
   expect(apply().last).toMatch(/^error: neither git nor the place of the state has secrets\.yaml/);
   expect(applied()).toEqual([]);
 });
 
-test("no key is on a command line", () => {
+test("apply.sh puts neither the age key nor the SSH key on a command line", () => {
   shell.stub("ssh-agent", "echo :");
   shell.stub("ssh-add", "cat >added");
   expect(apply({ SSH_PRIVATE_KEY: "an ssh key" }).status).toBe(0);
@@ -73,7 +73,7 @@ test("no key is on a command line", () => {
   expect(shell.calls.filter((call) => /a-key|an ssh key/.test(call))).toEqual([]);
 });
 
-test("a state that the apply could not store is stored after all, and the apply has failed", () => {
+test("apply.sh pushes errored.tfstate after a failed apply, and still fails", () => {
   shell.write("stale", "");
   shell.write("cdktf.out/stacks/demo/errored.tfstate", "{}");
   expect(apply().status).toBe(1);

@@ -45,7 +45,7 @@ describe.each([
     for (const tool of missing) rmSync(shell.path("bin", tool), { force: true });
   });
 
-  test.each(["plan", "apply"])("%s.sh succeeds without a complaint", (name) => {
+  test.each(["plan", "apply"])("%s.sh succeeds with nothing on stderr", (name) => {
     expect(step(shell, name, KEYS)).toMatchObject({ status: 0, stderr: "" });
   });
 
@@ -53,7 +53,7 @@ describe.each([
     test.each([
       ["plan", ""],
       ["apply", "error: the apply has failed: .*\n"],
-    ])("tells OpenTofu once, and waits until it has unlocked the state: %s", (name, last) => {
+    ])("a canceled %s job signals OpenTofu once, and waits until it has unlocked the state", (name, last) => {
       shell.stub("tofu", canceled(signals) + TOFU);
       const { status, stderr } = shell.runText(`set -m; bash ${script(name)} & set +m; wait "$!"`, KEYS);
       expect([status, stderr]).toEqual([
@@ -69,12 +69,12 @@ describe.each([
     expect(stdout).toBe("the state is unlocked\n");
   });
 
-  test("wait.sh ends at once in a clone where OpenTofu has not run", () => {
+  test("wait.sh exits at once in a clone where OpenTofu has not run", () => {
     expect(step(shell, "wait")).toMatchObject({ status: 0, stderr: "" });
   });
 });
 
-test("a workflow file that waits by flock waits for OpenTofu, even if the script was killed", () => {
+test("a workflow that uses flock waits for OpenTofu, even if the script was killed", () => {
   shell.stub("tofu", KILLED);
   const { stdout } = shell.runText(`bash ${script("plan")} >log 2>&1 || true; flock . cat end`, KEYS);
   expect(stdout).toBe("the state is unlocked\n");

@@ -52,12 +52,12 @@ describe.each(Object.entries(FORGES))("the comment on %s", (_, { environment, fi
   const written = () =>
     calls(shell, "curl").flatMap((call) => / --output \/dev\/null (.*--data .*)/.exec(call)?.slice(1) ?? []);
 
-  test("has the commit of the branch, and the review", () => {
+  test("the plan comment contains the branch's commit and the review", () => {
     expect(comment()).toBe(0);
     expect(body()).toBe(`${MARK}\nCommit 0123abc\n\n| node | what |\n`);
   });
 
-  test("is made once, and written anew from then on, however many others there are", () => {
+  test("the plan comment is created once and then updated, even if it is on a later page", () => {
     expect(comment()).toBe(0);
     shell.write("page-1", JSON.stringify([{ id: 9, body: "a person's" }]));
     shell.write("page-2", JSON.stringify([{ id: 42, body: `${MARK}\nold` }]));
@@ -65,31 +65,31 @@ describe.each(Object.entries(FORGES))("the comment on %s", (_, { environment, fi
     expect(written()).toEqual([first, again]);
   });
 
-  test("is another one for another cluster", () => {
+  test("each cluster file gets its own plan comment", () => {
     shell.write("page-1", JSON.stringify([{ id: 42, body: `${MARK}\nold` }]));
     expect(comment({ CLUSTER_FILE: "blue.yaml" })).toBe(0);
     expect(written()).toEqual([first]);
   });
 
-  test("says so when the job has not come as far as a plan", () => {
+  test("the plan comment says that there is no plan if the job failed before planning", () => {
     shell.runText("rm review.md", {});
     expect(comment()).toBe(0);
     expect(body()).toMatch(/\n\*\*There is no plan for this change\*\*: the log/);
   });
 
-  test("needs a token, which is on no command line", () => {
+  test("comment.sh passes its token to curl on stdin, not on the command line", () => {
     comment();
     expect(shell.read("config")).toBe('header = "Authorization: Bearer a-token"\n');
     expect(shell.calls.join()).not.toContain("a-token");
   });
 
-  test("fails with what the forge says", () => {
+  test("comment.sh fails with curl's error if the API refuses the request", () => {
     shell.stub("curl", 'cat >config; echo "curl: (22) error: 401" >&2; exit 22');
     expect(step(shell, "comment", environment())).toMatchObject({ status: 22, stderr: "curl: (22) error: 401\n" });
   });
 });
 
-test("in a pipeline for merged results, GitLab's comment has the commit of the branch too", () => {
+test("in a GitLab merged results pipeline, the plan comment names the source branch's commit", () => {
   const environment = { ...FORGES.GitLab.environment(), CI_MERGE_REQUEST_SOURCE_BRANCH_SHA: "4567def" };
   expect(step(shell, "comment", environment).status).toBe(0);
   expect(shell.read("comment.json")).toContain("Commit 4567def");

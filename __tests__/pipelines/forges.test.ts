@@ -9,7 +9,7 @@ const DIRECTORY = join(ROOT, "examples", "pipelines");
 const read = (file: string) => readFileSync(join(DIRECTORY, file), "utf8");
 
 describe.each(["github.yaml", "gitlab.yaml"])("%s", (file) => {
-  test("calls scripts that are there", () => {
+  test("an example pipeline calls exactly the six shipped scripts", () => {
     expect(read(file)).toContain("\n  SCRIPTS: examples/pipelines\n");
     const scripts = [...read(file).matchAll(/\$SCRIPTS\/([\w-]+\.sh)/g)].map(([, name = ""]) => name);
     expect([...new Set(scripts)].sort()).toEqual([
@@ -23,7 +23,7 @@ describe.each(["github.yaml", "gitlab.yaml"])("%s", (file) => {
     expect(scripts.filter((name) => !existsSync(join(DIRECTORY, name)))).toEqual([]);
   });
 
-  test("keeps no credentials as artifacts", () => {
+  test("an example pipeline saves no credentials as artifacts", () => {
     expect(read(file)).not.toMatch(/kubeconfig|talosconfig|upload-artifact/);
   });
 });
@@ -42,20 +42,20 @@ interface Job {
 describe("on GitHub", () => {
   const { permissions, jobs } = parse(read("github.yaml")) as Job & { jobs: Readonly<Record<string, Job>> };
 
-  test("every action is pinned by a SHA, with its version beside it", () => {
+  test("every GitHub action is pinned by SHA, with its version in a comment", () => {
     const uses = read("github.yaml").match(/uses: .*/g) ?? [];
     expect(uses.length).toBeGreaterThan(0);
     expect(uses.filter((line) => !/@[0-9a-f]{40} # v\d+\.\d+\.\d+$/.test(line))).toEqual([]);
   });
 
-  test("nothing may write but the job that comments, and that only there", () => {
+  test("only the GitHub plan job has write permission, and only for pull requests", () => {
     expect(permissions).toEqual({ contents: "read" });
     expect(Object.entries(jobs).flatMap(([name, job]) => (job.permissions ? [[name, job.permissions]] : []))).toEqual([
       ["plan", { contents: "read", "pull-requests": "write" }],
     ]);
   });
 
-  test("the job of a change request cannot decrypt, and packages that are installed see no secret", () => {
+  test("the GitHub plan job gets no decryption key, and the install step gets no secrets", () => {
     const variables = (job: string, script: string) =>
       Object.keys(jobs[job]?.steps.find(({ run }) => run?.includes(script))?.env ?? {});
     expect(variables("plan", "plan.sh")).not.toContain("SOPS_AGE_KEY");
@@ -63,7 +63,7 @@ describe("on GitHub", () => {
     expect(Object.keys(jobs).flatMap((job) => variables(job, "tools.sh"))).toEqual([]);
   });
 
-  test("a job that decrypts leaves nothing on a runner that keeps its clone, however it ends", () => {
+  test("GitHub jobs that decrypt secrets always clean the clone at the end", () => {
     const last = Object.entries(jobs)
       .filter(([, { steps }]) => steps.some(({ env }) => env !== undefined && "SOPS_AGE_KEY" in env))
       .map(([name, { steps }]) => [name, steps.at(-1)]);
@@ -73,7 +73,7 @@ describe("on GitHub", () => {
     ]);
   });
 
-  test("scripts that lock the state are the process that hears of a canceled job", () => {
+  test("GitHub runs plan.sh and apply.sh with exec, so they receive the cancel signal", () => {
     const runs = Object.values(jobs).flatMap(({ steps }) => steps.map(({ run = "" }) => run));
     expect(runs.filter((run) => /\/(plan|apply)\.sh/.test(run))).toEqual([
       "exec $SCRIPTS/plan.sh",
@@ -81,7 +81,7 @@ describe("on GitHub", () => {
     ]);
   });
 
-  test("every variable of the manual reaches its jobs", () => {
+  test("the GitHub workflow passes every variable in docs/pipelines.md to the jobs that need it", () => {
     const [, table = ""] = readFileSync(join(ROOT, "docs", "pipelines.md"), "utf8").split("\n## Variables\n");
     const wanted = [...table.matchAll(/^\| (`[A-Z_`, ]+) +\| ([^|]+) \|/gm)].flatMap(([, names = "", where = ""]) =>
       (where.startsWith("all") ? Object.keys(jobs) : (where.match(/\w+/g) ?? [])).flatMap((job) =>
@@ -96,7 +96,7 @@ describe("on GitHub", () => {
     expect(wanted.filter(([job, name]) => name !== "GITLAB_TOKEN" && !isPassed(job, name))).toEqual([]);
   });
 
-  test("the plan of a fork fails, since the check of a skipped job passes", () => {
+  test("the GitHub plan job fails for a fork instead of being skipped, which would count as a pass", () => {
     const [first] = jobs["plan"]?.steps ?? [];
     expect(jobs["plan"]?.if).not.toContain("head.repo");
     expect(first?.if).toMatch(/head\.repo\.full_name != github\.repository$/);
@@ -113,7 +113,7 @@ describe("in GitLab", () => {
     { readonly script: string[]; readonly after_script?: string[]; readonly resource_group?: string }
   >;
 
-  test("a job that decrypts leaves nothing either", () => {
+  test("GitLab jobs that decrypt secrets clean the clone in after_script", () => {
     expect([apply?.after_script, nightly?.after_script]).toEqual([
       ["$SCRIPTS/wait.sh", "git clean -ffdxq"],
       ["git clean -ffdxq --exclude=report.md"],
@@ -121,10 +121,10 @@ describe("in GitLab", () => {
   });
 
   test.each([
-    ["a plan that is refused", 2, 0, 2],
-    ["a comment that cannot be written", 0, 22, 22],
-    ["neither", 0, 0, 0],
-  ])("the job ends as it should after %s", (_, planned, commented, status) => {
+    ["a refused plan", 2, 0, 2],
+    ["a failed comment", 0, 22, 22],
+    ["a successful plan and comment", 0, 0, 0],
+  ])("the GitLab plan job runs comment.sh and passes on the exit status of %s", (_, planned, commented, status) => {
     const shell = new Shell();
     shell.write("plan.sh", `#!/bin/bash\nexit ${planned}\n`, 0o700);
     shell.write("comment.sh", `#!/bin/bash\necho commented\nexit ${commented}\n`, 0o700);
@@ -135,7 +135,7 @@ describe("in GitLab", () => {
   });
 });
 
-test("a change request has one plan at a time, so that an older one does not write the comment last", () => {
+test("plan jobs of one branch run one at a time, so an older plan cannot overwrite the comment", () => {
   const github = parse(read("github.yaml")) as { jobs: Readonly<Record<string, Job>> };
   const gitlab = parse(read("gitlab.yaml")) as Record<string, { readonly resource_group?: string }>;
   expect([github.jobs["plan"]?.concurrency, gitlab["plan"]?.resource_group]).toEqual([
@@ -153,7 +153,7 @@ describe("the tools", () => {
     for (const name of ["apt-get", "sudo", "tar"]) shell.stub(name, "");
     shell.stub("id", "echo 0");
     shell.stub("uname", "echo x86_64");
-    // Sums are asked for by other addresses than programs.
+    // Checksums and programs have different URLs.
     shell.stub(
       "curl",
       `case "\${@: -1}" in *SUMS | *sum* | *.sha256) [ ! -e forged ] || { echo ${SUM}; exit; }; printf '${PROGRAM.trim()}\\n' | sha256sum | cut -d' ' -f1 ;; *) printf '${PROGRAM.trim()}\\n' ;; esac`,
@@ -164,7 +164,7 @@ describe("the tools", () => {
   });
   const install = () => shell.runText(`exec bash ${join(DIRECTORY, "tools.sh")} programs`, {});
 
-  test("are installed when each is what its makers published", () => {
+  test("tools.sh installs the tools if their checksums match the published ones", () => {
     expect(install()).toMatchObject({ status: 0, stderr: "" });
     expect(["talosctl", "kubectl", "sops"].map((name) => shell.mode(`programs/${name}`))).toEqual([
       "755",
@@ -173,7 +173,7 @@ describe("the tools", () => {
     ]);
   });
 
-  test("fail when one is not", () => {
+  test("tools.sh fails if a checksum differs from the published one", () => {
     shell.write("forged", "");
     expect(install()).toMatchObject({
       status: 1,

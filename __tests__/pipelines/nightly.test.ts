@@ -11,26 +11,26 @@ afterEach(() => {
 });
 const look = () => ({ status: step(shell, "nightly").status, report: shell.read("report.md") });
 
-test("a cluster that is well, in a cloud that is as the file wants it", () => {
+test("nightly.sh exits with 0 for a healthy cluster without drift", () => {
   expect(look()).toEqual({
     status: 0,
     report: "## Status\n\n    demo  is well\n\n## The cloud is as the file wants it\n",
   });
 });
 
-test("what was changed by hand in the cloud is in the report, and somebody should look", () => {
+test("nightly.sh reports drift in the cloud, and exits with 2", () => {
   shell.write("drift", "- the firewall\n");
   const { status, report } = look();
   expect(status).toBe(2);
   expect(report).toMatch(/\n## The cloud differs from the file\n\n {4}- the firewall\n/);
 });
 
-test("so is what the status found, on nodes for example", () => {
+test("nightly.sh reports the findings of status, and exits with 2", () => {
   shell.write("status", "attention  demo-general-0: its machine config differs\n");
   expect(look()).toMatchObject({ status: 2, report: expect.stringContaining("its machine config differs") as unknown });
 });
 
-test("what cannot be told is no good news", () => {
+test("nightly.sh exits with 1 and reports the error if the plan fails", () => {
   shell.stub("tofu", 'case "$*" in *" plan "*) echo "Error: no login" >&2; exit 1 ;; esac');
   expect(look()).toMatchObject({
     status: 1,

@@ -11,13 +11,13 @@ afterEach(() => {
 const plan = () => step(shell, "plan", { AGE_RECIPIENT: "age1x" });
 const KEPT = `kept/plan-${TREE}.age`;
 
-test("a change that the review lets pass: its plan is kept, encrypted, by the name of the files", () => {
+test("plan.sh saves a plan that passes the review, encrypted and named after the git tree", () => {
   expect(plan()).toMatchObject({ status: 0, stderr: "" });
   expect(shell.read(KEPT)).toBe("for age1x: a plan\n");
   expect(shell.read("review.md")).toBe("| node | what |\n");
 });
 
-test("providers are those of a lock file in git, if there is one", () => {
+test("plan.sh runs tofu init with -lockfile=readonly if there is a lock file", () => {
   plan();
   expect(calls(shell, "tofu")[0]).toBe("tofu -chdir=cdktf.out/stacks/demo init -no-color");
   shell.write("cdktf.out/stacks/demo/.terraform.lock.hcl", "");
@@ -25,7 +25,7 @@ test("providers are those of a lock file in git, if there is one", () => {
   expect(calls(shell, "tofu")).toContain("tofu -chdir=cdktf.out/stacks/demo init -no-color -lockfile=readonly");
 });
 
-test("a plan that the review refuses is not kept, and people read why", () => {
+test("plan.sh does not save a plan that the review refuses, and writes the reason to review.md", () => {
   shell.write("verdict", "would rebuild demo-general-0\n");
   const { status, last } = plan();
   expect([status, last]).toEqual([2, "error: the plan is not kept, since its review does not let it pass"]);
@@ -33,31 +33,31 @@ test("a plan that the review refuses is not kept, and people read why", () => {
   expect(shell.exists(KEPT)).toBe(false);
 });
 
-test("what OpenTofu refuses to plan is shown as it is, whatever Markdown it holds", () => {
+test("plan.sh writes OpenTofu's error to review.md verbatim, even if it contains Markdown", () => {
   shell.write("refusal", "Error: protected\n```\n");
   expect(plan().status).toBe(1);
   expect(shell.read("review.md")).toBe("**There is no plan for this change.**\n\n    Error: protected\n    ```\n\n");
   expect(shell.exists(KEPT)).toBe(false);
 });
 
-test("so is what is wrong with the cluster file", () => {
+test("plan.sh writes errors in the cluster file to review.md", () => {
   shell.stub("npm", 'echo "cluster.yaml:3:1 name: must be a DNS label" >&2; exit 1');
   expect(plan()).toMatchObject({ status: 1, last: "cluster.yaml:3:1 name: must be a DNS label" });
   expect(shell.read("review.md")).toContain("\n    cluster.yaml:3:1 name: must be a DNS label\n");
 });
 
-test("what the preflight found is below the review, and people decide", () => {
+test("plan.sh appends preflight problems to the review, and still succeeds", () => {
   shell.write("preflight", "attention  quota\n");
   expect(plan().status).toBe(0);
   expect(shell.read("review.md")).toMatch(/\n\*\*Preflight\*\*, before you merge:\n\n {4}attention {2}quota\n/);
 });
 
-test("fails on files that are not as they were committed, before anything is asked", () => {
+test("plan.sh fails on uncommitted changes before it runs npm or tofu", () => {
   shell.write("dirty", "");
   expect(plan().last).toBe("error: files of this clone are not as they were committed");
   expect(calls(shell, "npm", "tofu")).toEqual([]);
 });
 
-test("fails without the key that the plan is encrypted for", () => {
+test("plan.sh fails if AGE_RECIPIENT is not set", () => {
   expect(step(shell, "plan").last).toMatch(/^error: AGE_RECIPIENT is not set/);
 });

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { ROOT } from "../support/root";
 import { type Run, Shell } from "../support/shell";
 
-/** Where the program would be: what is asked of it is written down and answered from files. */
+/** Stands in for the program: calls are recorded, and their output comes from files. */
 const NPM = `
 case "$*" in
 *synth) mkdir -p cdktf.out/stacks/demo; printf '{"variable":{"talosconfig_dir":{"default":"../../../talosconfig/demo"}},"terraform":{}}' >cdktf.out/stacks/demo/cdk.tf.json ;;
@@ -24,7 +24,7 @@ apply*) [ ! -e ../../../stale ] || { echo "Error: Saved plan is stale" >&2; exit
 "state pull") cat ../errored.tfstate ;;
 esac`;
 
-/** Says in the file what it did, and to whom it can be read. */
+/** An age stub that prefixes the file with its recipient. */
 const AGE = `
 case "$1" in
 --encrypt) { printf 'for %s: ' "$4"; cat "$7"; } >"$6" ;;
@@ -53,6 +53,6 @@ export function shellWithClone(): Shell {
 export const step = (shell: Shell, name: string, environment: Readonly<Record<string, string>> = {}): Run =>
   shell.runText(`exec bash ${join(ROOT, "examples", "pipelines", name)}.sh`, environment);
 
-/** What the step asked of these programs, in order. */
+/** The step's calls of these programs, in order. */
 export const calls = (shell: Shell, ...programs: readonly string[]): string[] =>
   shell.calls.filter((call) => programs.includes(call.split(" ")[0] ?? ""));

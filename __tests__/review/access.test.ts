@@ -22,17 +22,17 @@ function ports(before: Partial<ClusterFile> | undefined, after: Partial<ClusterF
   );
 }
 
-test("the same file opens and closes nothing", () => {
+test("the review reports no access change for an unchanged cluster file", () => {
   expect(ports({}, {})).toEqual([]);
 });
 
-test("a network more is named beside those that were there, and the nodes", () => {
+test("the review shows a port's sources before and after a network is added", () => {
   expect(ports({}, access(["10.0.0.0/8", "203.0.113.0/24"]))).toEqual([
     "kubernetes-api (tcp 6443) of the load balancer: 10.0.0.0/8 the nodes -> 10.0.0.0/8 203.0.113.0/24 the nodes",
   ]);
 });
 
-test("a port that closes was open to somebody, and is to nobody", () => {
+test("the review shows a closed port with its former sources and no new ones", () => {
   const opened = { access: { ...good.access, nodePorts: ["192.0.2.0/24"] } };
   expect(ports(opened, {})).toEqual([
     "node-ports-tcp (tcp 30000-32767) of the nodes: 192.0.2.0/24 -> ",
@@ -41,11 +41,11 @@ test("a port that closes was open to somebody, and is to nobody", () => {
 });
 
 // Their groups have no IDs yet, so the rules name them by their blocks.
-test("a first apply names groups that are not there yet", () => {
+test("the review of a first apply names security groups that do not exist yet", () => {
   expect(ports(undefined, {})).toContain("etcd (tcp 2379-2380) of the control planes:  -> the control planes");
 });
 
-test("the listeners of Octavia have their own lists", () => {
+test("the review shows changes to the allowed networks of Octavia listeners", () => {
   expect(ports(octavia, { ...octavia, ...access(["10.0.0.0/8", "203.0.113.0/24"]) })).toContainEqual(
     expect.stringMatching(
       /^kubernetes-api \(tcp 6443\) of the load balancer: .*10\.0\.0\.0\/8.* -> .*203\.0\.113\.0\/24/,

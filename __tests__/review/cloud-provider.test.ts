@@ -11,17 +11,17 @@ test.each([
   ["destroy", true, [expect.stringContaining("is yours from now on")]],
   ["destroy", false, []],
   ["none", false, []],
-] as const)("%s, block gone: %s", (action, left, words) => {
+] as const)("the review describes the cloud provider's action %s (removed from the file: %s)", (action, left, words) => {
   expect(cloudProviderWords([change("null_resource.cloud_provider", action, left)])).toEqual(words);
   expect(cloudProviderWords([change("null_resource.edge_cloud-provider_0A1B2C3D", action, left)])).toEqual(words);
 });
 
-test("addresses of Services must leave the ports of workers before the section does", () => {
+test("the review advises addresses: 0 before the section with addresses for Services is removed", () => {
   const words = (left: boolean) => cloudProviderWords([change("null_resource.address_pools", "destroy", left)]);
   expect(words(true)).toEqual([expect.stringMatching(/first apply cloudProvider.loadBalancers.addresses: 0$/)]);
   expect(words(false)).toEqual([]);
 });
 
-test("other steps have no words here", () => {
+test("the review's cloud provider notes ignore other steps", () => {
   expect(cloudProviderWords([change("null_resource.etcd_backup", "replace")])).toEqual([]);
 });

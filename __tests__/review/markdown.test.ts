@@ -7,7 +7,7 @@ import { fileWith } from "../support/synth";
 
 const BEFORE = fileWith({ workers: { general: pool() } });
 
-test("a review as a comment: verdicts first, then what happens to whom", () => {
+test("the Markdown review lists refusals first, then the changes to nodes and ports", () => {
   const after = fileWith({
     workers: { general: pool({ count: 3 }) },
     access: { ...good.access, talosApi: ["10.0.0.0/8", "192.0.2.0/24"] },
@@ -31,7 +31,7 @@ test("a review as a comment: verdicts first, then what happens to whom", () => {
   `);
 });
 
-test("what is refused of several for the same reason is said once, with one line for the file", () => {
+test("the Markdown review merges refusals with the same reason and suggests one allow line", () => {
   const server = (node: string) =>
     [`openstack_compute_instance_v2.cluster_pools_${node}`, "replace_by_request"] as const;
   const replaced = Object.fromEntries([server("general_0"), server("general_1")]);
@@ -41,7 +41,7 @@ test("what is refused of several for the same reason is said once, with one line
   expect(markdown).toContain("`review.allow.servers: [demo-general-0, demo-general-1]`");
 });
 
-// Rules of others may stand in the same stack, and their descriptions are anybody's.
+// Other rules may be in the same stack, and their descriptions are untrusted.
 test.each([
   "<img src=x>",
   "a | b",
@@ -51,7 +51,7 @@ test.each([
   "_a_ :tada: GH-1",
   "a\nb",
   "\u001b[2J",
-])("a text of the cloud is shown as it is, and means nothing: %j", (text) => {
+])("the Markdown review renders text from the cloud as inline code: %j", (text) => {
   const besides = { found: { "ingress-ssh-10-0-0-0-8": { description: text } } };
   const open = fileWith({ workers: { general: pool() }, access: { ...good.access, ssh: ["10.0.0.0/8"] } });
   const markdown = reviewMarkdown(reviewPlan(planOf(open, open, besides), open));

@@ -23,7 +23,7 @@ function happens(changes: Partial<ClusterFile>, besides: Besides = {}, before: t
   );
 }
 
-test("an edit that changes nothing happens to no node, and each is named", () => {
+test("the review of an unchanged cluster file lists every node as unchanged", () => {
   const file = fileWith(BEFORE);
   const { nodes } = reviewPlan(planOf(file, file), file);
   expect(nodes.map(({ node, what }) => `${node ?? ""} ${what}`)).toEqual([
@@ -32,26 +32,26 @@ test("an edit that changes nothing happens to no node, and each is named", () =>
   ]);
 });
 
-test("a first apply makes every node, and upgrades nothing", () => {
+test("the review of a first apply lists every node as new and shows no upgrade", () => {
   expect(happens({ kubernetes: { version: "v1.36.3" } }, {}, null)).toEqual([
     ...[0, 1, 2].map((n) => `1 demo-control-plane-${n}: new server, new in the file`),
     ...[0, 1].map((n) => `1 demo-general-${n}: new server, new in the file`),
   ]);
 });
 
-test("a node more is new, and no other is touched", () => {
+test("the review shows an added node as new and changes no other node", () => {
   expect(happens({ workers: { general: pool({ count: 3 }) } })).toEqual([
     "1 demo-general-2: new server, new in the file",
   ]);
 });
 
-test("a node less leaves before its server goes", () => {
+test("the review shows that a removed node leaves the cluster before its server is deleted", () => {
   expect(happens({ workers: { general: pool({ count: 1, without: ["demo-general-0"] }) } })).toEqual([
     "1 demo-general-0: leaves the cluster, then its server is deleted, removed from the file",
   ]);
 });
 
-test("another number in replace is told as the reason", () => {
+test("the review gives a changed number in replace as the reason for a new server", () => {
   expect(happens({ workers: { general: pool({ replace: { "demo-general-1": 2 } }) } })).toEqual([
     "1 demo-general-1: leaves the cluster, and returns with a new server, replace in the file: none -> 2",
   ]);
@@ -60,19 +60,19 @@ test("another number in replace is told as the reason", () => {
 test.each([
   ["replace_by_request", "requested with -replace"],
   ["replace_because_tainted", "an earlier apply did not finish it"],
-])("a server that is replaced without a word of the file says why: %s", (reason, why) => {
+])("the review explains a replacement that the cluster file did not request: %s", (reason, why) => {
   expect(happens({}, { replaced: { "openstack_compute_instance_v2.cluster_pools_general_0": reason } })).toEqual([
     `1 demo-general-0: leaves the cluster, and returns with a new server, ${why}`,
   ]);
 });
 
-test("a server that somebody has deleted is made again, and the plan says so", () => {
+test("the review shows that a server deleted outside OpenTofu is created again", () => {
   expect(happens({}, { gone: "openstack_compute_instance_v2.cluster_pools_general_0" })).toEqual([
     "1 demo-general-0: new server, its server no longer exists in OpenStack",
   ]);
 });
 
-test("configs come to control planes first, by the words of the output rollout", () => {
+test("the review shows a new machine config reaching control planes before workers", () => {
   expect(happens({ patches: { global: [{ machine: { env: { A: "b" } } }] } })).toEqual([
     ...[0, 1, 2].map(
       (n) =>
@@ -85,11 +85,11 @@ test("configs come to control planes first, by the words of the output rollout",
   ]);
 });
 
-test("a change that running nodes take at once needs no reboot", () => {
+test("the review shows no reboot for a change that nodes apply live", () => {
   expect(happens(PATCHED)).toEqual(WORKERS_PATCHED);
 });
 
-test("a volume that loses its filesystem is unmounted by a reboot", () => {
+test("the review shows a reboot to unmount a volume whose filesystem key is removed", () => {
   const volume = { name: "data", sizeGiB: 1 };
   const before = { ...TALOS, workers: { general: pool({ volumes: [{ ...volume, filesystem: "xfs" }] }) } };
   expect(happens({ workers: { general: pool({ volumes: [volume] }) } }, {}, before)).toEqual(
@@ -97,19 +97,19 @@ test("a volume that loses its filesystem is unmounted by a reboot", () => {
   );
 });
 
-test("another version of Talos is an upgrade, and Kubernetes comes last", () => {
+test("the review shows a Talos upgrade first and the Kubernetes upgrade last", () => {
   const upgraded = { talos: { version: "v1.13.10" }, kubernetes: { version: "v1.36.4" } };
   const told = happens(upgraded);
   expect(told[0]).toMatch(/^2 demo-control-plane-0: upgraded, with a reboot, Talos v1\.13\.9 -> v1\.13\.10/);
   expect(told.at(-1)).toBe("4 all: Kubernetes upgraded, as it is -> v1.36.4");
 });
 
-test("a version of Kubernetes that the file has already is no change", () => {
+test("the review shows no Kubernetes upgrade when the version is unchanged", () => {
   const kubernetes = { version: "v1.36.4" };
   expect(happens({ kubernetes, ...PATCHED }, {}, { ...BEFORE, kubernetes })).toEqual(WORKERS_PATCHED);
 });
 
-test("a rollout that an earlier apply did not finish looks at every node, since it may lack something", () => {
+test("after an unfinished rollout, the review shows every node as updated if necessary", () => {
   const why = "an earlier apply did not finish it";
   const besides = { replaced: { "null_resource.rollout": "replace_because_tainted" } };
   const others = [0, 1, 2].map((n) => `2 demo-control-plane-${n}: updated if necessary, ${why}`);
@@ -125,7 +125,7 @@ test("a rollout that an earlier apply did not finish looks at every node, since 
 });
 
 // Older releases had a resource for each node, and one for Kubernetes.
-test("a cluster that an earlier version has made has every node looked at once, and nothing is upgraded again", () => {
+test("for a cluster from an earlier release, the review shows every node as updated if necessary", () => {
   const kubernetes = { version: "v1.36.4" };
   const told = happens({ kubernetes }, { gone: "null_resource.rollout" }, { ...BEFORE, kubernetes });
   const why = "no rollout has checked it yet";
@@ -134,7 +134,7 @@ test("a cluster that an earlier version has made has every node looked at once, 
   expect(told).toHaveLength(6);
 });
 
-describe("in a stack of one's own, where the rollout is called by its path and no output has words", () => {
+describe("in your own stack, with a path-based rollout address and no outputs", () => {
   const composed = (changes: Partial<ClusterFile>) => {
     const after = fileWith({ ...BEFORE, ...changes });
     const plan = { ...planOf(fileWith(BEFORE), after), output_changes: {} };
@@ -146,18 +146,18 @@ describe("in a stack of one's own, where the rollout is called by its path and n
     return nodes.flatMap(({ node, what, why }) => (what === "no change" ? [] : [`${node ?? "all"}: ${what}, ${why}`]));
   };
 
-  test("a node that gets another config is told", () => {
+  test("in a composed stack, the review shows which nodes get a new machine config", () => {
     expect(composed(PATCHED)).toEqual([0, 1].map((n) => `demo-general-${n}: gets its machine config, changed inputs`));
   });
 
-  test("so are another Talos, and another Kubernetes", () => {
+  test("in a composed stack, the review shows Talos and Kubernetes upgrades", () => {
     const told = composed({ talos: { version: "v1.13.10" }, kubernetes: { version: "v1.36.4" } });
     expect(told[0]).toBe("demo-control-plane-0: upgraded, with a reboot, another version or schematic of Talos");
     expect(told.at(-1)).toBe("all: Kubernetes upgraded, as it is -> v1.36.4");
   });
 });
 
-test("a cluster of another name in the same stack is none of its nodes", () => {
+test("the review ignores the nodes of a cluster with a different name", () => {
   const other = fileWith({ ...BEFORE, name: "other" });
   expect(reviewPlan(planOf(other, other), { config: fileWith({ ...good }).config }).nodes).toEqual([]);
 });
@@ -168,20 +168,20 @@ describe("an upgrade to another minor", () => {
     return reviewPlan(planOf(fileWith(before), after), after).notes.map((note) => note.split(":")[0]);
   };
 
-  test("comes with notes about what it changes, also from the defaults", () => {
+  test("the review has notes for a minor upgrade of Talos or Kubernetes, also from the default versions", () => {
     const versions = { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.37.3" } };
     expect([...new Set(notes(versions))]).toEqual(["Talos 1.14", "Kubernetes 1.37"]);
     expect([...new Set(notes({ talos: versions.talos }, TALOS))]).toEqual(["Talos 1.14"]);
   });
 
-  test("has none within a minor, nor for a new cluster", () => {
+  test("the review has no upgrade notes for a patch release or a new cluster", () => {
     expect(notes({ talos: { version: "v1.14.2" } }, { talos: { version: "v1.14.1" } })).toEqual([]);
     const after = fileWith({ talos: { version: "v1.14.1" } });
     expect(reviewPlan(planOf(undefined, after), after).notes).toEqual([]);
   });
 });
 
-test("what is installed in Kubernetes comes last, with its versions; what leaves the file keeps running", () => {
+test("the review lists manifest changes last, with versions, and shows that removed ones stay", () => {
   const crds = (version: string) => ({ extra: [`https://example.org/${version}/crds.yaml`] });
   const before = { ...BEFORE, manifests: crds("v1.4.0") };
   expect(happens({ manifests: { ...crds("v1.4.1"), metricsServer: false } }, {}, before).slice(-2)).toEqual([

@@ -35,13 +35,13 @@ const byRequest = (...nodes: string[]): Besides => ({
 const OPEN = { access: { ...good.access, talosApi: ["10.0.0.0/8", "192.0.2.0/24"] } };
 
 const EDITS: readonly Edit[] = [
-  ["nothing", {}, {}, []],
-  ["a worker more", { workers: { db: pool({ volumes, count: 3 }) } }, {}, []],
+  ["no change", {}, {}, []],
+  ["an added worker", { workers: { db: pool({ volumes, count: 3 }) } }, {}, []],
   ["-replace of a worker", {}, byRequest("db_0"), ["servers: demo-db-0"]],
   ["-replace of a worker that the file allows", allow({ servers: ["demo-db-0"] }), byRequest("db_0"), []],
   ["a worker that the file replaces", { workers: { db: pool({ volumes, replace: { all: 1 } }) } }, {}, []],
   [
-    "a server that somebody has switched off",
+    "a server that was shut off",
     {},
     { found: { [`${SERVER}db_0`]: { power_state: "shutoff" } } },
     ["servers: demo-db-0"],
@@ -55,44 +55,44 @@ const EDITS: readonly Edit[] = [
       .concat([0, 1].map((n) => `controlPlanes: demo-control-plane-${n}`)),
   ],
   [
-    "a control plane by -replace, while somebody has deleted another one",
+    "a control plane by -replace, while another one is already deleted",
     allow({ servers: ["demo-control-plane-0"] }),
     { ...byRequest("control-plane_0"), gone: `${SERVER}control-plane_1` },
     ["controlPlanes: demo-control-plane-0"],
   ],
   ["all control planes, by replace in the file", control({ replace: { all: 1 } }), {}, []],
   [
-    "two control planes less, which only -var protect=false lets through",
+    "two control planes removed, which needs -var protect=false",
     { ...control({ count: 1 }), protect: true },
     {},
     ["controlPlanes: demo-control-plane-1", "controlPlanes: demo-control-plane-2"],
   ],
-  ["two control planes less, with protect: false in the file", { ...control({ count: 1 }), protect: false }, {}, []],
-  ["a pool less, with its volumes", { workers: {} }, {}, ["volumes: demo-db-0-data", "volumes: demo-db-1-data"]],
-  ["a pool less, with protect: false in the file", { workers: {}, protect: false }, {}, []],
+  ["two control planes removed, with protect: false in the file", { ...control({ count: 1 }), protect: false }, {}, []],
+  ["a pool removed with its volumes", { workers: {} }, {}, ["volumes: demo-db-0-data", "volumes: demo-db-1-data"]],
+  ["a pool removed, with protect: false in the file", { workers: {}, protect: false }, {}, []],
   [
-    "an empty volume in the place of one with data",
+    "a data volume replaced by an empty one",
     { protect: false },
     { replaced: { "openstack_blockstorage_volume_v3.cluster_pools_db_1": "replace_because_cannot_update" } },
     ["volumes: demo-db-1-data"],
   ],
   ["the Talos API open to another network", OPEN, {}, ["apis: 192.0.2.0/24"]],
-  ["the same, allowed", { ...OPEN, ...allow({ apis: ["192.0.2.0/24"] }) }, {}, []],
-  ["an API open to a part of what it was", { access: { ...good.access, talosApi: ["10.1.0.0/16"] } }, {}, []],
+  ["the Talos API open to another network that the file allows", { ...OPEN, ...allow({ apis: ["192.0.2.0/24"] }) }, {}, []],
+  ["an API narrowed to a part of its former network", { access: { ...good.access, talosApi: ["10.1.0.0/16"] } }, {}, []],
   [
     "a password in a patch",
     { patches: { global: [{ machine: { env: { https_proxy: "http://user:secret@proxy.example.org:3128" } } }] } },
     {},
     ["secrets: patches.global[0]"],
   ],
-  ["no wildcard any more", { dns: { kind: "designate" } }, {}, ["records: *.apps.demo.k8s.example.org"]],
+  ["a removed wildcard record", { dns: { kind: "designate" } }, {}, ["records: *.apps.demo.k8s.example.org"]],
 ];
 
-test.each(EDITS)("%s", (_what, changes, besides, expected) => {
+test.each(EDITS)("the review policies give the expected refusals for: %s", (_what, changes, besides, expected) => {
   expect(refused(changes, besides)).toEqual(expected);
 });
 
-test("a destroy of everything is refused for each server", () => {
+test("the review of a full destroy has a refusal for each server", () => {
   const file = fileWith(BEFORE);
   const plan = planOf(file, undefined);
   const destroy = {
@@ -103,25 +103,25 @@ test("a destroy of everything is refused for each server", () => {
   expect(said.filter(({ policy }) => policy === "servers").map(({ about }) => about)).toHaveLength(6);
 });
 
-test("a record that a script makes is one too", () => {
+test("the review refuses the removal of a record created by nsupdate", () => {
   const dns = { kind: "rfc2136", server: "192.0.2.53", keyFile: "keys/tsig.key" } as const;
   expect(refused({ dns }, {}, { ...BEFORE, dns: { ...dns, wildcard: "apps" } })).toEqual([
     "records: *.apps.demo.k8s.example.org",
   ]);
 });
 
-test("a plan that was made from another file is refused, and no word lets it pass", () => {
+test("the review refuses a plan made from a different cluster file, and no key can allow it", () => {
   const [file, other] = [fileWith(BEFORE), fileWith({ ...BEFORE, timeouts: { dns: 7 } })];
   const { refused: said } = reviewPlan(planOf(file, file), other);
   expect(said.map(({ policy, word }) => [policy, word])).toEqual([["file", null]]);
 });
 
-test("a word for the review alone needs no new plan", () => {
+test("editing only review.allow does not require a new plan", () => {
   const [file, other] = [fileWith(BEFORE), fileWith({ ...BEFORE, ...allow({ servers: ["demo-db-0"] }) })];
   expect(reviewPlan(planOf(file, file), other).refused).toEqual([]);
 });
 
-test("a secret is refused by where it is, and never shown", () => {
+test("the review refuses a secret by its location and never shows its value", () => {
   const file = fileWith(BEFORE);
   const token = "abcdef.0123456789abcdef";
   const plan = planOf(file, file, { found: { "null_resource.nodes_ready": { note: `token ${token}` } } });
@@ -133,12 +133,12 @@ test("a secret is refused by where it is, and never shown", () => {
   expect(JSON.stringify(review)).not.toContain(token);
 });
 
-test("every policy has a word in the file, but for that of the file itself", () => {
+test("every review policy except file has a key in review.allow", () => {
   const words = Object.keys(fileWith().config.review.allow);
   expect(REVIEW_POLICIES.map(({ id }) => id)).toEqual([...words, "file"]);
 });
 
-test("a policy of one's own refuses as the shipped ones do", () => {
+test("a custom review policy refuses changes in the same way as the shipped ones", () => {
   const file = fileWith(BEFORE);
   const noMore = {
     id: "frozen",

@@ -20,7 +20,7 @@ function review(before: Partial<ClusterFile> | undefined, after: Partial<Cluster
 const ports = (...files: Parameters<typeof review>) =>
   review(...files).ports.map(({ port, what }) => `${port} ${what}`);
 
-test("a group that the cluster does not own is named, at each port that gets or loses it", () => {
+test("the review names an existing security group at each port that gains or loses it", () => {
   const gets = "gets security group storage, whose rules are not in this plan";
   const [without, with_] = [controlPlane({}), controlPlane({ securityGroups: [GROUP] })];
   const nodes = [0, 1, 2].map((index) => `demo-control-plane-${index}`);
@@ -30,28 +30,28 @@ test("a group that the cluster does not own is named, at each port that gets or 
   expect(reviewMarkdown(review(without, with_))).toContain(`| demo-control-plane-0 to 2 | ${gets} |`);
 });
 
-test("a new port says so too, before it has an ID", () => {
+test("the review names an existing security group on a new port that has no ID yet", () => {
   expect(ports(undefined, controlPlane({ securityGroups: [GROUP] }))).toHaveLength(3);
   expect(ports(undefined, controlPlane({}))).toEqual([]);
 });
 
-describe("beside a new group of the cluster, before whose ID a plan has none of the others", () => {
+describe("when a new group of the cluster makes a port's group IDs unknown", () => {
   const access = { ...good.access, rules: [{ to: "workers", protocol: 4 }] } as const;
   const workers = (securityGroups: readonly string[]) => ({ general: pool({ count: 1, securityGroups }) });
 
-  test.each([GROUP, "storage"])("a port gets %s", (group) => {
+  test.each([GROUP, "storage"])("the review shows that a port gains the group %s while another group's ID is unknown", (group) => {
     expect(ports({ workers: workers([]) }, { access, workers: workers([group]) })).toEqual([
       "demo-general-0 gets security group storage, whose rules are not in this plan",
     ]);
   });
 
-  test("a port keeps its groups", () => {
+  test("the review shows no change of a port's existing groups while a new group's ID is unknown", () => {
     const before = { workers: workers([GROUP]) };
     expect(ports(before, { ...before, access }, { gone: "security-groups_workers" })).toEqual([]);
   });
 });
 
-test("a group that two resources give to a port is named once, and not if the port has it", () => {
+test("the review names a group added by two resources once, and not at all if the port has it", () => {
   const added = { port_id: "a", security_group_ids: [GROUP] };
   const port = { id: "a", name: "demo-general-0", all_security_group_ids: ["nodes"], security_group_ids: ["nodes"] };
   const change = (type: string, before: object | null, after: object) => ({
@@ -74,7 +74,7 @@ test("a group that two resources give to a port is named once, and not if the po
   expect(changes(had, had)).toEqual([]);
 });
 
-test("addresses that a node may use besides its own are named", () => {
+test("the review lists the address pairs that a node gains and loses", () => {
   const [before, after] = [
     controlPlane({ addressPairs: ["10.9.0.1/32"] }),
     controlPlane({ addressPairs: ["0.0.0.0/0"] }),
@@ -85,7 +85,7 @@ test("addresses that a node may use besides its own are named", () => {
   ]);
 });
 
-test("ports that go with their node lose nothing", () => {
+test("the review lists no lost groups or addresses for ports that are deleted with their node", () => {
   const settings = { securityGroups: [GROUP], addressPairs: ["10.9.0.1/32"] };
   expect(ports(controlPlane(settings), controlPlane({ ...settings, count: 1 }))).toEqual([]);
 });

@@ -6,7 +6,7 @@ const call = (script: string, changes: Partial<Call> = {}): Call => ({
 });
 const run = (script: string, changes: Partial<Call> = {}) => programs.run(call(script, changes));
 
-test("a program gets its input, variables and directory, and says how it ended", async () => {
+test("a program gets its stdin, environment and directory, and its status and output are returned", async () => {
   process.env["FOREIGN"] = "foreign";
   const environment = { OWN: "own", FOREIGN: undefined };
   expect(
@@ -15,27 +15,27 @@ test("a program gets its input, variables and directory, and says how it ended",
   delete process.env["FOREIGN"];
 });
 
-test("a program need not read what it gets", async () => {
+test("a program that does not read its stdin still succeeds", async () => {
   expect(await run("exec 0<&-; exit 0", { input: "x".repeat(2 ** 20) })).toMatchObject({ status: 0 });
 });
 
-test("a program that something kills has not ended well", async () => {
+test("a program killed by a signal has status 1", async () => {
   expect(await run("kill -9 $$")).toMatchObject({ status: 1 });
 });
 
-test("one that is not there is missing", async () => {
+test("a program that is not installed has the status 'missing'", async () => {
   expect(await programs.run({ program: "no-such-program", args: [], seconds: 60 })).toMatchObject({
     status: "missing",
   });
 });
 
-test("lines are told while it runs, of both outputs", async () => {
+test("onLine receives the lines of both stdout and stderr", async () => {
   const lines: string[] = [];
   await run("echo one; echo two >&2", { onLine: (line) => lines.push(line) });
   expect(lines.sort()).toEqual(["one", "two"]);
 });
 
-describe("at its bound", () => {
+describe("at the timeout", () => {
   beforeEach(() => {
     jest.useFakeTimers({ doNotFake: ["nextTick", "setImmediate", "queueMicrotask", "performance"] });
   });
@@ -43,7 +43,7 @@ describe("at its bound", () => {
     jest.useRealTimers();
   });
 
-  /** Runs a script that says when it is ready; then so many seconds pass at once. */
+  /** Runs a script, and advances the clock by the given seconds when it prints a line. */
   const runFor = (seconds: number, script: string) =>
     run(script, {
       onLine: () => {
@@ -51,37 +51,37 @@ describe("at its bound", () => {
       },
     });
 
-  test("a program is terminated, and its output so far is kept", async () => {
+  test("a program that times out is terminated, and its output so far is kept", async () => {
     expect(await runFor(60, "echo ready; exec sleep 60")).toEqual({ status: "late", stdout: "ready\n", stderr: "" });
   });
 
-  test("one that ends well by then is late all the same", async () => {
+  test("a program that exits with 0 on SIGTERM still counts as timed out", async () => {
     expect(await runFor(60, "trap 'exit 0' TERM; echo ready; while :; do sleep 0.1; done")).toMatchObject({
       status: "late",
     });
   });
 
-  test("one that is deaf to that is killed five seconds later", async () => {
+  test("a program that ignores SIGTERM at its timeout is killed five seconds later", async () => {
     expect(await runFor(65, "trap '' TERM; echo $$; exec sleep 60")).toMatchObject({ status: "late" });
   });
 
-  test("child processes that it has left are not waited for", async () => {
+  test("the child processes of a program that timed out are not waited for", async () => {
     expect(await runFor(65, "sleep 5 & echo ready; wait")).toMatchObject({ status: "late" });
   });
 });
 
-describe("the reason of a failure", () => {
+describe("the reason for a failure", () => {
   test.each([
-    ["is the last line of its errors", "echo no; echo usage >&2; echo '  * denied' >&2; exit 1", {}, "denied"],
-    ["is the last line of its output, if it has no errors", "echo first; echo denied; exit 1", {}, "denied"],
-    ["is all of it, where that is wanted", "echo one >&2; echo '  two' >&2; exit 1", { wholeReason: true }, "one two"],
-    ["is that it failed, if it says nothing", "exit 1", {}, "sh failed"],
-    ["is that it gave no answer, if its time is over", "exec sleep 60", { seconds: 0.1 }, "sh gave no answer in 0.1s"],
-  ])("%s", async (_name, script, changes, reason) => {
+    ["the last line of stderr", "echo no; echo usage >&2; echo '  * denied' >&2; exit 1", {}, "denied"],
+    ["the last line of stdout if stderr is empty", "echo first; echo denied; exit 1", {}, "denied"],
+    ["all of stderr on request", "echo one >&2; echo '  two' >&2; exit 1", { wholeReason: true }, "one two"],
+    ["a generic message if it prints nothing", "exit 1", {}, "sh failed"],
+    ["the timeout if it runs too long", "exec sleep 60", { seconds: 0.1 }, "sh gave no answer in 0.1s"],
+  ])("the failure reason of a program is %s", async (_name, script, changes, reason) => {
     expect(await ask(call(script, changes))).toEqual({ known: false, reason });
   });
 
-  test("names the purpose of a missing program", async () => {
+  test("the error for a missing program says what it is needed for", async () => {
     const environment = { PATH: "/nowhere" };
     await expect(ask({ program: "talosctl", args: [], seconds: 1, environment })).rejects.toThrow(
       "talosctl is not installed on this machine; it is needed to talk to the Talos API",
@@ -89,6 +89,6 @@ describe("the reason of a failure", () => {
   });
 });
 
-test("the answer is its output, without warnings", async () => {
+test("the result of a successful program is its stdout, without stderr", async () => {
   expect(await ask(call("echo answer; echo warning >&2"))).toEqual({ known: true, value: "answer\n" });
 });

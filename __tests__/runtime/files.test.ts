@@ -17,12 +17,12 @@ afterEach(() => {
 const git = (...args: readonly string[]) =>
   execFileSync("git", ["-C", operator.directory, ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
 
-/** What processes call their own: one that has ended long ago, one of an earlier use of the same number, and one that lives. */
+/** Process identities: one that has exited, one whose PID has been reused, and one that is running. */
 const ENDED = `${hostname()}.1.0`;
 const EARLIER = `${hostname()}.${process.ppid}.0`;
 const ALIVE = `${hostname()}.${process.ppid}.${startOf(process.ppid)}`;
 
-describe("a file that is kept", () => {
+describe("writing a private file", () => {
   test.each([
     [
       "text",
@@ -31,33 +31,33 @@ describe("a file that is kept", () => {
       },
     ],
     [
-      "the content of another file, which everybody may read",
+      "content copied from a world-readable file",
       (path: string) => {
         chmodSync(operator.write("from", "content"), 0o644);
         keepCopy(path, "from");
       },
     ],
-  ])("has %s, for its owner only, directories too, without a half of it beside", (_name, write) => {
+  ])("a private file with %s gets mode 600, its directories 700, and no temporary file is left", (_name, write) => {
     write("some/where/to");
     expect([operator.read("some/where/to"), operator.mode("some/where/to")]).toEqual(["content", "600"]);
     expect([operator.mode("some/where"), operator.mode("some")]).toEqual(["700", "700"]);
     expect(readdirSync("some/where")).toEqual([".gitignore", "to"]);
   });
 
-  test("follows no planted link", () => {
+  test("writing a private file does not follow a symlink at its path", () => {
     mkdirSync("some");
     symlinkSync("../elsewhere", "some/to");
     keep("some/to", "content");
     expect([operator.exists("elsewhere"), operator.read("some/to")]).toEqual([false, "content"]);
   });
 
-  test("removes files of killed processes, but not of running ones", () => {
+  test("writing a private file removes temporary files of killed processes, but not of running ones", () => {
     for (const writer of [ENDED, EARLIER, ALIVE]) operator.write(`some/.to.new.${writer}.abc`, "half");
     keep("some/to", "content");
     expect(readdirSync("some")).toEqual([`.to.new.${ALIVE}.abc`, "to"]);
   });
 
-  test("is on the disk before it has its name", () => {
+  test("a private file is synced to disk before it is renamed into place", () => {
     const order: string[] = [];
     for (const name of ["fsyncSync", "renameSync"] as const) {
       const real = fs[name] as (...args: unknown[]) => void;
@@ -70,7 +70,7 @@ describe("a file that is kept", () => {
     expect(order).toEqual(["fsyncSync", "renameSync"]);
   });
 
-  test("warns of a directory that everybody can write to", async () => {
+  test("writing a private file into a world-writable directory prints a warning", async () => {
     mkdirSync("some");
     chmodSync("some", 0o777);
     const { said } = await operator.run(() => {
@@ -80,25 +80,25 @@ describe("a file that is kept", () => {
   });
 });
 
-describe("git takes nothing", () => {
+describe("keeping secrets out of git", () => {
   beforeEach(() => {
     git("init", "--quiet");
   });
 
-  test.each(["talos", "clusters/blue/keys", "kube"])("of a directory that a step has made: %s", (directory) => {
+  test.each(["talos", "clusters/blue/keys", "kube"])("git ignores a directory that a step has created: %s", (directory) => {
     keep(`${directory}/kubeconfig-demo`, "secret");
     keep(`${directory}/nodes/a.yaml`, "secret");
     expect(git("ls-files", "--others", "--exclude-standard", directory)).toBe("");
   });
 
-  test("of one that the operator has made for secrets.yaml, and looked at on macOS", () => {
+  test("git ignores a directory that the user created for secrets.yaml, even with a .DS_Store in it", () => {
     operator.write("talos/secrets.yaml", "secret");
     operator.write("talos/.DS_Store");
     workBeside("talos/secrets.yaml");
     expect(git("ls-files", "--others", "--exclude-standard", "talos")).toBe("");
   });
 
-  test("but a directory with other files in it is left as it is, and git's taking is said", async () => {
+  test("a directory with other files gets no .gitignore, and a warning says that git sees the keys", async () => {
     operator.write("some/readme", "mine");
     const { said } = await operator.run(() => {
       keep("some/kubeconfig-demo", "secret");
@@ -108,8 +108,8 @@ describe("git takes nothing", () => {
   });
 });
 
-describe("a directory for the work", () => {
-  test("is below that of the secrets, for its owner only, and is removed", () => {
+describe("the work directory", () => {
+  test("the work directory is created next to the secrets with mode 700, and is removed afterwards", () => {
     const work = workBeside("talos/secrets.yaml");
     operator.write(join(work, "key"), "secret");
     expect([work, operator.mode(work)]).toEqual([expect.stringMatching(/^talos\/\.work\/./), "700"]);
@@ -117,14 +117,14 @@ describe("a directory for the work", () => {
     expect(readdirSync("talos/.work")).toEqual([]);
   });
 
-  test("of a process that was killed is removed by the next one; that of another one is not", () => {
+  test("the work directory of a killed process is removed, but not that of a running one", () => {
     for (const writer of [ENDED, EARLIER, ALIVE]) operator.write(`talos/.work/${writer}/key`, "secret");
     workBeside("talos/secrets.yaml");
     removeWork();
     expect(readdirSync("talos/.work")).toEqual([ALIVE]);
   });
 
-  test("of another machine is removed after a day", () => {
+  test("the work directory of another machine is removed after a day", () => {
     for (const writer of ["elsewhere.1.1", "elsewhere.2.2"]) operator.write(`talos/.work/${writer}/key`, "secret");
     const yesterday = Date.now() / 1000 - 90_000;
     utimesSync("talos/.work/elsewhere.1.1", yesterday, yesterday);
@@ -135,10 +135,10 @@ describe("a directory for the work", () => {
 });
 
 test.each([
-  ["all of a file", undefined, "abc"],
-  ["its beginning", 2, "ab"],
-  ["nothing of it", 0, ""],
-])("the checksum of %s is that of its bytes", async (_name, length, content) => {
+  ["a whole file", undefined, "abc"],
+  ["the first bytes of a file", 2, "ab"],
+  ["zero bytes of a file", 0, ""],
+])("the SHA-256 of %s matches sha256sum", async (_name, length, content) => {
   operator.write("file", "abc");
   operator.write("part", content);
   const [sum] = execFileSync("sha256sum", ["part"], { encoding: "utf8" }).split(" ");

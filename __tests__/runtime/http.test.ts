@@ -6,7 +6,7 @@ import { PKI } from "../support/logins/cloud";
 import { LoopbackServer } from "../support/loopback";
 import { Operator } from "../support/operator";
 
-/** A server whose answers are by path; it says what it was asked. */
+/** A server that responds by path and records its requests. */
 class Site extends LoopbackServer {
   public readonly asked: string[] = [];
   public answers: Record<string, (response: ServerResponse) => void> = {};
@@ -41,7 +41,7 @@ let site: Site;
 beforeEach(async () => {
   operator = new Operator();
   site = await new Site().start();
-  // No name leads away from this machine.
+  // Every hostname resolves to this machine.
   jest.spyOn(dns, "lookup").mockImplementation((...args: readonly unknown[]) => {
     const [options, done] = args.slice(-2) as [dns.LookupOptions, (error: null, ...answer: unknown[]) => void];
     if (options.all === true) done(null, [{ address: "127.0.0.1", family: 4 }]);
@@ -53,7 +53,7 @@ afterEach(() => {
   operator.leave();
 });
 
-describe("a proxy of the environment", () => {
+describe("a proxy set in the environment", () => {
   const asked: string[] = [];
   let proxy: Server;
   beforeEach(async () => {
@@ -70,12 +70,12 @@ describe("a proxy of the environment", () => {
   /** The same server by a name. */
   const named = (url: string, name = "site.example.org") => url.replace("127.0.0.1", name);
 
-  test("is asked for an address with http", async () => {
+  test("an http request goes through HTTP_PROXY", async () => {
     expect((await send("GET", `${named(site.url)}/a`)).text).toBe("by the proxy");
     expect(asked).toEqual([`GET ${named(site.url)}/a`]);
   });
 
-  test("is passed through with https, and sees the host only", async () => {
+  test("an https request is tunnelled through the proxy, which sees only the host and port", async () => {
     const secure = await new (class extends Site {
       public constructor() {
         super({ cert: PKI.certificate.text, key: PKI.key.text });
@@ -87,7 +87,7 @@ describe("a proxy of the environment", () => {
   });
 
   test.each(["site.example.org", ".example.org", "elsewhere.example.net,site.example.org"])(
-    "is left out for a host that NO_PROXY has: %s",
+    "the proxy is bypassed for a host that matches NO_PROXY: %s",
     async (excepted) => {
       operator.export({ NO_PROXY: excepted });
       expect((await send("GET", `${named(site.url)}/a`)).text).toBe("content of /a");
@@ -95,33 +95,33 @@ describe("a proxy of the environment", () => {
     },
   );
 
-  test.each(["127.0.0.1", "localhost"])("is never asked for this machine: %s", async (name) => {
+  test.each(["127.0.0.1", "localhost"])("the proxy is bypassed for loopback hosts: %s", async (name) => {
     expect((await send("GET", `${named(site.url, name)}/a`)).text).toBe("content of /a");
     expect(asked).toEqual([]);
   });
 });
 
-describe("a text that is fetched", () => {
+describe("fetchText", () => {
   const leadTo = (location: string) => (response: ServerResponse) => response.writeHead(302, { location }).end();
 
-  test("may lie where its address leads to", async () => {
+  test("fetchText follows relative and absolute redirects", async () => {
     site.answers = { "/a": leadTo("b/c"), "/b/c": leadTo(`${site.url}/d`) };
     expect(await fetchText(`${site.url}/a`, 100)).toBe("content of /d");
   });
 
-  test("is not looked for without end", async () => {
+  test("fetchText gives up on a redirect loop after six requests", async () => {
     site.answers = { "/a": leadTo("/a") };
     await expect(fetchText(`${site.url}/a`, 100)).rejects.toThrow("HTTP 302");
     expect(site.asked).toHaveLength(6);
   });
 
-  test("may have so many bytes, and no more", async () => {
+  test("fetchText rejects a body that exceeds its byte limit", async () => {
     site.answers = { "/a": (response) => response.end("äöü") };
     expect(await fetchText(`${site.url}/a`, 6)).toBe("äöü");
     await expect(fetchText(`${site.url}/a`, 5)).rejects.toThrow("it has more than 5 bytes");
   });
 
-  test("is none of a page that is not there", async () => {
+  test("fetchText fails on HTTP 404 without a retry", async () => {
     site.answers = { "/a": (response) => response.writeHead(404).end("no") };
     await expect(fetchText(`${site.url}/a`, 100)).rejects.toThrow("HTTP 404");
     expect(site.asked).toHaveLength(1);
@@ -132,9 +132,9 @@ describe("a server that fails", () => {
   const fail = (response: ServerResponse) => response.writeHead(503).end("busy");
 
   test.each([
-    ["with a status", fail],
-    ["without an answer", (response: ServerResponse) => response.destroy()],
-  ])("for a moment, %s, is asked again, a little later each time", async (_name, failure) => {
+    ["HTTP 503", fail],
+    ["a dropped connection", (response: ServerResponse) => response.destroy()],
+  ])("a request that fails temporarily with %s is retried with increasing delays", async (_name, failure) => {
     site.answers = {
       "/a": (response) => (site.asked.length < 4 ? failure(response) : response.end("at last")),
     };
@@ -142,26 +142,26 @@ describe("a server that fails", () => {
     expect(operator.seconds).toBe(1 + 2 + 3);
   });
 
-  test("for longer has the last word", async () => {
+  test("a request that keeps failing returns the last response after four attempts", async () => {
     site.answers = { "/a": fail };
     expect(await persistently(() => send("GET", `${site.url}/a`))).toMatchObject({ status: 503, text: "busy" });
     expect(site.asked).toHaveLength(4);
   });
 });
 
-test("an error names the address, but neither the query nor the body", async () => {
+test("an HTTP error names the URL, but neither the query nor the body", async () => {
   site.answers = { "/a?token=secret": (response) => response.destroy() };
   await expect(send("POST", `${site.url}/a?token=secret`, { authorization: "secret" }, "secret")).rejects.toThrow(
     new Error(`POST ${site.url}/a: socket hang up`),
   );
 });
 
-test("an answer that takes too long is none", async () => {
+test("a response that does not finish in time fails with a timeout", async () => {
   site.answers = { "/a": (response) => response.write("begin") };
   await expect(send("GET", `${site.url}/a`, {}, undefined, {}, 0.2)).rejects.toThrow("no answer in 0.2 seconds");
 });
 
-test("an answer without end is given up, and not asked for again", async () => {
+test("an endless response is aborted at 64 MiB and not retried", async () => {
   const part = Buffer.alloc(2 ** 20);
   const goOn = (response: ServerResponse) => {
     if (response.destroyed) return;

@@ -19,7 +19,7 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-test("on macOS, terminals with another language and time zone see the same process", () => {
+test("on macOS, a process's start time does not depend on the caller's locale or time zone", () => {
   const seen = (variables: NodeJS.ProcessEnv) => {
     jest.replaceProperty(process, "env", variables);
     return startOf(7);
@@ -29,6 +29,6 @@ test("on macOS, terminals with another language and time zone see the same proce
   expect(seen({ LANG: "ja-JP", TZ: "Asia/Tokyo" })).toBe(here);
 });
 
-test("on macOS, the program of a process is known by the name that it was called by", () => {
+test("on macOS, a process's program is read from ps, and is empty if the process does not exist", () => {
   expect([programOf(7), programOf(8), startOf(8)]).toEqual(["/opt/tofu", "", ""]);
 });

@@ -81,10 +81,10 @@ async function until(what: () => boolean): Promise<void> {
 
 // As OpenTofu does it at Ctrl-C, and as a machine that runs out of memory does it to OpenTofu.
 onLinux.each(["step", "opentofu"] as const)(
-  "when the %s is killed, nothing that it has started goes on, and nothing of its work is left",
+  "when the %s process is killed, its child processes end and the work directory is removed",
   async (victim) => {
     const mark = String(Math.random()).slice(2);
-    // One of them is deaf to requests to end.
+    // One of them ignores SIGTERM.
     shell.stub("ssh", `echo secret >key; ${started(mark)} & (trap '' TERM; ${started(mark)}) & : >"$HERE/begun"; wait`);
     const opentofu = spawn(
       "/bin/bash",
@@ -99,7 +99,7 @@ onLinux.each(["step", "opentofu"] as const)(
   60_000,
 );
 
-onLinux("a step that fails ends with status 1, and takes along what it has left at work", () => {
+onLinux("a failing step exits with status 1 and ends its remaining child processes", () => {
   shell.stub("ssh", `${started("left")} & umask >"$HERE/umask"; echo "Host key changed" >&2; exit 255`);
   const { status, stderr } = run("configure-load-balancer", LOAD_BALANCER);
   expect([status, stderr]).toEqual([
@@ -111,7 +111,7 @@ onLinux("a step that fails ends with status 1, and takes along what it has left 
   expect([atWork("left"), readdirSync(shell.path("talos", ".work"))]).toEqual([[], []]);
 });
 
-test("a step that ends well says what it has done, and nothing of the process between", () => {
+test("a successful step prints only its own output, and nothing from the supervisor", () => {
   shell.write("talos.raw", "\0talos\n");
   const sha256 = "d19b92ca8db2eec3a014bcc2099a6cbd984443ccc6b7db6bea351178856bb11d";
   expect(
@@ -119,7 +119,7 @@ test("a step that ends well says what it has done, and nothing of the process be
   ).toMatchObject({ status: 0, stdout: "the image 5f1c has the SHA-256 that image.sha256 names\n", stderr: "" });
 });
 
-test("a step that is none is refused, with the names of those that are", () => {
+test("an unknown step name is refused with the list of valid steps", () => {
   const { status, stderr } = run("toString" as "checkpoint", {} as StepInput<"checkpoint">);
   expect([status, stderr]).toEqual([
     1,

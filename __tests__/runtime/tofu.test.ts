@@ -20,13 +20,13 @@ afterEach(() => {
   operator.leave();
 });
 
-test("the state has the resources that tofu lists", async () => {
+test("isInState is true only for an address that tofu state list prints exactly", async () => {
   operator.install("tofu", () => `null_resource.talos_secrets\n${WHOLE}\n`);
   expect(await isInState(WHOLE)).toEqual({ known: true, value: true });
   expect(await isInState("terraform_data.members_whole")).toEqual({ known: true, value: false });
 });
 
-test("options that the operator has for every command do not reach it", async () => {
+test("the user's TF_CLI_ARGS are not passed to tofu state list", async () => {
   operator.export({ TF_CLI_ARGS: "-input=false" });
   let environment: object | undefined;
   operator.install("tofu", (_, call) => {
@@ -37,13 +37,13 @@ test("options that the operator has for every command do not reach it", async ()
   expect(environment).toEqual({ TF_CLI_ARGS: "-no-color" });
 });
 
-test("a state that cannot be read says nothing about resources", async () => {
+test("isInState returns an error if the state cannot be read", async () => {
   operator.install("tofu", () => refusal(BEING_WRITTEN));
   const answer = await isInState(WHOLE);
   expect(answer.known ? "" : answer.reason).toMatch(/fails: Error: No state file was found State/);
 });
 
-test("an empty list says nothing about resources either, so no step takes it for a destroy", async () => {
+test("isInState returns an error for an empty state list, so that no step mistakes it for a destroy", async () => {
   operator.install("tofu", () => "");
   expect(await isInState(WHOLE)).toMatchObject({ known: false });
 });

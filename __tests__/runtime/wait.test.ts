@@ -10,7 +10,7 @@ afterEach(() => {
   operator.leave();
 });
 
-/** Waits for something that is there after so many seconds. */
+/** Waits for a probe that succeeds after the given number of seconds. */
 const wait = async (seconds: number, there: number) => {
   let answer: unknown;
   const probe = () => Promise.resolve(operator.seconds >= there ? known("it") : unknown(`${operator.seconds} seen`));
@@ -20,11 +20,11 @@ const wait = async (seconds: number, there: number) => {
   return { answer, said };
 };
 
-test("an immediate answer prints nothing", async () => {
+test("waitFor prints nothing if the first probe succeeds", async () => {
   expect(await wait(100, 0)).toEqual({ answer: known("it"), said: "" });
 });
 
-test("it is asked again until there is an answer, and every ten seconds the reason is said", async () => {
+test("waitFor polls until the probe succeeds, and logs the reason every ten seconds", async () => {
   expect(await wait(100, 23)).toEqual({
     answer: known("it"),
     said: [
@@ -36,11 +36,11 @@ test("it is asked again until there is an answer, and every ten seconds the reas
   });
 });
 
-test("it ends at its bound, with the last reason", async () => {
+test("waitFor returns the last reason when it times out", async () => {
   expect((await wait(5, 100)).answer).toEqual(unknown("6 seen"));
 });
 
-test("it is asked once, also when there is no time left", async () => {
+test("waitFor probes once even with a timeout of zero", async () => {
   expect((await wait(0, 100)).answer).toEqual(unknown("0 seen"));
   expect(operator.seconds).toBe(0);
 });

@@ -38,7 +38,7 @@ function destroy(world: CloudWorld, keepVolumes: boolean, deletions = Infinity) 
 const SEEDS = Array.from({ length: 12 }, (_, seed) => seed);
 
 test.each(SEEDS)(
-  "a destroy deletes what is the cluster's and nothing else, in the project of seed %i",
+  "a destroy deletes the cluster's resources and nothing else in the simulated project of seed %i",
   async (seed) => {
     const [world, keepVolumes] = [worldOf(seed), seed % 4 === 0];
     expect(world.left(keepVolumes)).not.toEqual([]);
@@ -47,14 +47,14 @@ test.each(SEEDS)(
   },
 );
 
-test.each(SEEDS)("a destroy that is cut off after a deletion resumes, in the project of seed %i", async (seed) => {
+test.each(SEEDS)("a destroy that is interrupted after a deletion resumes in the simulated project of seed %i", async (seed) => {
   const world = worldOf(seed);
   expect((await destroy(world, false, 1 + (seed % 3))).failure).toMatch(/Run tofu destroy again$/);
   const { failure } = await destroy(world, false);
   expect([failure, world.broken(false), world.left(false)]).toEqual([undefined, undefined, []]);
 });
 
-test("the world notices the deletion of a neighbour's floating IP", () => {
+test("the simulated cloud detects the deletion of another cluster's floating IP", () => {
   const world = worldOf(0);
   world.respond("DELETE", "/network/v2.0/floatingips/demo2-web0-ip");
   expect(world.broken(false)).toBe("floating IP demo2-web0-ip belongs to others, and was deleted");

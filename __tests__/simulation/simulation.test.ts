@@ -13,14 +13,14 @@ function simulate(...args: readonly string[]) {
 
 const SEEDS = 150;
 
-test(`the first ${SEEDS} seeds break no promise`, () => {
+test(`the first ${SEEDS} seeds of the simulation break no promise`, () => {
   expect(simulate(String(SEEDS))).toEqual({
     status: 0,
     output: expect.stringMatching(/: 0 have broken a promise\n$/) as string,
   });
 });
 
-test("these seeds have every kind of edit, condition and fault", () => {
+test("the tested simulation seeds cover every kind of edit, condition and fault", () => {
   const kindsIn = (seeds: number) => {
     const items = Array.from({ length: seeds }, (_, i) => drawScenario(i + 1).items).flat();
     return new Set(items.map((item) => Object.values(item)[0] as string));
@@ -28,7 +28,7 @@ test("these seeds have every kind of edit, condition and fault", () => {
   expect(kindsIn(SEEDS)).toEqual(kindsIn(5000));
 });
 
-test("a fault that is planted in the steps is found, with the same shortest scenario and the same calls each time", () => {
+test("the simulation finds a planted fault, with the same minimal scenario and calls each time", () => {
   const [first, second] = [0, 1].map(() => simulate(String(SEEDS), "--plant", "no-drain"));
   expect(first?.status).toBe(1);
   expect(first?.output).toMatch(

@@ -158,7 +158,7 @@ export class World {
 
   /** Lets a node fail by itself. */
   public fail(node: FakeNode, is: "dead kubelet" | "shut off", isNoticed = false): void {
-    // Who replaces a node with a dead kubelet has given up on it.
+    // A node with a dead kubelet that the file replaces will not be repaired.
     const isReplaced = this.#edits.some(
       (one) => one.edit === "replace" && [node.name, poolOf(node.name)].includes(one.nodes),
     );

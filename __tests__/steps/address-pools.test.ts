@@ -17,7 +17,7 @@ const run = (...addresses: AddressPoolsInput["addresses"]) =>
 const pools = () => cluster.objects.filter(({ kind }) => kind === "CiliumLoadBalancerIPPool");
 const blocks = () => pools().map(({ metadata, spec }) => [metadata.name, (spec as { blocks: unknown }).blocks]);
 
-test("each address has a pool of its own, which names its floating IP", async () => {
+test("each Service address gets its own Cilium pool, annotated with its floating IP", async () => {
   expect((await run(A, B)).failure).toBeUndefined();
   expect(blocks()).toEqual([
     ["demo-service-a", [{ cidr: "10.0.0.5/32" }]],
@@ -29,7 +29,7 @@ test("each address has a pool of its own, which names its floating IP", async ()
   ]);
 });
 
-test("only workers answer for the addresses", async () => {
+test("only workers announce Service addresses", async () => {
   await run(A);
   expect(cluster.object("CiliumL2AnnouncementPolicy", "service-addresses")).toMatchObject({
     apiVersion: "cilium.io/v2alpha1",
@@ -40,20 +40,20 @@ test("only workers answer for the addresses", async () => {
   });
 });
 
-test("an address that has left the cluster file is taken back, and the others stay", async () => {
+test("an address removed from the cluster file loses its pool, and the other pools stay", async () => {
   await run(A, B);
   const { said } = await run(A);
   expect(said).toBe("Services no longer have the addresses of demo-service-b\n");
   expect(blocks().map(([name]) => name)).toEqual(["demo-service-a"]);
 });
 
-test("with the last address, workers stop to answer", async () => {
+test("removing the last Service address also removes the L2 announcement policy", async () => {
   await run(A);
   expect((await run()).failure).toBeUndefined();
   expect(cluster.objects).toEqual([]);
 });
 
-test("a cloud controller that would give the same Services addresses has to go first", async () => {
+test("address pools are refused while the cloud controller of an earlier apply still runs", async () => {
   cluster.objects.push({ kind: "Deployment", metadata: { name: "cloud-controller", namespace: "cloud-controller" } });
   expect((await run(A)).failure).toMatch(/^the cloud controller of an earlier apply still runs: /);
   expect(pools()).toEqual([]);
@@ -67,7 +67,7 @@ const service = (name: string, ip: string, annotations = {}) => ({
   status: { loadBalancer: { ingress: [{ ip }] } },
 });
 
-test("pools and announcements of others stay when the last address goes", async () => {
+test("user-created pools and announcement policies stay when the last Service address is removed", async () => {
   const others = [
     foreign("CiliumLoadBalancerIPPool", "site"),
     foreign("CiliumL2AnnouncementPolicy", "service-addresses"),
@@ -79,7 +79,7 @@ test("pools and announcements of others stay when the last address goes", async 
 test.each([
   ["CiliumLoadBalancerIPPool", A.name],
   ["CiliumL2AnnouncementPolicy", "service-addresses"],
-])("a %s of others called %s is not overwritten", async (kind, name) => {
+])("a user-created %s called %s is not overwritten", async (kind, name) => {
   cluster.objects.push(foreign(kind, name));
   expect((await run(A)).failure).toContain(`/${name}, which cloudProvider.loadBalancers would overwrite`);
   expect(cluster.objects).toEqual([foreign(kind, name)]);
@@ -88,7 +88,7 @@ test.each([
 test.each([
   ["MetalLB", {}],
   ["a cloud controller that was removed", { "loadbalancer.openstack.org/load-balancer-id": "lb1" }],
-])("a Service keeps its address of %s until the operator lets it change", async (_, annotations) => {
+])("a Service with an address from %s stops the apply until FORCE_SERVICES names it", async (_, annotations) => {
   cluster.objects.push(service("web", "192.0.2.70", annotations));
   expect((await run(A)).failure).toMatch(
     /which Cilium would replace: shop\/web \(192\.0\.2\.70\)\. .* FORCE_SERVICES="shop\/web" tofu apply$/,
@@ -98,7 +98,7 @@ test.each([
   expect((await run(A)).failure).toBeUndefined();
 });
 
-test("Services with addresses of Cilium's own pools stop no apply", async () => {
+test("Services with addresses from Cilium's own pools do not stop the apply", async () => {
   const site = [{ cidr: "192.0.2.64/28" }, { start: "192.0.2.100", stop: "192.0.2.110" }, { cidr: "2001:db8::/120" }];
   cluster.objects.push(foreign("CiliumLoadBalancerIPPool", "site", { blocks: site }));
   cluster.objects.push(service("a", "192.0.2.70"), service("b", "192.0.2.105"), service("c", "2001:db8::5"));
@@ -107,7 +107,7 @@ test("Services with addresses of Cilium's own pools stop no apply", async () => 
   expect((await run(B)).failure).toBeUndefined();
 });
 
-test("a cloud controller of the operator's own stops the apply, unless it is said to make no load balancers", async () => {
+test("a user-installed cloud controller blocks address pools unless FORCE_SERVICES names it", async () => {
   const containers = [{ name: "it", image: "registry.k8s.io/provider-os/openstack-cloud-controller-manager:v1.35.0" }];
   const other = { metadata: { name: "occm", namespace: "kube-system" }, spec: { template: { spec: { containers } } } };
   cluster.answers.push(["get deployments,daemonsets --all-namespaces", JSON.stringify({ items: [other] })]);
@@ -118,12 +118,12 @@ test("a cloud controller of the operator's own stops the apply, unless it is sai
   expect((await run(A)).failure).toBeUndefined();
 });
 
-test("Services that cannot be listed are not taken for none", async () => {
+test("no address pool is created if Services cannot be listed", async () => {
   cluster.answers.push(["get services", { status: 1, stderr: "EOF" }]);
   expect([(await run(A)).failure, pools()]).toEqual([expect.stringContaining("cannot be listed: EOF"), []]);
 });
 
-test("a Cilium that does not run is named", async () => {
+test("the apply fails with the reason if Cilium's address pool CRD is missing", async () => {
   cluster.answers.push([
     "get ciliumloadbalancerippools",
     { status: 1, stderr: `error: the server doesn't have a resource type "ciliumloadbalancerippools"` },

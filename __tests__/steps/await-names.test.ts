@@ -8,7 +8,7 @@ let operator: Operator;
 /** Answers of the resolver, and of name servers by their addresses. */
 let resolver: Record<string, readonly string[]>;
 let servers: Record<string, readonly string[]>;
-/** Name servers by zone, and all that was asked of whom. */
+/** Name servers by zone, and every query with the server that got it. */
 let zones: Record<string, Readonly<Record<string, string>>>;
 let asked: string[];
 
@@ -34,7 +34,7 @@ afterEach(() => {
 const wait = (changes: Partial<NamesInput> = {}) =>
   operator.run(() => awaitNames({ names: [NAME], addresses: ["192.0.2.10"], hint: "", seconds: 60, ...changes }));
 
-test("ends when the name resolves to the address", async () => {
+test("the DNS wait ends when the name resolves to the expected address", async () => {
   setImmediate(() => (resolver[NAME] = ["192.0.2.10"]));
   resolver[NAME] = [];
   expect(await wait()).toEqual({
@@ -47,7 +47,7 @@ test.each([
   ["another address", ["192.0.2.99"], "192.0.2.99"],
   ["nothing", [], "no address"],
   ["the address and another one", ["192.0.2.10", "192.0.2.9"], "192.0.2.10,192.0.2.9"],
-])("fails at its bound when the name resolves to %s, in one clear line", async (_name, answer, seen) => {
+])("the DNS wait times out with a one-line error if the name resolves to %s", async (_name, answer, seen) => {
   resolver[NAME] = answer;
   expect((await wait()).failure).toBe(
     `${NAME} does not resolve to 192.0.2.10 after 60s: this machine's resolver returns ${seen}. Correct the record if it is wrong. If a resolver still caches an older answer, apply again later; timeouts.dns sets the timeout`,
@@ -55,21 +55,21 @@ test.each([
   expect(operator.seconds).toBe(60);
 });
 
-test("a wildcard must resolve too", async () => {
+test("the DNS wait also requires the wildcard name to resolve", async () => {
   expect((await wait({ names: [NAME, WILDCARD] })).failure).toMatch(/^any\.apps\.demo\S* does not resolve to/);
   resolver[WILDCARD] = ["192.0.2.10"];
   expect(await wait({ names: [NAME, WILDCARD] })).toMatchObject({ failure: undefined });
 });
 
-describe("the zone's own name servers", () => {
-  test("are asked first, because a resolver remembers that there was no name", async () => {
+describe("the zone's authoritative name servers", () => {
+  test("authoritative name servers are queried before the resolver, which caches negative answers", async () => {
     zones["example.org"] = { "ns1.example.org": "192.0.2.53" };
     setImmediate(() => (servers["192.0.2.53"] = ["192.0.2.10"]));
     expect(await wait()).toMatchObject({ failure: undefined });
     expect(asked.lastIndexOf(`192.0.2.53 ${NAME}`)).toBeLessThan(asked.indexOf(`resolver ${NAME}`));
   });
 
-  test("are asked for half of the time at most: a zone may be another one inside than outside", async () => {
+  test("authoritative name servers are queried for at most half the timeout, to allow split-horizon DNS", async () => {
     zones["example.org"] = { "ns1.example.org": "192.0.2.53" };
     servers["192.0.2.53"] = ["192.0.2.99"];
     const { said, failure } = await wait();
@@ -77,7 +77,7 @@ describe("the zone's own name servers", () => {
     expect([failure, operator.seconds]).toEqual([undefined, 30]);
   });
 
-  test("must agree, all of them", async () => {
+  test("the DNS wait reports an authoritative name server that lacks the address, even if another has it", async () => {
     zones["example.org"] = { "ns1.example.org": "192.0.2.53", "ns2.example.org": "192.0.2.54" };
     servers["192.0.2.53"] = ["192.0.2.10"];
     expect((await wait()).said).toContain(
@@ -85,12 +85,12 @@ describe("the zone's own name servers", () => {
     );
   });
 
-  test("are none of a top-level domain, which knows no names", async () => {
+  test("the DNS wait does not use the name servers of a top-level domain", async () => {
     zones["org"] = { "a0.org": "192.0.2.53" };
     expect((await wait()).said).toContain("cannot be reached from here; only this machine's resolver is checked");
   });
 
-  test("are those of each name's closest zone", async () => {
+  test("each name is checked on the name servers of its closest zone", async () => {
     zones["k8s.example.org"] = { "ns1.k8s.example.org": "192.0.2.52" };
     zones["example.org"] = { "ns1.example.org": "192.0.2.53" };
     zones["example.net"] = { "ns1.example.net": "192.0.2.54" };
@@ -109,7 +109,7 @@ test("a name with several addresses must resolve to all of them, in whatever ord
   expect(await wait({ addresses: ["192.0.2.10", "192.0.2.9"] })).toMatchObject({ failure: undefined });
 });
 
-test("addresses of a family that is not wanted are none of the cluster's", async () => {
+test("the DNS wait ignores records of an IP family that it does not expect", async () => {
   resolver[NAME] = ["192.0.2.10", "2001:db8::1"];
   for (const addresses of [["192.0.2.10"], ["192.0.2.10", "2001:db8::1"], ["2001:db8::1"]]) {
     expect(await wait({ addresses })).toMatchObject({ failure: undefined });
@@ -118,11 +118,11 @@ test("addresses of a family that is not wanted are none of the cluster's", async
   expect((await wait({ addresses: ["192.0.2.10", "2001:db8::1"] })).failure).toContain("resolver returns 192.0.2.10.");
 });
 
-test("first prints the records to create by hand", async () => {
+test("the DNS wait first prints the records to create by hand", async () => {
   expect((await wait({ hint: "records must have" })).said).toMatch(/^records must have 192\.0\.2\.10\n/);
 });
 
-test("warns of a record of the other family where records are made by hand, since nothing else removes it", async () => {
+test("with manual DNS records, a leftover record of the other IP family causes a warning", async () => {
   resolver[NAME] = ["192.0.2.10", "2001:db8::1"];
   expect((await wait()).said).not.toContain("warning");
   expect(await wait({ hint: "create it" })).toEqual({

@@ -49,16 +49,16 @@ const run = (changes: Partial<Parameters<typeof bootstrap>[0]> = {}) =>
     }),
   );
 
-/** Who was told to bootstrap, and how. */
+/** The bootstrap calls: the node's address and the arguments. */
 const bootstraps = () => cluster.operator.calls.flatMap((call) => / --nodes (\S+ bootstrap\b.*)/.exec(call)?.[1] ?? []);
 
-test("bootstraps the first control plane, and no other", async () => {
+test("only the first control plane is bootstrapped", async () => {
   expect(await run()).toMatchObject({ failure: undefined });
   expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
 });
 
 // Talos moves the address, and needs etcd for that.
-test("asks control planes at their own addresses where they share one", async () => {
+test("with a shared address, bootstrap contacts control planes at their own addresses", async () => {
   expect(await run({ sharedAddress: true })).toMatchObject({ failure: undefined });
   const endpoints = new Set(cluster.operator.calls.flatMap((call) => / --endpoints (\S+) /.exec(call)?.[1] ?? []));
   expect([...endpoints]).toEqual(["10.0.0.10,10.0.0.11,10.0.0.12"]);
@@ -67,13 +67,13 @@ test("asks control planes at their own addresses where they share one", async ()
   });
 });
 
-test("saves the talosconfig, for its owner only, and leaves nothing else", async () => {
+test("bootstrap saves the talosconfig with mode 600 and leaves no work files", async () => {
   await run();
   expect(cluster.operator.mode("talos/talosconfig")).toBe("600");
   expect(readdirSync("talos/.work")).toEqual([]);
 });
 
-test("a node that is bootstrapped already is success", async () => {
+test("bootstrap succeeds if the node is already bootstrapped", async () => {
   cluster.answers.push([
     " bootstrap",
     refusal("rpc error: code = AlreadyExists desc = etcd data directory is not empty"),
@@ -83,8 +83,8 @@ test("a node that is bootstrapped already is success", async () => {
 
 test.each([
   ["runs", WELL],
-  ["runs and is not healthy", ILL],
-])("bootstraps nothing when etcd %s on any control plane, else there would be two", async (_name, etcd) => {
+  ["runs but is unhealthy", ILL],
+])("bootstrap is skipped if etcd %s on any control plane, to avoid a second etcd cluster", async (_name, etcd) => {
   cluster.node("cp-1").services.etcd = etcd;
   const { said, failure } = await run();
   expect([failure, bootstraps()]).toEqual([undefined, []]);
@@ -96,33 +96,33 @@ describe.each(TALOSCTL_VERSIONS)("with talosctl $version", (output) => {
     cluster.output = output;
   });
 
-  test("bootstraps nothing when a control plane has a member's data and etcd is not up yet", async () => {
+  test("bootstrap is skipped if a control plane has etcd data, even if etcd is not up yet", async () => {
     cluster.node("cp-2").files["/var/lib/etcd"] = ["member"];
     expect((await run()).said).toContain("cp-2 is already a member of etcd");
     expect(bootstraps()).toEqual([]);
   });
 
-  test("bootstraps nothing while the answer of a control plane is none", async () => {
+  test("bootstrap is refused if a control plane's etcd directory cannot be listed", async () => {
     cluster.answers.push(["--nodes 10.0.0.12 list", output.list("10.0.0.12")]);
     expect((await run()).failure).toMatch(/^cp-2 does not report whether it is a member of etcd/);
     expect(bootstraps()).toEqual([]);
   });
 
-  test("bootstraps nothing while etcd has failed, and the volume with its data is not mounted", async () => {
+  test("bootstrap is refused if etcd has failed and its data volume is not mounted", async () => {
     cluster.node("cp-2").services.etcd = ["Failed", "?", "Failed to pull image"];
     cluster.answers.push(["volumestatus ETCD", '{"metadata": {"id": "ETCD"}, "spec": {"type": "disk"}}\n']);
     expect((await run()).failure).toMatch(/^cp-2 does not report .*: etcd on 10\.0\.0\.12 has failed, and the volume /);
     expect(bootstraps()).toEqual([]);
   });
 
-  test("bootstraps if etcd has stopped waiting for it, and has no separate volume", async () => {
+  test("bootstrap proceeds if etcd has given up waiting to join and has no separate volume", async () => {
     for (const n of [0, 1, 2]) cluster.node(`cp-${n}`).services.etcd = ["Failed", "?", "Failed to join"];
     expect(await run()).toMatchObject({ failure: undefined });
     expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
   });
 });
 
-test("fails before it bootstraps, when a control plane is not far enough to tell, and says why", async () => {
+test("bootstrap is refused, with the reason, if a control plane's etcd is still waiting to start", async () => {
   cluster.node("cp-1").services.etcd = ["Waiting", "?", "Waiting for time sync"];
   expect((await run()).failure).toMatch(
     /^cp-1 does not report whether .*: etcd on 10\.0\.0\.11 is Waiting: Waiting for time sync\. See /,
@@ -130,7 +130,7 @@ test("fails before it bootstraps, when a control plane is not far enough to tell
   expect(bootstraps()).toEqual([]);
 });
 
-test("fails before it bootstraps, when a control plane does not answer: etcd may run there", async () => {
+test("bootstrap is refused if a control plane is unreachable, since etcd may run there", async () => {
   cluster.node("cp-2").isDown = true;
   expect((await run()).failure).toMatch(
     /^the Talos API of cp-2 does not answer through demo\.example\.org:50000 after 60s: .*no route to host"?\. See /,
@@ -146,13 +146,13 @@ describe("when all control planes are new", () => {
     return run(changes);
   };
 
-  test("etcd begins with the snapshot that the operator names", async () => {
+  test("etcd is restored from the snapshot that RESTORE_FROM names", async () => {
     cluster.operator.write("good.snapshot", snapshotOf());
     expect(await restoreFrom("good.snapshot")).toMatchObject({ failure: undefined });
     expect(bootstraps()).toEqual(["10.0.0.10 bootstrap --recover-from=good.snapshot"]);
   });
 
-  test("or with the database that was copied from a control plane, which has no sum", async () => {
+  test("etcd is restored from a copied database file without the hash check", async () => {
     const database = Buffer.alloc(1024);
     database.writeUInt32LE(0xed0cdaed, 16);
     cluster.operator.write("db", database);
@@ -163,7 +163,7 @@ describe("when all control planes are new", () => {
   test.each([
     ["2000000000", false],
     ["1234", true],
-  ])("and clients with an open watch are considered: revision %s", async (revision, isWarned) => {
+  ])("a restore warns only if the snapshot's revision was not bumped: revision %s", async (revision, isWarned) => {
     cluster.operator.write("good.snapshot", snapshotOf());
     const said = `recovering from snapshot "good.snapshot": hash 1f, revision ${revision}, total keys 9, total size 1024\n`;
     cluster.answers.push([" bootstrap", said]);
@@ -172,7 +172,7 @@ describe("when all control planes are new", () => {
     );
   });
 
-  describe("and the snapshot was prepared", () => {
+  describe("the warning about the snapshot's revision", () => {
     const prepared = (secondsAgo: number) => `${Math.floor(Date.now() / 1000) - secondsAgo}000000`;
     const restore = async (revision: string) => {
       cluster.operator.write("good.snapshot", snapshotOf());
@@ -183,12 +183,12 @@ describe("when all control planes are new", () => {
       return (await restoreFrom("good.snapshot")).said;
     };
 
-    test("just now, there is no warning, nor when it is prepared again for the next restore", async () => {
+    test("restoring twice gives no warning if the snapshot is freshly prepared each time", async () => {
       expect(await restore(prepared(600))).not.toContain("open watch");
       expect(await restore(prepared(60))).not.toContain("open watch");
     });
 
-    test("once and is restored twice, the second restore warns of clients that miss changes", async () => {
+    test("restoring the same prepared snapshot twice warns that clients may miss changes", async () => {
       const revision = prepared(60);
       await restore(revision);
       expect(await restore(revision)).toMatch(
@@ -198,24 +198,24 @@ describe("when all control planes are new", () => {
 
     test.each([
       ["yesterday", prepared(86_400)],
-      ["by a release that did not look at the time", "2000000000"],
-    ])("%s, the warning depends on earlier restores, which this machine cannot know", async (_name, revision) => {
+      ["by a release that ignored the time", "2000000000"],
+    ])("restoring a snapshot prepared %s warns about possible earlier restores", async (_name, revision) => {
       expect(await restore(revision)).toMatch(
         /not prepared within the last hour .* If the cluster has been restored before, clients/,
       );
     });
 
-    test("but talosctl prints no revision, the warning does not claim that it is too low", async () => {
+    test("a restore warns that the revision is unknown if talosctl does not print it", async () => {
       expect(await restore("")).toContain("warning: talosctl has not printed the revision");
     });
 
-    test("by nobody, the warning comes even if the Kubernetes API does not", async () => {
+    test("restoring an unprepared snapshot warns even if the Kubernetes API does not come up", async () => {
       answer = 503;
       expect(await restore("1234")).toContain("the revision of this snapshot was not raised");
     });
   });
 
-  describe("and a call for a worker's certificate fails", () => {
+  describe("when the check of a worker's kubelet certificate fails", () => {
     const W_1 = "--nodes 10.0.0.21 list";
     const LOAD_BALANCER = refusal("dial tcp 192.0.2.1:50000: connect: connection refused");
     beforeEach(() => {
@@ -223,21 +223,21 @@ describe("when all control planes are new", () => {
     });
 
     test.each([
-      ["at the load balancer", LOAD_BALANCER],
-      ["by its time limit", { status: "late" as const }],
-    ])("once, %s, the worker is asked again", async (_name, failure) => {
+      ["a refused connection to the load balancer", LOAD_BALANCER],
+      ["a timeout", { status: "late" as const }],
+    ])("the check whether a worker has joined a cluster before is retried after %s", async (_name, failure) => {
       const failures = [failure];
       cluster.answers.push([W_1, () => failures.pop()]);
       expect((await run()).failure).toMatch(HAD_ETCD);
     });
 
-    test("by its time limit for good, no empty etcd starts", async () => {
+    test("no empty etcd is started if the check of a worker's certificate keeps timing out", async () => {
       cluster.answers.push([W_1, { status: "late" }]);
       expect((await run()).failure).toMatch(/not known whether .*: w-1 does not answer: .*RESTORE_FROM=nothing/);
       expect(bootstraps()).toEqual([]);
     });
 
-    test("because the load balancer has just gone, no empty etcd starts", async () => {
+    test("no empty etcd is started if the load balancer goes down during the check of the workers", async () => {
       const isGone = () => cluster.operator.calls.some((call) => call.includes("list /var/lib/kubelet"));
       cluster.answers.push([" --nodes ", () => (isGone() ? LOAD_BALANCER : undefined)]);
       expect((await run()).failure).toMatch(/not known whether .*connection refused/);
@@ -246,14 +246,14 @@ describe("when all control planes are new", () => {
 
     test.each([
       ["Talos API", "dial tcp 10.0.0.21:50000: connect: connection refused"],
-      ["directory of the kubelet", "lstat /var/lib/kubelet/pki: no such file or directory"],
-    ])("because a new worker has no %s yet, etcd starts without a wait", async (_name, reason) => {
+      ["kubelet directory", "lstat /var/lib/kubelet/pki: no such file or directory"],
+    ])("bootstrap does not wait for a new worker that has no %s yet", async (_name, reason) => {
       cluster.answers.push([W_1, refusal(reason)]);
       expect([(await run()).failure, cluster.operator.seconds]).toEqual([undefined, 0]);
     });
   });
 
-  describe("and discovery", () => {
+  describe("Talos discovery", () => {
     const OTHER = "--nodes 10.9.0.5 ";
     const discover = (type: string, spec: object = {}) => {
       const own = { hostname: "cp-0", machineType: "controlplane", addresses: ["10.0.0.10", "10.1.0.10"] };
@@ -267,7 +267,7 @@ describe("when all control planes are new", () => {
       ["a first apply", ""],
       ["an empty etcd on request", "nothing"],
       ["a restore", "good.snapshot"],
-    ])("knows a running control plane that is not in the file, %s is refused", async (_name, from) => {
+    ])("%s is refused if discovery finds a running control plane that is not in the cluster file", async (_name, from) => {
       cluster.operator.write("good.snapshot", snapshotOf());
       discover("members");
       expect((await restoreFrom(from)).failure).toMatch(
@@ -276,12 +276,12 @@ describe("when all control planes are new", () => {
       expect(bootstraps()).toEqual([]);
     });
 
-    test("knows one with the name of one of ours, as after a copied directory, no etcd starts", async () => {
+    test("bootstrap is refused if discovery finds a foreign control plane with the name of one of ours", async () => {
       discover("affiliates", { hostname: "cp-0" });
       expect((await run()).failure).toContain(": cp-0 (10.9.0.5). ");
     });
 
-    test("knows one, and the first call to it fails, no etcd starts", async () => {
+    test("bootstrap is refused if a foreign control plane in discovery responds only on a retry", async () => {
       const failures = [refusal("connection reset by peer")];
       cluster.answers.push([OTHER, () => failures.pop()]);
       discover("members");
@@ -296,27 +296,27 @@ describe("when all control planes are new", () => {
         JSON.stringify({ metadata: { id: "local" }, spec: { nodeId: "new" } }),
       ],
       ["that is a worker", { machineType: "worker" }, ""],
-      ["that had the port of one of ours", { addresses: ["10.0.0.11"] }, ""],
-    ])("knows a node %s, etcd starts without a wait or a warning", async (_name, spec, reply) => {
+      ["with the address of one of ours", { addresses: ["10.0.0.11"] }, ""],
+    ])("bootstrap neither waits nor warns if discovery lists a node %s", async (_name, spec, reply) => {
       cluster.answers.push([OTHER, reply]);
       discover("members", spec);
       const { failure, said } = await run();
       expect([failure, cluster.operator.seconds, said.includes("warning: Talos")]).toEqual([undefined, 0, false]);
     });
 
-    test("knows a control plane whose calls time out, etcd starts with a warning that names it", async () => {
+    test("bootstrap proceeds with a warning if a foreign control plane in discovery times out", async () => {
       cluster.answers.push([OTHER, { status: "late" }]);
       discover("members");
       expect((await run()).said).toContain("warning: Talos' discovery lists the control plane old-0 (10.9.0.5)");
       expect(bootstraps()).toHaveLength(1);
     });
 
-    test("is off or knows nobody, etcd starts without a wait", async () => {
+    test("bootstrap does not wait if discovery is off or lists no nodes", async () => {
       cluster.answers.push(["get members", ""], ["get affiliates", ""]);
       expect([(await run()).failure, cluster.operator.seconds]).toEqual([undefined, 0]);
     });
 
-    test("cannot be read, no etcd starts", async () => {
+    test("bootstrap is refused if discovery cannot be read", async () => {
       cluster.answers.push(["get members", { status: "late" }]);
       expect((await run()).failure).toMatch(/^etcd is not started, since it is not known whether another cluster/);
       expect(bootstraps()).toEqual([]);
@@ -333,7 +333,7 @@ describe("when all control planes are new", () => {
     expect(cluster.operator.calls).toEqual([]);
   });
 
-  test("no snapshot replaces a running etcd", async () => {
+  test("a snapshot is not restored if a control plane already has etcd data", async () => {
     cluster.operator.write("good.snapshot", snapshotOf());
     cluster.node("cp-2").files["/var/lib/etcd"] = ["member"];
     expect((await restoreFrom("good.snapshot")).failure).toMatch(
@@ -342,9 +342,9 @@ describe("when all control planes are new", () => {
     expect(bootstraps()).toEqual([]);
   });
 
-  test("and workers have joined a cluster before, an empty etcd starts only on request", async () => {
+  test("if workers have joined a cluster before, an empty etcd starts only with RESTORE_FROM=nothing", async () => {
     cluster.node("w-1").files["/var/lib/kubelet/pki"] = ["kubelet-client-current.pem"];
-    // One that is dead does not speak for the others.
+    // An unreachable worker must not hide the evidence on the others.
     cluster.node("w-0").isDown = true;
     expect((await run()).failure).toMatch(HAD_ETCD);
     expect(bootstraps()).toEqual([]);
@@ -352,7 +352,7 @@ describe("when all control planes are new", () => {
     expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
   });
 
-  describe("and there are no workers, the state tells whether the cluster is new:", () => {
+  describe("without workers, the state shows whether the cluster is new", () => {
     const whole = "terraform_data.members_whole_6E43DA66";
     beforeEach(() => {
       cluster.nodes.splice(3);
@@ -366,20 +366,20 @@ describe("when all control planes are new", () => {
       expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
     });
 
-    test("the snapshot starts all the same", async () => {
+    test("a snapshot is restored even if the state shows that the cluster existed before", async () => {
       cluster.operator.install("tofu", () => `${whole}\n`);
       cluster.operator.write("good.snapshot", snapshotOf());
       expect(await restoreFrom("good.snapshot", { whole })).toMatchObject({ failure: undefined });
     });
 
-    test("a new cluster gets an empty etcd, also if the state is being written at this moment", async () => {
+    test("a new cluster gets an empty etcd even if the state file is being written at that moment", async () => {
       const answers = [refusal("No state file was found!")];
       cluster.operator.install("tofu", () => answers.pop() ?? "null_resource.talos_secrets\n");
       expect(await run({ whole })).toMatchObject({ failure: undefined });
       expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
     });
 
-    test("a new cluster gets an empty etcd, also if its first state is stored when the apply ends", async () => {
+    test("a new cluster gets an empty etcd even if its first state is stored only when the apply ends", async () => {
       cluster.operator.install("tofu", () =>
         refusal("\nError: No state file was found\n\nState management commands …"),
       );
@@ -387,7 +387,7 @@ describe("when all control planes are new", () => {
       expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
     });
 
-    test("nothing starts while the state cannot be read", async () => {
+    test("a cluster without workers is not bootstrapped while the state cannot be read", async () => {
       cluster.operator.install("tofu", () => refusal("Error: Failed to load state: timeout"));
       expect((await run({ whole })).failure).toMatch(
         /^no control plane .* not known whether .*: Failed to load state: timeout\. .*: RESTORE_FROM=nothing tofu apply$/,
@@ -399,7 +399,7 @@ describe("when all control planes are new", () => {
   test.each([
     [60, 600],
     [7200, 7200],
-  ])("a snapshot may take as long as timeouts.talosApi: %ds, at least ten minutes", async (talosApiSeconds, limit) => {
+  ])("the restore timeout is timeouts.talosApi (%ds), but at least ten minutes", async (talosApiSeconds, limit) => {
     cluster.operator.write("good.snapshot", snapshotOf());
     await restoreFrom("good.snapshot", { talosApiSeconds });
     const calls = jest.mocked(programs.run).mock.calls.map(([call]) => call);
@@ -407,14 +407,14 @@ describe("when all control planes are new", () => {
   });
 });
 
-test("fails at once on a node that is no control plane", async () => {
+test("bootstrap fails at once on a node that is not a control plane", async () => {
   const reason = "rpc error: code = Unimplemented desc = bootstrap is only available on control plane nodes";
   cluster.answers.push([" bootstrap", refusal(reason)]);
   expect((await run()).failure).toMatch(/^cp-0 is no control plane/);
   expect(cluster.operator.seconds).toBe(0);
 });
 
-describe("while the Kubernetes API does not serve, says where it is stuck:", () => {
+describe("the error when the Kubernetes API does not come up", () => {
   const failure = async (given: typeof answer) => {
     cluster.members = [["10.0.0.10"]];
     answer = given;
@@ -422,29 +422,29 @@ describe("while the Kubernetes API does not serve, says where it is stuck:", () 
   };
 
   test.each([
-    ["the answer is another one", 503, "the API server answered with HTTP 503; "],
-    ["the load balancer has nobody", "closed", "the load balancer has no running API server yet; "],
-  ] as const)("%s", async (_name, given, expected) => {
+    ["an unexpected HTTP status", 503, "the API server answered with HTTP 503; "],
+    ["a load balancer without a backend", "closed", "the load balancer has no running API server yet; "],
+  ] as const)("the Kubernetes API timeout error reports %s and the state of etcd", async (_name, given, expected) => {
     expect(await failure(given)).toContain(
       `https://127.0.0.1:6443 does not answer 200 or 401 after 1s but ${expected}etcd on 10.0.0.10 is Preparing`,
     );
   });
 
-  test("an IPv6 address is in brackets", async () => {
+  test("the Kubernetes API timeout error puts an IPv6 address in brackets", async () => {
     answer = "closed";
     expect((await run({ loadBalancer: "::ffff:127.0.0.1" })).failure).toContain(
       "https://[::ffff:127.0.0.1]:6443 does not answer",
     );
   });
 
-  test("etcd is up, and the API server comes next", async () => {
+  test("the Kubernetes API timeout error says when etcd is healthy and the API server is starting", async () => {
     cluster.node("cp-0").services.etcd = WELL;
     expect(await failure("closed")).toContain(
       "; etcd of cp-0 is healthy, its kubelet is starting the API server. See ",
     );
   });
 
-  test("etcd is up, and the kubelet crashes", async () => {
+  test("the Kubernetes API timeout error names a crashing kubelet if etcd is healthy", async () => {
     Object.assign(cluster.node("cp-0").services, { etcd: WELL, kubelet: ["Running", "Fail", "Started task kubelet"] });
     expect(await failure("closed")).toContain(
       "; kubelet on 10.0.0.10 is Running, health Fail: Started task kubelet. See ",
@@ -452,6 +452,6 @@ describe("while the Kubernetes API does not serve, says where it is stuck:", () 
   });
 });
 
-test("fails without secrets, and says what to restore", async () => {
+test("bootstrap fails without secrets.yaml, and asks to restore it", async () => {
   expect((await run({ secrets: "gone.yaml" })).failure).toMatch(/^gone\.yaml is missing, .*restore it/);
 });

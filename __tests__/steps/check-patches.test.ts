@@ -29,7 +29,7 @@ afterEach(() => {
 
 const run = (patched: Patched) => operator.run(() => checkPatches(samplesOf(configOf(patched))));
 
-test("one node stands for all with the same patches, and its secrets are thrown away", async () => {
+test("patches are validated once per group of identical nodes, and the temporary secrets are deleted", async () => {
   const { said, failure } = await run({ file: { patches: { nodes: { "demo-general-0": [label("good")] } } } });
   expect([failure, said]).toEqual([
     undefined,
@@ -38,7 +38,7 @@ test("one node stands for all with the same patches, and its secrets are thrown 
   expect(existsSync(dirname(operator.calls[0]?.split(" ").at(-1) ?? "."))).toBe(false);
 });
 
-test("the configs that a killed check has left are removed by the next one", async () => {
+test("configs left by a killed patch check are removed by the next check", async () => {
   await run({ global: label("good") });
   const own = dirname(operator.calls[0]?.split(" ").at(-1) ?? ".");
   // The same process ID, with another start time.
@@ -48,7 +48,7 @@ test("the configs that a killed check has left are removed by the next one", asy
   expect(existsSync(killed)).toBe(false);
 });
 
-test("each refused patch is named once, by its file and line", async () => {
+test("each patch that talosctl refuses is reported once, with its file and line", async () => {
   const { failure } = await run({ global: [label("good"), label("bad-one")], worker: label("bad-two") });
   expect(failure?.split("\n")).toEqual([
     "cluster.yaml:6 (patches.global[1]): talosctl refuses this patch for demo-control-plane-0: bad-one; correct or remove the patch",
@@ -56,20 +56,20 @@ test("each refused patch is named once, by its file and line", async () => {
   ]);
 });
 
-test("the reason for a secret file is not shown", async () => {
+test("talosctl's reason for refusing a secret patch file is not shown", async () => {
   operator.write("keys.yaml", "bad-hunter2");
   const { failure } = await run({ file: { patches: { secret: ["keys.yaml"] } } });
   expect(failure).toMatch(/^keys\.yaml: talosctl refuses this patch/);
   expect(failure).not.toContain("hunter2");
 });
 
-test("a machine without a secret file says that nothing is validated", async () => {
+test("a missing secret patch file is reported as not validated", async () => {
   const patched = { file: { patches: { secret: ["keys.yaml"] } } };
   expect((await run(patched)).said).toContain("not validated yet: keys.yaml");
   await expect(patchesCheck.ask({ config: configOf(patched) } as CheckContext)).rejects.toThrow("need keys.yaml");
 });
 
-test("a talosctl that gives no answer neither accepts nor blames a patch", async () => {
+test("a talosctl timeout fails the patch check without blaming a patch", async () => {
   jest
     .spyOn(programs, "run")
     .mockImplementation(({ args }) =>
@@ -80,7 +80,7 @@ test("a talosctl that gives no answer neither accepts nor blames a patch", async
   );
 });
 
-test("the preflight reports what talosctl refuses, and has no such check without patches", async () => {
+test("the preflight reports patches that talosctl refuses, and skips the check without patches", async () => {
   const contextOf = (patched: Patched) => ({ config: configOf(patched) }) as CheckContext;
   expect(patchesCheck.needed?.(contextOf({}))).toBe(false);
   expect(await patchesCheck.ask(contextOf({ worker: label("bad-one") }))).toEqual([

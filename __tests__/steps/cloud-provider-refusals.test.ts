@@ -90,7 +90,7 @@ describe("a credentialsFile", () => {
     ["has the role admin", () => stub.grants.set("given", { roles: [MEMBER, ADMIN] })],
     ["has no role that may create anything", () => stub.grants.set("given", { roles: [{ name: "reader" }] })],
     ["is refused (GET volumev3/volumes", () => stub.answers.set("/volume/volumes", 403)],
-  ])("does not replace the credential that works if the apply says: %s", async (text, arrange) => {
+  ])("a bad credentialsFile does not replace the working credential; the error contains: %s", async (text, arrange) => {
     await apply({ volumes });
     arrange();
     const { failure, said } = await apply({ volumes: given() });
@@ -98,12 +98,12 @@ describe("a credentialsFile", () => {
     expect(`${said} ${failure}`).not.toContain("swordfish");
   });
 
-  test("replaces it if it works", async () => {
+  test("a working credentialsFile replaces the generated credential, which is deleted", async () => {
     await apply({ volumes });
     expect([(await apply({ volumes: given() })).failure, inSecret(), inKeystone()]).toEqual([undefined, "given", []]);
   });
 
-  test("of one program is tried before the other program is installed", async () => {
+  test("a bad credentialsFile for volumes stops the apply before the cloud controller is installed", async () => {
     loginGets(401)();
     expect((await apply({ loadBalancers, volumes: given() })).failure).toContain("cannot log in");
     expect([cluster.objects, inKeystone()]).toEqual([[], []]);
@@ -113,7 +113,7 @@ describe("a credentialsFile", () => {
 test.each([
   [{ provider: "ovn" as const }, "no provider ovn: set cloudProvider.loadBalancers.provider to amphora"],
   [{ zone: "west" }, "no load balancer zone west: remove cloudProvider.loadBalancers.zone, or set it to one of east"],
-])("no controller is installed with %j, which Octavia does not offer", async (wanted, text) => {
+])("no cloud controller is installed with %j, which Octavia does not offer", async (wanted, text) => {
   stub.answers.set("/lb/v2.0/lbaas/availabilityzones", { availability_zones: [{ name: "east" }] });
   expect((await apply({ loadBalancers: { ...loadBalancers, ...wanted } })).failure).toContain(text);
   expect([cluster.objects, inKeystone()]).toEqual([[], []]);
@@ -122,31 +122,31 @@ test.each([
 describe("the credential of an earlier apply", () => {
   beforeEach(() => apply({ volumes }));
 
-  test("is kept without a word if it has the usual rights", async () => {
+  test("an existing credential with the usual rights is kept without any message", async () => {
     expect([await apply({ volumes }), inSecret()]).toEqual([{ said: "", failure: undefined }, "c1"]);
   });
 
-  test("is replaced and deleted if it has the role admin", async () => {
+  test("an existing credential with the admin role is replaced and deleted", async () => {
     stub.grants.set("c1", { roles: [ADMIN, MEMBER] });
     expect((await apply({ volumes })).said).toContain("c1 of cinder-csi has the role admin, and must be replaced");
     expect([inSecret(), inKeystone()]).toEqual(["c2", ["c2"]]);
   });
 
-  test("is replaced and deleted if it lacks reader", async () => {
+  test("an existing credential without the reader role is replaced and deleted", async () => {
     stub.roles = [MEMBER, { id: "r2", name: "reader" }];
     await apply({ volumes });
     expect([inSecret(), inKeystone()]).toEqual(["c2", ["c2"]]);
     expect([await apply({ volumes }), inSecret()]).toEqual([{ said: "", failure: undefined }, "c2"]);
   });
 
-  test("fails the apply and stays if Nova shows a node's server to no credential", async () => {
+  test("the apply fails and keeps the existing credential if no credential can read a node's server", async () => {
     stub.answers.set("/network/v2.0/ports/node-port", { port: { id: "node-port", device_id: "node" } });
     stub.answers.set("/compute/servers/node", 403);
     expect((await apply({ volumes })).failure).toContain("ask the cloud's operator for the role reader");
     expect([inSecret(), inKeystone()]).toEqual(["c1", ["c1"]]);
   });
 
-  test("is kept despite newer rights if it has reader and passes the tests", async () => {
+  test("an existing credential that has reader and passes the checks survives a new version of the rights", async () => {
     stub.roles = [MEMBER, { id: "r2", name: "reader" }];
     stub.grants.set("c1", { roles: stub.roles });
     expect([(await apply({ volumes, rights: 2 })).failure, inSecret(), inKeystone()]).toEqual([
@@ -156,24 +156,24 @@ describe("the credential of an earlier apply", () => {
     ]);
   });
 
-  test("is kept without reader if it works, and the login cannot create another one", async () => {
+  test("a working credential without the reader role is kept if the login cannot create another", async () => {
     stub.roles = [MEMBER, { id: "r2", name: "reader" }];
     stub.isRestricted = true;
     expect([(await apply({ volumes, rights: 2 })).failure, inSecret()]).toEqual([undefined, "c1"]);
   });
 
-  test("fails the apply if it has the role admin and no other role works", async () => {
+  test("the apply fails if the existing credential has the admin role and no other role works", async () => {
     stub.grants.set("c1", { roles: [ADMIN] });
     stub.roles = [ADMIN];
     expect((await apply({ volumes })).failure).toContain("ask the cloud's operator for the role member");
   });
 
-  test("is kept with a warning if it has no access rules", async () => {
+  test("an existing credential without access rules is kept, with a warning", async () => {
     cloud.change("credentials", "c1", { access_rules: undefined });
     expect((await apply({ volumes })).said).toMatch(/^warning: demo\/cinder-csi-north-\w+ has no access rules/);
   });
 
-  test("is the only one that a renewal deletes while another cluster of this program has the name", async () => {
+  test("a renewal deletes only the cluster's own credential if another cluster has the same name", async () => {
     cloud.add("securityGroups", { id: "twin", name: "demo-nodes", description: "" });
     cloud.addServer("other", "theirs", "theirs-subnet", "10.9.0.5", ["twin"]);
     cloud.add("credentials", { id: "theirs", name: "demo/cinder-csi-north-0123abcd", project_id: "p1" });
@@ -188,7 +188,7 @@ describe("the first installation of the cloud controller", () => {
     if (member !== undefined) cloud.addMembers(name, `${network}-subnet`, member);
   };
 
-  test.each(["theirs", "home"])("stops at a load balancer of a living namesake in the network %s", async (network) => {
+  test.each(["theirs", "home"])("the cloud controller is refused if a live cluster of the same name has a load balancer in network %s", async (network) => {
     cloud.addServer("other", network, `${network}-subnet`, "10.0.0.99");
     balancer("demo", network, "10.0.0.99");
     expect((await apply({ loadBalancers })).failure).toContain("would take them over: kube_service_demo_shop_web.");
@@ -196,11 +196,11 @@ describe("the first installation of the cloud controller", () => {
   });
 
   test.each([
-    ["its own nodes", "demo", "home", "10.0.0.20"],
-    ["a namesake whose servers are gone", "demo", "theirs", "10.0.0.99"],
+    ["the cluster's own nodes", "demo", "home", "10.0.0.20"],
+    ["a deleted cluster of the same name", "demo", "theirs", "10.0.0.99"],
     ["demo2", "demo2", "theirs", undefined],
     ["demo-2", "demo-2", "theirs", undefined],
-  ])("goes on beside a load balancer of %s", async (_, name, network, member) => {
+  ])("the cloud controller is installed despite an existing load balancer of %s", async (_, name, network, member) => {
     balancer(name, network, member);
     expect((await apply({ loadBalancers })).failure).toBeUndefined();
   });
@@ -208,19 +208,19 @@ describe("the first installation of the cloud controller", () => {
   test.each([
     [403, "Ask the cloud's operator for the role load-balancer_member, then apply again"],
     [503, ". Apply again"],
-  ])("stops if Octavia answers %i", async (status, advice) => {
+  ])("the cloud controller is not installed if Octavia returns %i", async (status, advice) => {
     stub.answers.set("/lb/v2.0/lbaas/loadbalancers", status);
     expect([(await apply({ loadBalancers })).failure, cluster.objects]).toEqual([expect.stringContaining(advice), []]);
   });
 
-  test("stops while Cilium has the address pools of an earlier apply", async () => {
+  test("the cloud controller is not installed while Cilium has the address pools of an earlier apply", async () => {
     const metadata = { name: "demo-service-a", labels: OWNED };
     cluster.objects.push({ kind: "CiliumLoadBalancerIPPool", metadata });
     expect((await apply({ loadBalancers })).failure).toMatch(/^Cilium still gives Services the addresses/);
   });
 });
 
-describe("objects of others", () => {
+describe("objects that the apply did not create", () => {
   const named = (kind: string, name: string, rest: object = {}, more: object = {}): FakeObject => ({
     kind,
     metadata: { name, ...more },
@@ -238,13 +238,13 @@ describe("objects of others", () => {
     named("ClusterRoleBinding", "cinder-csi-controller", { subjects: [{ namespace: "kube-system" }] }),
     named("Namespace", "cinder-csi", {}, { labels: { "pod-security.kubernetes.io/enforce": "restricted" } }),
     named("Secret", "cloud", { data: {} }, inNamespace),
-  ])("stop the apply before it changes anything: $kind $metadata.name", async (object) => {
+  ])("a conflicting user-created object stops the apply before any change: $kind $metadata.name", async (object) => {
     cluster.objects.push(object);
     expect((await apply({ volumes })).failure).toContain(`${object.kind} ${object.metadata.name}`);
     expect([cluster.objects, inKeystone()]).toEqual([[object], []]);
   });
 
-  test("stop nothing if they say the same, or are the default class of another driver", async () => {
+  test("identical existing objects and another driver's default snapshot class do not stop the apply", async () => {
     const same = (volumes.objects as unknown as FakeObject[]).filter(({ metadata }) => !("namespace" in metadata));
     cluster.objects.push(
       ...same,
@@ -253,14 +253,14 @@ describe("objects of others", () => {
     expect((await apply({ volumes })).failure).toBeUndefined();
   });
 
-  test("that appear while the pods start are not overwritten", async () => {
+  test("a VolumeSnapshotClass that a user creates while the CSI pods start is not overwritten", async () => {
     const theirs = named("VolumeSnapshotClass", "cinder", { driver, deletionPolicy: "Retain" });
     cluster.answers.push(["get deployments,daemonsets --namespace", () => void cluster.objects.push(theirs)]);
     expect((await apply({ volumes })).failure).toContain("VolumeSnapshotClass cinder of somebody else");
     expect(cluster.object("VolumeSnapshotClass", "cinder")).toBe(theirs);
   });
 
-  test("include a snapshot controller, beside which none is installed", async () => {
+  test("an existing snapshot controller stops the apply from installing a second one", async () => {
     const containers = [{ name: "it", image: "registry.k8s.io/sig-storage/snapshot-controller:v8.2.0" }];
     const other = named(
       "Deployment",
@@ -272,7 +272,7 @@ describe("objects of others", () => {
     expect((await apply({ volumes })).failure).toContain("x/snapshots: set cloudProvider.volumes.snapshotController");
   });
 
-  test("are none of a kind that the cluster does not know, and unknown without an answer", async () => {
+  test("a failure to list VolumeSnapshotClasses stops the apply, unless their CRD is just missing", async () => {
     let answer = refusal("EOF");
     cluster.answers.push(["get volumesnapshotclass", () => answer]);
     expect((await apply({ volumes })).failure).toBe("the VolumeSnapshotClasses cannot be listed: EOF. Apply again");

@@ -105,13 +105,13 @@ create-monitor = "true"
 `);
 });
 
-test("no command line and no output has the secret", async () => {
+test("the credential's secret appears in no command line and no output", async () => {
   const { said } = await run({ volumes: volumes() });
   expect(conf()).toContain("hunter2");
   expect([said, ...cluster.operator.calls].join("\n")).not.toContain("hunter2");
 });
 
-test("another apply keeps a credential that works, and its pods", async () => {
+test("a second apply keeps a working application credential", async () => {
   await run({ volumes: volumes() });
   const before = settings();
   expect((await run({ volumes: volumes() })).failure).toBeUndefined();
@@ -119,7 +119,7 @@ test("another apply keeps a credential that works, and its pods", async () => {
   expect(before).toMatch(/^[0-9a-f]{16}$/);
 });
 
-test("another renewal makes a new credential, restarts the pods, and then deletes the old one", async () => {
+test("a renewal creates a new credential, restarts the pods, and then deletes the old one", async () => {
   await run({ volumes: volumes() });
   const before = settings();
   const { said } = await run({ volumes: volumes(), renewal: 1 });
@@ -129,7 +129,7 @@ test("another renewal makes a new credential, restarts the pods, and then delete
   expect([...credentials.keys()]).toEqual(["c2"]);
 });
 
-test("what a killed apply has made and not stored is deleted by the next one", async () => {
+test("a credential that a killed apply created but never stored is deleted by the next apply", async () => {
   credentials.set("left", "demo/cinder-csi-north-0123abcd");
   cloud.answers.set(`${PATH}/left`, () => ({ gone: credentials.delete("left") }));
   await run({ volumes: volumes() });
@@ -137,7 +137,7 @@ test("what a killed apply has made and not stored is deleted by the next one", a
   expect(credentials.has("left")).toBe(false);
 });
 
-test("the old credential is not forgotten while Keystone fails", async () => {
+test("an old credential that cannot be deleted while Keystone fails is deleted by the next apply", async () => {
   await run({ volumes: volumes() });
   const listed = cloud.answers.get(PATH) as () => unknown;
   cloud.answers.set(PATH, () => (credentials.size > 1 && !cloud.bodies.at(-1) ? 500 : listed()));
@@ -149,14 +149,14 @@ test("the old credential is not forgotten while Keystone fails", async () => {
   expect([...credentials.keys()]).toEqual(["c2"]);
 });
 
-test("a login that cannot make credentials is told to give one", async () => {
+test("if the login cannot create credentials, the error suggests a credentialsFile", async () => {
   cloud.answers.set(PATH, 403);
   expect((await run({ volumes: volumes() })).failure).toMatch(
     /^no application credential can be made for cinder-csi: .*: 403 .*set cloudProvider\.volumes\.credentialsFile to a clouds\.yaml/,
   );
 });
 
-test("a given credential is used as it is, and none is made", async () => {
+test("the credential from a credentialsFile is used unchanged, and none is created", async () => {
   const auth = { application_credential_id: "given", application_credential_secret: 'a"b' };
   cloud.grants.set("given", { roles: [{ id: "r1", name: "member" }] });
   cluster.operator.write("own.yaml", JSON.stringify({ clouds: { openstack: { auth } } }));
@@ -166,7 +166,7 @@ test("a given credential is used as it is, and none is made", async () => {
 });
 
 test.each(["kube-system", "cinder-csi"])(
-  "a program that somebody installed in %s is not fought over",
+  "a Cinder CSI driver that a user installed in %s stops the apply",
   async (namespace) => {
     const containers = [{ name: "it", image: "registry.k8s.io/provider-os/cinder-csi-plugin:v1.35.0" }];
     const other = { metadata: { name: "csi", namespace }, spec: { template: { spec: { containers } } } };
@@ -188,7 +188,7 @@ describe("Services of a running cluster", () => {
     cloud.answers.set("/network/v2.0/networks", { networks: [{ id: "n1", "router:external": true }] });
   });
 
-  test("keep the address of another program until the operator lets it change", async () => {
+  test("a Service with an address from another controller stops the apply until FORCE_SERVICES names it", async () => {
     cluster.objects.push(service("web", "10.0.0.5"));
     expect((await run({ loadBalancers: LOAD_BALANCERS })).failure).toBe(
       "another program has given addresses to Services, which the cloud controller would replace: default/web (10.0.0.5). To keep them, remove cloudProvider.loadBalancers from the cluster file; to let them change, remove that program first, which for Cilium is 'addresses: 0', then: FORCE_SERVICES=\"default/web\" tofu apply",
@@ -198,7 +198,7 @@ describe("Services of a running cluster", () => {
     expect((await run({ loadBalancers: LOAD_BALANCERS })).failure).toBeUndefined();
   });
 
-  test("are named if they have waited for an address", async () => {
+  test("the apply lists the pending Services that now get load balancers", async () => {
     cluster.objects.push(service("web"), service("inner", undefined, { type: "ClusterIP" }));
     const { said, failure } = await run({ loadBalancers: LOAD_BALANCERS });
     expect([failure, said]).toEqual([
@@ -207,7 +207,7 @@ describe("Services of a running cluster", () => {
     ]);
   });
 
-  test("are no matter if they name another class, or have a load balancer of OpenStack", async () => {
+  test("Services with another loadBalancerClass or an OpenStack load balancer do not stop the apply", async () => {
     const served = { "loadbalancer.openstack.org/load-balancer-id": "lb1" };
     cluster.objects.push(
       service("classed", "10.0.0.5", { loadBalancerClass: "metallb" }),
@@ -217,7 +217,7 @@ describe("Services of a running cluster", () => {
     expect([failure, said]).toEqual([undefined, expect.not.stringContaining("these Services")]);
   });
 
-  test("are not looked at again once the cloud controller runs", async () => {
+  test("existing Services are no longer checked once the cloud controller runs", async () => {
     const containers = [
       { name: "it", image: "registry.k8s.io/provider-os/openstack-cloud-controller-manager:v1.36.0" },
     ];
@@ -231,7 +231,7 @@ describe("Services of a running cluster", () => {
   });
 });
 
-test("pods on nodes that are down are not waited for, others are", async () => {
+test("the apply waits for Cinder CSI pods, except those on nodes that are down", async () => {
   const spec = { template: { spec: { containers: [] } } };
   const status = { desiredNumberScheduled: 6, updatedNumberScheduled: 5, numberAvailable: 5 };
   const answer = JSON.stringify({ items: [{ metadata: { name: "node" }, spec, status }] });
@@ -266,13 +266,13 @@ describe("zones", () => {
   test.each([
     ["nova", "true"],
     ["az1", "false"],
-  ])("of Nova called %s, where Cinder has nova: volumes follow the node's zone: %s", async (zone, follows) => {
+  ])("with nodes in zone %s and Cinder in zone nova, volume topology is %s", async (zone, follows) => {
     cloud.answers.set("/compute/servers/detail", servers(zone));
     await run({ volumes: volumes() });
     expect(topology()).toBe(follows);
   });
 
-  test("still matter to volumes that belong to one, so a node in a zone without Cinder needs pairs", async () => {
+  test("with existing zonal volumes, a node in a zone that Cinder lacks requires nodeZones", async () => {
     cloud.answers.set("/compute/servers/detail", servers("gpu"));
     expect((await run({ volumes: volumes() })).failure).toBeUndefined();
     const key = "topology.cinder.csi.openstack.org/zone";
@@ -285,7 +285,7 @@ describe("zones", () => {
     expect(topology()).toBe("true");
   });
 
-  describe("of a class", () => {
+  describe("the zone of a StorageClass", () => {
     const archive = volumes(storageClass("cinder"), storageClass("cold", { availability: "archive" }));
     const nodesIn = (...zones: readonly string[]) => {
       const availabilityZoneInfo = ["az1", "az2", "archive"].map((zoneName) => ({ zoneName }));
@@ -297,13 +297,13 @@ describe("zones", () => {
       [["az1"], "true", true],
       [["az1", "archive"], "true", false],
       [["az1", "gpu"], "false", false],
-    ])("with nodes in %j: the topology is %s, and the zone of a volume is ignored: %s", async (zones, on, ignored) => {
+    ])("with a zonal StorageClass and nodes in %j, topology is %s and ignore-volume-az is %s", async (zones, on, ignored) => {
       nodesIn(...zones);
       expect((await run({ volumes: archive })).failure).toBeUndefined();
       expect([topology(), conf().includes("ignore-volume-az")]).toEqual([on, ignored]);
     });
 
-    test("need pairs if volumes follow several zones, and no node is in it", async () => {
+    test("a StorageClass in a zone without nodes requires nodeZones if the nodes span several zones", async () => {
       nodesIn("az1", "az2");
       expect((await run({ volumes: archive })).failure).toMatch(
         /^no pod could use .* cold, .*nodeZones, such as \[az1, az2\]/,
@@ -312,14 +312,14 @@ describe("zones", () => {
       expect((await run({ volumes: { ...archive, isPaired: true } })).failure).toBeUndefined();
     });
 
-    test("are refused if Cinder lacks them", async () => {
+    test("a StorageClass in a zone that Cinder lacks is refused", async () => {
       expect((await run({ volumes: archive })).failure).toBe(
         "Cinder has no zone archive: set cloudProvider.volumes.classes.cold.zone to one of nova, then apply again",
       );
     });
   });
 
-  test("that the cluster file pairs are used, whatever they are called", async () => {
+  test("zones paired in the cluster file turn on topology even if Nova and Cinder name them differently", async () => {
     cloud.answers.set("/compute/servers/detail", servers("az1"));
     await run({ volumes: { ...volumes(), isPaired: true } });
     expect([topology(), conf().includes('ignore-volume-az = "true"')]).toEqual(["true", true]);
@@ -327,7 +327,7 @@ describe("zones", () => {
 });
 
 describe("StorageClasses", () => {
-  test("that change are made again, as Kubernetes refuses to change them; others that left the file go", async () => {
+  test("a changed StorageClass is recreated, and one removed from the cluster file is deleted", async () => {
     cluster.objects.push(storageClass("same"), storageClass("other"), storageClass("left"));
     await run({ volumes: volumes(storageClass("same"), storageClass("other", { type: "fast" })) });
     const deleted = cluster.changes.filter((call) => call.startsWith("delete storageclass"));
@@ -335,7 +335,7 @@ describe("StorageClasses", () => {
     expect(cluster.object("storageclass", "other")).toMatchObject({ parameters: { type: "fast" } });
   });
 
-  test("stay for the claims that name them, without being the default", async () => {
+  test("a removed StorageClass stays while claims use it, but is no longer the default", async () => {
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
     const { metadata, ...rest } = storageClass("cinder");
     cluster.objects.push(
@@ -352,7 +352,7 @@ describe("StorageClasses", () => {
     });
   });
 
-  test("leave the default one of another storage alone", async () => {
+  test("a new default StorageClass is refused if another driver's class is already the default", async () => {
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
     cluster.objects.push({ kind: "StorageClass", metadata: { name: "longhorn", annotations } });
     const own = storageClass("cinder");
@@ -367,7 +367,7 @@ describe("StorageClasses", () => {
     expect((await run({ volumes: volumes(asDefault) })).failure).toBeUndefined();
   });
 
-  test("of somebody else stay as they are", async () => {
+  test("a user-created StorageClass with the same name stops the apply", async () => {
     cluster.objects.push({ kind: "StorageClass", metadata: { name: "cinder" } });
     expect((await run({ volumes: volumes() })).failure).toMatch(
       /^the cluster already has a StorageClass cinder of somebody else: /,

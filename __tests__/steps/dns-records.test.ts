@@ -15,7 +15,7 @@ afterEach(() => {
   operator.leave();
 });
 
-describe("by dynamic updates", () => {
+describe("DNS records through nsupdate", () => {
   const SERVICE: ServiceInput = {
     ...{ zone: "example.org", ttl: "60", server: "192.0.2.53:5353", keyFile: "" },
     ...{ directory: "", program: "", callSeconds: "" },
@@ -41,7 +41,7 @@ describe("by dynamic updates", () => {
   const lines = (pattern: RegExp) => updates.join("").match(pattern);
 
   describe("a new record", () => {
-    test("is created in one message with the condition that the name has none", async () => {
+    test("a new DNS record is created in one update, on condition that the name has no record yet", async () => {
       expect(await create(TWO)).toEqual({ failure: undefined, said: `192.0.2.53:5353 has the record of ${NAME}\n` });
       expect(updates.map((message) => message.split("\n"))).toEqual([
         [
@@ -57,8 +57,8 @@ describe("by dynamic updates", () => {
       ]);
     });
 
-    // The apply that made it may have been killed before the state knew it.
-    test("is the cluster's if the name says the same already", async () => {
+    // The apply that created it may have been killed before it saved the state.
+    test("an existing DNS record with the same addresses is adopted", async () => {
       server((message) => (message.includes("nxrrset") ? refusal("update failed: YXRRSET", 2) : ""));
       expect(await create({ ...WILDCARD, addresses: ["2001:db8::1", "2001:db8::2"] })).toMatchObject({ failure: undefined });
       expect(lines(/^prereq yx.*/gm)).toEqual([
@@ -67,7 +67,7 @@ describe("by dynamic updates", () => {
       ]);
     });
 
-    test("does not replace another one: the apply fails, with the current addresses and the probable owner", async () => {
+    test("a foreign DNS record is not replaced: the apply fails with its addresses and probable owner", async () => {
       server(() => refusal("update failed: YXRRSET", 2));
       expect((await create()).failure).toMatch(
         /^demo\S+ has a record that this cluster did not make\. It stays unchanged\./,
@@ -85,7 +85,7 @@ describe("by dynamic updates", () => {
     });
   });
 
-  test("records of the cluster are replaced in one message, each with all of its addresses", async () => {
+  test("the cluster's DNS records are replaced in one update, each with all of its addresses", async () => {
     await update([TWO, WILDCARD]);
     expect(lines(/^(update .*|send)$/gm)).toEqual([
       `update delete ${NAME}. A`,
@@ -97,7 +97,7 @@ describe("by dynamic updates", () => {
     ]);
   });
 
-  test("the key is given by its file, the port is 53 unless said", async () => {
+  test("nsupdate gets the key as a file, and uses port 53 by default", async () => {
     await update([RECORD], { keyFile: "tsig.key", server: "ns.example.org" });
     expect(operator.calls).toEqual([expect.stringMatching(/^nsupdate .* -k tsig\.key$/)]);
     expect(updates[0]).toMatch(/^server ns\.example\.org 53\n/);
@@ -106,7 +106,7 @@ describe("by dynamic updates", () => {
   test.each([
     ["a new record", () => create()],
     ["an update", () => update()],
-  ])("%s fails at once when the server refuses it, with what it said", async (_name, change) => {
+  ])("%s fails at once with the name server's reason if the server refuses it", async (_name, change) => {
     server(() => refusal("update failed: REFUSED", 2));
     expect((await change()).failure).toBe(
       `192.0.2.53:5353 refused the record of ${NAME} in zone example.org: update failed: REFUSED; check dns.server, dns.zone and the key in dns.keyFile`,
@@ -114,7 +114,7 @@ describe("by dynamic updates", () => {
     expect(updates).toHaveLength(1);
   });
 
-  test("fails when there is no nsupdate, and says so", async () => {
+  test("without nsupdate, creating and updating a record fail, and removing it only warns", async () => {
     operator.remove("nsupdate");
     for (const change of [create, update]) expect((await change()).failure).toMatch(/^nsupdate is not installed/);
     expect(await remove()).toEqual({
@@ -123,8 +123,8 @@ describe("by dynamic updates", () => {
     });
   });
 
-  describe("the removal", () => {
-    test("removes only the cluster's own addresses, since the name may point elsewhere", async () => {
+  describe("removing a record", () => {
+    test("removing a DNS record deletes only the cluster's own addresses", async () => {
       expect(await remove(TWO)).toEqual({ failure: undefined, said: "" });
       expect(lines(/^update .*/gm)).toEqual([
         `update delete ${NAME}. A 192.0.2.10`,
@@ -132,12 +132,12 @@ describe("by dynamic updates", () => {
       ]);
     });
 
-    test("of a record that an earlier version made takes all of them, since its state says no address", async () => {
+    test("removing a DNS record whose older state has no addresses deletes all A records of the name", async () => {
       await remove({ name: NAME, type: "", addresses: [] });
       expect(lines(/^update .*/gm)).toEqual([`update delete ${NAME}. A`]);
     });
 
-    test("does not block a destroy if the name server is unreachable", async () => {
+    test("an unreachable name server causes a warning, but does not block a destroy", async () => {
       server(() => refusal("; Communication with 192.0.2.53#5353 failed: timed out", 2));
       expect(await remove()).toEqual({
         failure: undefined,
@@ -145,14 +145,14 @@ describe("by dynamic updates", () => {
       });
     });
 
-    test("names the type of an AAAA record that is left, since the A record may stay", async () => {
+    test("the warning about a leftover AAAA record names its type, since the A record may stay", async () => {
       server(() => refusal("update failed: REFUSED", 2));
       expect((await remove(WILDCARD)).said).toContain(`warning: the AAAA record of ${WILDCARD.name} is still`);
     });
   });
 });
 
-describe("by a program of the operator's", () => {
+describe("DNS records through your own program", () => {
   const SERVICE: ServiceInput = {
     ...{ zone: "example.org", ttl: "60", server: "", keyFile: "" },
     ...{ directory: "clusters", program: "dns/records.sh", callSeconds: "5" },
@@ -169,7 +169,7 @@ describe("by a program of the operator's", () => {
     operator.lend("sh");
   });
 
-  test("it is told everything by the environment, and runs where it lies", async () => {
+  test("the DNS program gets its input from the environment and runs in its own directory", async () => {
     program(`env | grep ^DNS_ | sort >told; echo "in \${PWD##*/}: done"`);
     expect(await create()).toEqual({ failure: undefined, said: `dns/records.sh, create A of ${NAME}: in dns: done\n` });
     expect(told()).toEqual([
@@ -182,7 +182,7 @@ describe("by a program of the operator's", () => {
     ]);
   });
 
-  test("an update calls it for each record, a removal with the addresses that the cluster gave", async () => {
+  test("the DNS program is called once per record on update, and with the cluster's addresses on delete", async () => {
     program('echo "$DNS_ACTION $DNS_NAME $DNS_TYPE $DNS_ADDRESSES" >>told');
     await operator.run(() => updateRecords({ records: [RECORD, WILDCARD], service: SERVICE }));
     await remove();
@@ -194,9 +194,9 @@ describe("by a program of the operator's", () => {
   });
 
   test.each([
-    ["on its error output", "echo token=secret; echo 'somebody else has the name' >&2; exit 3"],
-    ["on its output", "echo token=secret >&2; echo 'somebody else has the name'; exit 3"],
-  ])("its last line is the reason of a failure, %s, and the rest is in no log", async (_name, body) => {
+    ["stderr", "echo token=secret; echo 'somebody else has the name' >&2; exit 3"],
+    ["stdout", "echo token=secret >&2; echo 'somebody else has the name'; exit 3"],
+  ])("a failed DNS program's last line on %s is the reason, and the rest is not logged", async (_name, body) => {
     program(body);
     expect(await create()).toEqual({
       failure: `dns/records.sh did not create the A record of ${NAME} with 192.0.2.10 192.0.2.11: somebody else has the name. Then apply again`,
@@ -204,26 +204,26 @@ describe("by a program of the operator's", () => {
     });
   });
 
-  test("one that hangs is ended at its bound", async () => {
+  test("a DNS program that hangs is terminated at its timeout", async () => {
     program("exec sleep 30");
     expect((await create({ callSeconds: "0.2" })).failure).toContain("it took longer than 0.2s");
   });
 
-  test("one whose interpreter is not there fails with a reason, and keeps no cluster from being destroyed", async () => {
+  test("a DNS program with a missing interpreter fails the apply, but does not block a destroy", async () => {
     operator.write(PATH, "#!/nowhere/python3\n", 0o755);
     expect((await create()).failure).toMatch(/records\.sh: .*not found/);
     expect(await remove()).toMatchObject({ failure: undefined });
   });
 
-  describe("that was not reviewed is not run", () => {
+  describe("a program that cannot or must not be run", () => {
     const LINK = "it is a symbolic link, or behind one that leaves the directory of the cluster file";
     const TOLD = ": >told";
 
     test.each([
-      ["is not there", () => undefined, "it does not exist on this machine"],
-      ["may not be run", () => program(TOLD, 0o644), "it is not an executable file; run chmod +x"],
+      ["does not exist", () => undefined, "it does not exist on this machine"],
+      ["is not executable", () => program(TOLD, 0o644), "it is not an executable file; run chmod +x"],
       [
-        "is a link",
+        "is a symlink",
         () => {
           program(TOLD, 0o755, "elsewhere/records.sh");
           program("", 0o755, "clusters/dns/other.sh");
@@ -232,14 +232,14 @@ describe("by a program of the operator's", () => {
         LINK,
       ],
       [
-        "lies behind a link",
+        "is behind a symlink that leaves the directory",
         () => {
           program(TOLD, 0o755, "clusters-of-others/records.sh");
           symlinkSync(`${operator.directory}/clusters-of-others`, "clusters/dns");
         },
         LINK,
       ],
-    ])("because it %s", async (_name, prepare, reason) => {
+    ])("the DNS program is not run if it %s", async (_name, prepare, reason) => {
       prepare();
       expect((await create()).failure).toContain(reason);
       expect(
@@ -248,7 +248,7 @@ describe("by a program of the operator's", () => {
     });
   });
 
-  test("a failed removal does not block a destroy, and names what is left", async () => {
+  test("a failed DNS program does not block a destroy, and a warning names the leftover record", async () => {
     program("echo 'no such host'; exit 1");
     expect(await remove()).toEqual({
       failure: undefined,

@@ -8,7 +8,7 @@ let cluster: FakeCluster;
 beforeEach(() => {
   cluster = new FakeCluster();
   cluster.operator.write("backup.ini", "[default]\naws_secret_access_key = hunter2\n");
-  // Talos makes it, with which the pod reads etcd.
+  // Talos creates this Secret; the pod uses it to read etcd.
   cluster.objects.push({ kind: "Secret", metadata: { name: "etcd-backup" } });
 });
 afterEach(() => {
@@ -23,7 +23,7 @@ const run = (changes: Partial<Parameters<typeof etcdBackup>[0]> = {}) =>
     }),
   );
 
-/** What becomes of the Job, and what its pod says in the end. */
+/** Sets the Job's final condition and its pod's termination messages. */
 function end(type: string, ...said: readonly string[]) {
   const conditions = type === "" ? [] : [{ type: "SuccessCriteriaMet" }, { type }];
   cluster.answers.push(["get job now-", JSON.stringify({ metadata: { name: "now" }, status: { conditions } })]);
@@ -36,7 +36,7 @@ function end(type: string, ...said: readonly string[]) {
   });
 }
 
-test("the objects are applied, and a first backup is taken as the clock would take it", async () => {
+test("the etcd backup CronJob is applied, and a first backup runs from its job template", async () => {
   end("Complete", "", "stored and read back etcd-1.snapshot\n");
   const { said, failure } = await run();
   expect([failure, said]).toEqual([undefined, "stored and read back etcd-1.snapshot\n"]);
@@ -48,7 +48,7 @@ test("the objects are applied, and a first backup is taken as the clock would ta
   });
 });
 
-test("the keys go from files into a Secret, and are in no command line and no output", async () => {
+test("the backup's keys go from files into a Secret, and appear in no command line and no output", async () => {
   end("Complete", "stored");
   cluster.operator.write("backup.key", "correct horse");
   const { said } = await run({ encryptionKey: "backup.key" });
@@ -58,7 +58,7 @@ test("the keys go from files into a Secret, and are in no command line and no ou
   expect([said, ...cluster.operator.calls].join("\n")).not.toMatch(/hunter2|correct horse/);
 });
 
-test("a machine without the credentials fails before anything is applied, and names the file", async () => {
+test("a missing backup credentials file fails the step before anything is applied, and is named", async () => {
   expect((await run({ credentials: "gone.ini" })).failure).toMatch(
     /^gone\.ini cannot be read on this machine; backup\.etcd names it/,
   );
@@ -73,7 +73,7 @@ test("a first backup that fails also fails the apply, with the last message of i
 });
 
 // What a real pod left of rclone's last lines and the script's own.
-test("of all that a failed pod has said, the last line is the reason", async () => {
+test("the last line of a failed backup pod's message is reported as the reason", async () => {
   const lost = "cannot be read back from backups as it was written, so it is no backup; older ones are kept";
   end(
     "Failed",
@@ -82,7 +82,7 @@ test("of all that a failed pod has said, the last line is the reason", async () 
   expect((await run()).failure).toContain(`the backup of etcd has failed: error: etcd-1.snapshot ${lost}`);
 });
 
-test("a backup that does not end is reported, with the reason", async () => {
+test("an etcd backup that times out is reported with the reason", async () => {
   end("");
   const containerStatuses = [{ state: { waiting: { reason: "ImagePullBackOff" } } }];
   cluster.objects.push({
@@ -94,7 +94,7 @@ test("a backup that does not end is reported, with the reason", async () => {
   expect((await run()).failure).toMatch(/^the backup of etcd is not done after 60s: ImagePullBackOff\. See /);
 });
 
-test("control planes that do not allow the backup to read etcd are reported as the reason", async () => {
+test("the apply fails with Talos' reason if the control planes do not let the backup read etcd", async () => {
   cluster.objects.pop();
   const status = { failureReason: "namespace is not allowed" };
   cluster.objects.push({ kind: "ServiceAccount", metadata: { name: "etcd-backup" }, status });
@@ -110,7 +110,7 @@ test("without backup.etcd, an existing backup is removed", async () => {
 
 test.each([
   ["is deleted if it has the CronJob of an apply", "store", 1],
-  ["stays if it has the backup of somebody else", "talos-backup-secrets", 0],
+  ["stays if it holds a user's own backup", "talos-backup-secrets", 0],
 ])("without backup.etcd, the namespace etcd-backup %s", async (_, secretName, deletions) => {
   const template = { spec: { volumes: [{ secret: { secretName } }] } };
   cluster.objects.push({ kind: "Namespace", metadata: { name: "etcd-backup" } });

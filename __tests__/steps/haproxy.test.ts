@@ -6,7 +6,7 @@ import { configureHaproxy, type HaproxyInput } from "../../steps/haproxy";
 import { Operator, type Program, refusal } from "../support/operator";
 
 let operator: Operator;
-/** What the server was told to run, and what it got on standard input. */
+/** The commands that the server ran, and their standard input. */
 let commands: string[];
 let received: string;
 /** Calls of ssh. */
@@ -21,7 +21,7 @@ afterEach(() => {
   operator.leave();
 });
 
-/** A server that is ready, unless a test says something else of a command that begins so. */
+/** Fakes a ready server; a test can override the response to a command by its prefix. */
 const serve = (
   answers: Readonly<Record<string, ReturnType<Program>>> = {},
   before: (call: Call) => void = () => undefined,
@@ -61,7 +61,7 @@ function hops(args: readonly string[]): readonly Hop[] {
   for (let i = 0; i < end; i += 2) {
     const [name = "", value = ""] = [args[i], args[i + 1]];
     const [, key = name, text = value] = name === "-o" ? (/^(\w+)=([^]*)$/.exec(value) ?? []) : [];
-    // What comes first counts.
+    // The first value of an option wins.
     options[key] ??= text;
   }
   const host = args[end + 1] ?? "";
@@ -92,14 +92,14 @@ const route = async (changes: Partial<HaproxyInput> = {}) => {
   return hops(calls[0]?.args ?? []);
 };
 
-test("the configuration goes over as it is, with the script that installs it", async () => {
+test("the HAProxy configuration is sent unchanged over SSH, with the script that installs it", async () => {
   expect(await push()).toEqual({ failure: undefined, said: "it is served\n" });
   expect(received).toBe("global\n  user haproxy\n");
   // Everything behind the script is the shell's.
   expect(commands.map(words)).toEqual([["sudo", "timeout", "120", "bash", "-c", "echo 'it''s \"here\"'\n"]]);
 });
 
-test("the host's key is remembered under the server's ID, beside the talosconfig", async () => {
+test("the SSH host key is stored in known_hosts under the server's ID", async () => {
   await push();
   expect(calls).toHaveLength(3);
   for (const { args } of calls) {
@@ -115,7 +115,7 @@ test("the host's key is remembered under the server's ID, beside the talosconfig
   }
 });
 
-test("the key of the file is the only one that is tried", async () => {
+test("ssh tries only the private key that the cluster file names", async () => {
   operator.write("keys/ops", "private");
   operator.write("keys/ops.pub", "public");
   const seen: string[] = [];
@@ -127,7 +127,7 @@ test("the key of the file is the only one that is tried", async () => {
   expect(seen.slice(0, 2)).toEqual(["private", "public"]);
 });
 
-test("fails at once without the key that the file names", async () => {
+test("configuring HAProxy fails at once if the private key file is missing", async () => {
   expect((await push({ keyFile: "keys/ops" })).failure).toMatch(
     /^the private key keys\/ops cannot be read; loadBalancer\.ssh/,
   );
@@ -135,7 +135,7 @@ test("fails at once without the key that the file names", async () => {
 });
 
 test.each(["a b", "100%d", "%h", 'say "hi"', "it's", "${HOME}", "~", "a\\ b", "-o", "$(touch canary)", "ü"])(
-  "host keys are remembered and the key is read in a directory called %s",
+  "known_hosts and the private key work in a directory called %s",
   async (name) => {
     operator.write(`${name}/ops`, "private");
     let seen = "";
@@ -160,13 +160,13 @@ test("the operator's own SSH configuration is ignored, for the server and for it
   }
 });
 
-test("a user and a host are never taken for options", async () => {
+test("ssh never parses a user name or a host as an option", async () => {
   const text = "-oProxyCommand=touch canary";
   const [hop, ...others] = await route({ user: text, host: text });
   expect([hop?.host, hop?.options["-l"], others]).toEqual([text, text, []]);
 });
 
-test("a bastion is jumped through, as its user and at its port", async () => {
+test("ssh jumps through the bastion with the bastion's user and port", async () => {
   expect(await route({ bastion: BASTION })).toEqual([
     { host: "192.0.2.10", options: expect.objectContaining({ "-l": "debian" }) as Hop["options"] },
     {
@@ -178,17 +178,17 @@ test("a bastion is jumped through, as its user and at its port", async () => {
 
 // A user's name comes from the cluster file; the shell and ssh read it twice on the way through two hosts.
 test.each(["it's", "100%h", "a b", "$(touch canary)", "a;b"])(
-  "a bastion's user called %s arrives as such",
+  "a bastion user called %s reaches ssh unchanged",
   async (user) => {
     const hosts = await route({ bastion: { ...BASTION, user }, entrance: "192.0.2.10", host: "10.0.0.12" });
     expect([hosts.at(-1)?.options["-l"], operator.exists("canary")]).toEqual([user, false]);
   },
 );
 
-describe("behind an address that it shares with others", () => {
+describe("a load balancer behind a shared address", () => {
   const shared = { host: "10.0.0.12", entrance: "192.0.2.10" };
 
-  test("it is reached through whichever has the address, whose key says nothing", async () => {
+  test("ssh reaches a server through the shared address, and checks only the server's host key", async () => {
     const [server, entrance] = await route(shared);
     expect(server).toMatchObject({
       host: "10.0.0.12",
@@ -200,7 +200,7 @@ describe("behind an address that it shares with others", () => {
     });
   });
 
-  test("a bastion connects to the address of the entrance, not to the server behind it", async () => {
+  test("the bastion connects to the shared address, not to the server behind it", async () => {
     const [, , bastion] = await route({ ...shared, bastion: BASTION });
     expect(bastion).toMatchObject({
       host: "jump.example.org",
@@ -208,7 +208,7 @@ describe("behind an address that it shares with others", () => {
     });
   });
 
-  test("it gets the configuration of keepalived after that of HAProxy, with the script that looks for the address", async () => {
+  test("a server with a shared address gets the keepalived configuration after HAProxy's", async () => {
     const keepalived = { configuration: "two\n", script: "echo 'a b'", address: "10.0.0.10" };
     const { failure } = await push({ ...shared, haproxy: { configuration: "one\n", script: "true" }, keepalived });
     expect([failure, received]).toEqual([undefined, "one\ntwo\n"]);
@@ -216,7 +216,7 @@ describe("behind an address that it shares with others", () => {
   });
 });
 
-test("the login at a bastion takes nothing of the time in which the machine behind it has to answer", async () => {
+test("the SSH connect timeout of a server grows by that of each jump host in front of it", async () => {
   const seconds = async (changes: Partial<HaproxyInput> = {}) => {
     calls = [];
     return (await route(changes)).map(({ options }) => Number(options["ConnectTimeout"]));
@@ -228,7 +228,7 @@ test("the login at a bastion takes nothing of the time in which the machine behi
   expect(shared).toBeGreaterThanOrEqual(entrance + direct);
 });
 
-test("fails at its bound when there is no answer, and says what to check", async () => {
+test("configuring HAProxy times out on an unreachable server, and says what to check", async () => {
   serve({ true: refusal("ssh: connect to host: Connection timed out", 255) });
   expect((await push()).failure).toMatch(/cannot be reached by SSH after 120s: .*timed out\. Check access\.ssh/);
   expect(operator.seconds).toBe(120);
@@ -236,7 +236,7 @@ test("fails at its bound when there is no answer, and says what to check", async
 
 const REFUSED = refusal("Permission denied (publickey).", 255);
 
-test("waits for the key to be in its place while the machine boots", async () => {
+test("a rejected SSH key is retried while the load balancer boots", async () => {
   serve({ true: REFUSED }, () => {
     if (operator.seconds >= 10) serve();
   });
@@ -247,7 +247,7 @@ test("waits for the key to be in its place while the machine boots", async () =>
 });
 
 test.each([600, 1])(
-  "fails when the key is still refused after that, of %s seconds, and says which key it must be",
+  "an SSH key that stays rejected fails within a minute, naming the key pair (timeout: %ss)",
   async (seconds) => {
     serve({ true: REFUSED });
     expect((await push({ seconds })).failure).toMatch(
@@ -257,20 +257,20 @@ test.each([600, 1])(
   },
 );
 
-test("fails at once when the host shows another key", async () => {
+test("configuring HAProxy fails at once if the SSH host key has changed", async () => {
   serve({ true: refusal("Host key verification failed.", 255) });
   expect((await push()).failure).toMatch(/ has another host key than before/);
   expect(operator.seconds).toBe(0);
 });
 
-test("fails while cloud-init still runs, at the bound", async () => {
+test("configuring HAProxy times out if cloud-init does not finish", async () => {
   serve({ "cloud-init": { status: 1, stdout: "status: running\n" } });
   expect((await push()).failure).toMatch(
     /^the load balancer has no haproxy after 120s: status: running.* apply again with -replace=openstack_compute_instance_v2\.lb$/,
   );
 });
 
-test("fails when the load balancer refuses the configuration, and says why", async () => {
+test("a configuration that HAProxy rejects fails the step with HAProxy's reason", async () => {
   serve({ sudo: { status: 1, stdout: "haproxy refuses it: [ALERT] :\r\n  unknown keyword\r\n" } });
   expect((await push()).failure).toBe(
     "the load balancer did not take its configuration: haproxy refuses it: [ALERT] : unknown keyword. Correct that on 192.0.2.10, then apply again",
@@ -281,20 +281,20 @@ describe("with IPv6", () => {
   const ADDRESS = "2001:db8::10";
   const has = { ip: `2: ens3    inet6 ${ADDRESS}/64 scope global\n` };
 
-  test("ssh gets the address without brackets, also behind a jump host", async () => {
+  test("ssh gets an IPv6 host without brackets, and the jump host's -W gets it with brackets", async () => {
     serve(has);
     const way = await route({ host: ADDRESS, ipv6Address: ADDRESS, bastion: BASTION });
     expect(way.map(({ host }) => host)).toEqual([ADDRESS, BASTION.host]);
     expect(way[1]?.options["-W"]).toBe(`[${ADDRESS}]:22`);
   });
 
-  test("the step is done when the server has the address of its port", async () => {
+  test("configuring HAProxy succeeds once the server has its port's IPv6 address", async () => {
     serve(has);
     expect(await push({ ipv6Address: ADDRESS })).toMatchObject({ failure: undefined });
     expect(calls.at(-1)?.args.at(-1)).toBe(`ip -o -6 address show to ${ADDRESS}`);
   });
 
-  test("the step fails if the server never takes it", async () => {
+  test("configuring HAProxy fails if the server never gets its IPv6 address", async () => {
     expect((await push({ ipv6Address: ADDRESS })).failure).toMatch(
       /does not serve 2001:db8::10 after 120s: none of its interfaces has the address\..* -replace=openstack_compute_instance_v2\.lb$/,
     );

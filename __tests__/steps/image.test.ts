@@ -25,7 +25,7 @@ const check = (changes: Partial<ImageInput>) =>
     }),
   );
 
-describe("an image that was downloaded", () => {
+describe("a downloaded image", () => {
   const cache = "images/demo/20260102030405";
   const download = (content: string | Buffer) => operator.write(`${cache}/0123.img`, content);
   beforeEach(() => {
@@ -33,7 +33,7 @@ describe("an image that was downloaded", () => {
     operator.write("images/demo/20260101000000/0123.img", "half of");
   });
 
-  test("with the expected SHA-256 is accepted, and its file is removed, with those of killed downloads", async () => {
+  test("a downloaded image with the expected SHA-256 is accepted, and all cached downloads are removed", async () => {
     expect(await check({ cache, sha256: SHA256 })).toEqual({
       failure: undefined,
       said: "the image 5f1c has the SHA-256 that image.sha256 names\n",
@@ -41,7 +41,7 @@ describe("an image that was downloaded", () => {
     expect([operator.exists("images/demo"), operator.exists("images")]).toEqual([false, true]);
   });
 
-  test("and is another one fails with one sentence", async () => {
+  test("a downloaded image with the wrong SHA-256 is refused, and its file is removed", async () => {
     expect((await check({ cache, sha256: "ab".repeat(32) })).failure).toBe(
       `the image 5f1c is not the one that image.sha256 names: it has the SHA-256 ${SHA256} instead of ${"ab".repeat(32)}. No server uses it. Delete it with "openstack image delete 5f1c"; correct image.sha256 if this is the image that you want, otherwise its URL; then apply again`,
     );
@@ -51,7 +51,7 @@ describe("an image that was downloaded", () => {
   test.each([
     ["raw", DISK],
     ["qcow2", QCOW2],
-  ])("without an expected SHA-256 prints the value for it, of a %s disk", async (format, content) => {
+  ])("without image.sha256, the SHA-256 of a downloaded %s image is printed for pinning", async (format, content) => {
     download(content);
     const sum = createHash("sha256").update(content).digest("hex");
     expect(await check({ cache, format })).toEqual({
@@ -62,15 +62,15 @@ describe("an image that was downloaded", () => {
 
   test.each([
     [
-      "a page of somebody else",
+      "an HTML page",
       "raw",
       "<!DOCTYPE html>\n<title>Sign in</title>",
       "<!DOCTYPE html> <title>Sign in</title>",
     ],
-    ["a disk that is still packed", "raw", Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0]), " 7zXZ "],
+    ["a compressed disk", "raw", Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0]), " 7zXZ "],
     ["a disk of another format", "raw", QCOW2, "QFI "],
-    ["a raw disk, for qcow2", "qcow2", DISK, " "],
-  ])("and is %s fails with one sentence", async (_name, format, content, begins) => {
+    ["a raw disk instead of qcow2", "qcow2", DISK, " "],
+  ])("a downloaded image is refused if it is %s", async (_name, format, content, begins) => {
     download(content);
     expect((await check({ cache, format })).failure).toBe(
       `the image 5f1c is not a ${format} disk: the download from https://factory.example.org/image begins with "${begins}". No server uses it. Delete it with "openstack image delete 5f1c"; correct image.factoryUrl or image.format; then apply again`,
@@ -78,12 +78,12 @@ describe("an image that was downloaded", () => {
     expect(operator.exists("images/demo")).toBe(false);
   });
 
-  test("of which no file is there any more fails", async () => {
+  test("the image check fails if the downloaded file is gone", async () => {
     expect((await check({ cache: "images/demo/nowhere" })).failure).toContain("but the file is gone");
   });
 });
 
-test("an image from a file is compared, and the file is left alone", async () => {
+test("an image from a local file is checked against its SHA-256, and the file is kept", async () => {
   operator.write("talos.raw", IMAGE);
   expect(await check({ file: "talos.raw", sha256: SHA256 })).toMatchObject({ failure: undefined });
   expect(operator.read("talos.raw")).toBe(IMAGE);

@@ -40,7 +40,7 @@ function inputOf(name: string, changes: Changes): Parameters<typeof leave>[0] {
   };
 }
 
-/** Takes a node out of the cluster, for good unless the changes say otherwise. */
+/** Removes a node from the cluster, permanently by default. */
 const run = (name = "w-0", changes: Changes = {}) => cluster.operator.run(() => leave(inputOf(name, changes)));
 
 /** The nodes of a file that lacks these. */
@@ -55,7 +55,7 @@ function returnedNode(name: string, changes: Partial<FakeNode> = {}): FakeNode {
 /** Nodes that are being changed, as other applies see it; undefined if none ever was. */
 const locked = () => cluster.object("lease", "talos-openstack-turn")?.metadata.annotations?.["talos-openstack/nodes"];
 
-test("a worker leaves: its pods move, it shuts down, Kubernetes forgets it", async () => {
+test("a leaving worker is drained, shut down and deleted from Kubernetes", async () => {
   expect((await run()).failure).toBeUndefined();
   expect(cluster.changes).toEqual([
     "cordon w-0",
@@ -84,7 +84,7 @@ test("a control plane that cannot leave etcd keeps its server", async () => {
   expect(cluster.node("cp-1").isDown).toBe(false);
 });
 
-test("three control planes become one that has a majority", async () => {
+test("scaling from three control planes to one keeps etcd's quorum", async () => {
   const nodes = without("cp-1", "cp-2");
   expect([(await run("cp-2", { nodes })).failure, (await run("cp-1", { nodes })).failure]).toEqual([
     undefined,
@@ -93,14 +93,14 @@ test("three control planes become one that has a majority", async () => {
   expect([cluster.members, cluster.hasQuorum]).toEqual([[["10.0.0.10"]], true]);
 });
 
-test("the member that is removed is that of the node, not one whose address begins like it", async () => {
+test("the etcd member to remove is matched by the node's exact address, not by a prefix", async () => {
   cluster.nodes.push({ ...fakeNode("cp-3", "controlplane", "10.0.0.1"), isDown: true });
   cluster.operator.export({ FORCE_NODES: "cp-3" });
   expect((await run("cp-3")).failure).toBeUndefined();
   expect(cluster.members).toEqual([["10.0.0.10"], ["10.0.0.11"], ["10.0.0.12"]]);
 });
 
-test("a control plane stays when another member fails during its drain", async () => {
+test("a control plane is not removed if another etcd member fails during its drain", async () => {
   cluster.operator.before = (call) => {
     if (call.includes(" drain ")) cluster.node("cp-2").services.etcd = ILL;
   };
@@ -116,7 +116,7 @@ test("after an older release has shut down the second of two members, the error 
   expect([failure, cluster.changes]).toEqual([expect.stringContaining("openstack server start cp-1"), []]);
 });
 
-test("a Node that the file does not have, such as a virtual kubelet, neither blocks nor is labelled", async () => {
+test("a Node that is not in the cluster file neither blocks a replacement nor gets labelled", async () => {
   cluster.nodes.push({ ...fakeNode("virtual", "worker", "10.0.0.90"), isForeign: true });
   expect((await run("w-0", { returns: true, nodes: without("virtual") })).failure).toBeUndefined();
   expect(cluster.node("virtual").labels).toEqual({});
@@ -150,7 +150,7 @@ describe("a PersistentVolume", () => {
     ["in a directory whose name begins like a data volume", { local: { path: "/var/mnt/data2/pvc-1" } }, "Bound"],
     ["of a driver that uses a directory", { csi: { driver: "hostpath.csi.k8s.io" } }, "Bound"],
     ["that is released and retained", { ...ON_ROOT, persistentVolumeReclaimPolicy: "Retain" }, "Released"],
-  ])("%s keeps its server until FORCE_NODES names the node", async (_, source, phase) => {
+  ])("a PersistentVolume %s blocks node replacement without FORCE_NODES", async (_, source, phase) => {
     add(source, "w-0", phase);
     const replace = () => run("w-0", { returns: true, volumes: ["data"] });
     expect([(await replace()).failure, cluster.changes]).toEqual([
@@ -165,24 +165,24 @@ describe("a PersistentVolume", () => {
     ["on a data volume of a node that is replaced", "w-0", { returns: true, volumes: ["data"] }],
     ["on a data volume of a node that is removed", "w-0", {}],
     ["of a node whose name begins like this one's", "w-01", { returns: true, volumes: [] }],
-  ])("%s keeps no server", async (_, node, changes) => {
+  ])("a PersistentVolume %s does not block deleting the server", async (_, node, changes) => {
     add({ local: { path: "/var/mnt/data/pvc-1" } }, node);
     expect((await run("w-0", changes)).failure).toBeUndefined();
   });
 
-  test("in the directory of a data volume that the node has not mounted keeps the server", async () => {
+  test("a PersistentVolume in the directory of an unmounted data volume blocks node replacement", async () => {
     add({ local: { path: "/var/mnt/data/pvc-1" } });
     cluster.node("w-0").unmounted["data"] = "no disks matched selector for volume";
     expect((await run("w-0", { returns: true, volumes: ["data"] })).failure).toContain("pvc-1 (shop/data-db-0)");
   });
 
-  test("that cannot be listed keeps the server", async () => {
+  test("a node is not removed if PersistentVolumes cannot be listed", async () => {
     cluster.answers.push(["get persistentvolumes", refusal("EOF")]);
     expect([(await run()).failure, cluster.changes]).toEqual([expect.stringContaining("cannot be checked: EOF"), []]);
   });
 });
 
-test("a control plane stays while another one is not healthy", async () => {
+test("a control plane is not removed while another one is unhealthy", async () => {
   cluster.node("cp-2").services.etcd = ILL;
   const { failure } = await run("cp-1");
   expect([failure, cluster.changes, locked()]).toEqual([
@@ -192,7 +192,7 @@ test("a control plane stays while another one is not healthy", async () => {
   ]);
 });
 
-test("the only control plane does not go by accident", async () => {
+test("the only control plane is not removed without FORCE_NODES", async () => {
   cluster.members = [["10.0.0.11"]];
   expect((await run("cp-1")).failure).toMatch(
     /^cp-1 is the only control plane.*: RESTORE_FROM=nothing FORCE_NODES=cp-1 tofu apply$/,
@@ -202,7 +202,7 @@ test("the only control plane does not go by accident", async () => {
   expect(cluster.changes).toEqual([]);
 });
 
-test("FORCE_NODES alone does not delete the last member of a cluster that has three control planes in its file", async () => {
+test("FORCE_NODES alone does not delete the last etcd member if the file has three control planes", async () => {
   cluster.isApiDown = true;
   cluster.operator.export({ FORCE_NODES: "cp-0 cp-1 cp-2" });
   const failures = [];
@@ -210,19 +210,19 @@ test("FORCE_NODES alone does not delete the last member of a cluster that has th
   expect(failures).toEqual([undefined, undefined, expect.stringMatching(/^cp-2 is the only control plane/)]);
 });
 
-test("a node whose pods cannot move stays and is schedulable again, and blocks no other node", async () => {
+test("a leaving node whose drain fails is kept and uncordoned, and its lock is released", async () => {
   cluster.answers.push([" drain ", refusal("error: connection refused")]);
   expect((await run()).failure).toMatch(/^w-0 is not touched, its pods have not moved after 60s: /);
   expect(cluster.node("w-0")).toMatchObject({ isDown: false, unschedulable: false, ready: ["True"] });
   expect(locked()).toBe("[]");
 });
 
-describe("a node that does not answer", () => {
+describe("an unreachable node", () => {
   beforeEach(() => {
     for (const name of ["w-0", "cp-1"]) cluster.node(name).isDown = true;
   });
 
-  test("stays until the operator says that it may go as it is", async () => {
+  test("an unreachable node is not removed without FORCE_NODES", async () => {
     const { failure } = await run();
     expect([failure, cluster.changes]).toEqual([
       "w-0 does not answer, so its pods cannot be moved: repair it, then apply again. To remove it without draining: FORCE_NODES=w-0 tofu apply",
@@ -230,7 +230,7 @@ describe("a node that does not answer", () => {
     ]);
   });
 
-  test("goes when the operator says so, a control plane by the others", async () => {
+  test("FORCE_NODES removes unreachable nodes, including a control plane's etcd member", async () => {
     cluster.operator.export({ FORCE_NODES: "cp-1 w-0" });
     expect((await run()).failure).toBeUndefined();
     expect((await run("cp-1")).failure).toBeUndefined();
@@ -241,14 +241,14 @@ describe("a node that does not answer", () => {
     ]);
   });
 
-  test("goes when an earlier apply has shut it down", async () => {
+  test("an unreachable node is removed if an earlier apply has shut it down", async () => {
     cluster.node("w-0").annotations["talos-openstack/leaving"] = "yes";
     leaveChanged(cluster, "w-0");
     expect([(await run()).failure, locked()]).toEqual([undefined, "[]"]);
     expect(cluster.changes).toEqual(["delete node w-0 --ignore-not-found"]);
   });
 
-  test("stays when Kubernetes does not say whether it misses the node", async () => {
+  test("an unreachable node is not replaced if its status cannot be read from Kubernetes", async () => {
     let reads = 0;
     cluster.answers.push(["get nodes", () => (reads++ === 0 ? undefined : refusal("EOF"))]);
     expect([(await run("cp-1", { returns: true })).failure, cluster.changes]).toEqual([
@@ -257,21 +257,21 @@ describe("a node that does not answer", () => {
     ]);
   });
 
-  test("leaves etcd with FORCE_NODES also when Kubernetes is slow, or does not answer", async () => {
+  test("FORCE_NODES removes an unreachable control plane from etcd even if the Kubernetes API is down", async () => {
     cluster.operator.export({ FORCE_NODES: "cp-1" });
     cluster.isApiDown = true;
     expect((await run("cp-1")).failure).toBeUndefined();
     expect([cluster.members.length, cluster.operator.seconds >= 60]).toEqual([2, true]);
   });
 
-  test("gets a new server when Kubernetes misses it too", async () => {
+  test("an unreachable node is replaced only once Kubernetes also reports its status as Unknown", async () => {
     expect((await run("w-0", { returns: true })).failure).toMatch(/^w-0 does not answer/);
     cluster.node("w-0").ready = ["Unknown"];
     expect((await run("w-0", { returns: true })).failure).toBeUndefined();
   });
 });
 
-test("a node that has left already is not asked", async () => {
+test("removing a node that has already left the cluster changes nothing", async () => {
   cluster.node("w-0").ready = undefined;
   expect(await run()).toEqual({ said: "w-0 is not in the cluster\n", failure: undefined });
   expect(cluster.changes).toEqual([]);
@@ -282,7 +282,7 @@ describe("a node that gets a new server", () => {
     ["w-0", "w-1"],
     ["w-0", "cp-2"],
     ["cp-1", "cp-2"],
-  ])("%s waits until %s has come back, also beside a Node that the file does not have", async (name, before) => {
+  ])("replacing %s waits until %s is back, even if an unmanaged Node exists", async (name, before) => {
     const nodes = without();
     cluster.nodes.push(fakeNode("by-hand", "worker", "10.0.0.90"));
     expect((await run(before, { returns: true, nodes })).failure).toBeUndefined();
@@ -290,7 +290,7 @@ describe("a node that gets a new server", () => {
     expect(cluster.node(name).unschedulable).toBe(false);
   });
 
-  test("waits for one that leaves while it waits for the lock", async () => {
+  test("of two workers that are replaced concurrently, only one shuts down", async () => {
     const ends = await cluster.operator.run(async () => {
       const leaves = ["w-0", "w-1"].map((name) => leave(inputOf(name, { returns: true })));
       await Promise.allSettled(leaves);
@@ -298,7 +298,7 @@ describe("a node that gets a new server", () => {
     expect([ends.failure, cluster.nodes.filter(({ isDown }) => isDown).length]).toEqual([undefined, 1]);
   });
 
-  test("first labels those that have returned, whose zones pods may wait for", async () => {
+  test("replaced nodes get their role and zone labels before the next node is drained", async () => {
     const returned = returnedNode("w-1");
     cluster.node("w-0").labels[ZONE] = "az2";
     expect((await run("w-0", { returns: true })).failure).toBeUndefined();
@@ -306,13 +306,13 @@ describe("a node that gets a new server", () => {
     expect(cluster.changes[2]).toBe("cordon w-0");
   });
 
-  test("labels no zone in a cluster whose nodes have none", async () => {
+  test("a replaced node gets no zone label if no other node has one", async () => {
     const returned = returnedNode("w-1");
     expect((await run("w-0", { returns: true })).failure).toBeUndefined();
     expect(returned.labels).toEqual({ [WORKER]: "" });
   });
 
-  test("leaves a zone to the machine config that has one", async () => {
+  test("a replaced node gets no zone label if its machine config sets one", async () => {
     cluster.node("w-2").labels[ZONE] = "az2";
     const returned = returnedNode("w-1", { configuredLabels: [ZONE] });
     expect((await run("w-0", { returns: true })).failure).toBeUndefined();
@@ -320,14 +320,14 @@ describe("a node that gets a new server", () => {
   });
 
   // Talos sets the label of a control plane some time after it is Ready; until then, its etcd would be left out.
-  test("waits for a returned control plane that looks like a worker", async () => {
+  test("a replacement waits for the etcd of a replaced control plane that has no role label yet", async () => {
     returnedNode("cp-2").services.etcd = ILL;
     const { failure } = await run("cp-1", { returns: true });
     expect(failure).toContain("etcd on 10.0.0.12 is Running, health Fail");
     expect(cluster.changes).toEqual([]);
   });
 
-  test("leaves with as many others missing or unhealthy as the file allows", async () => {
+  test("a node is replaced only if no more other nodes are down than the cluster file allows", async () => {
     cluster.node("w-2").ready = ["False"];
     cluster.node("w-1").ready = undefined;
     expect((await run("w-0", { returns: true, besides: 1 })).failure).toContain("missing or not Ready: w-1, w-2");
@@ -335,7 +335,7 @@ describe("a node that gets a new server", () => {
   });
 });
 
-test("a node does not leave while another one is unhealthy after a change", async () => {
+test("a node is not removed while another node is unhealthy after a change", async () => {
   cluster.objects.push({
     kind: "Lease",
     metadata: { name: "talos-openstack-turn", annotations: { "talos-openstack/apply": "another" } },
@@ -350,19 +350,19 @@ test("a node does not leave while another one is unhealthy after a change", asyn
 });
 
 describe("when the cluster is destroyed", () => {
-  test("no node leaves it, and no API is queried", async () => {
+  test("during a destroy, the leave step does nothing and queries no API", async () => {
     noteDestroying({ cluster: "demo" });
     expect(await run()).toEqual({ said: "", failure: undefined });
     expect(cluster.operator.calls).toEqual([]);
   });
 
-  test("the same in a resumed destroy", async () => {
+  test("in a resumed destroy, the leave step only reads the state", async () => {
     cluster.operator.install("tofu", () => "terraform_data.other\n");
     expect(await run()).toEqual({ said: "", failure: undefined });
     expect(cluster.operator.calls).toEqual(["tofu state list"]);
   });
 
-  test("which an OpenTofu of another name says too", async () => {
+  test("a resumed destroy is detected even if the OpenTofu binary has another name", async () => {
     cluster.operator.install("tofu", () => ({ status: "missing" }));
     jest.replaceProperty(runningTofu, "program", "/opt/opentofu");
     cluster.operator.install("/opt/opentofu", () => "terraform_data.other\n");
@@ -370,19 +370,19 @@ describe("when the cluster is destroyed", () => {
     expect(cluster.changes).toEqual([]);
   });
 
-  test("the note of another OpenTofu says nothing", async () => {
+  test("the destroy marker of another OpenTofu process does not stop a node from leaving", async () => {
     cluster.operator.write(".destroying-demo.another");
     await run();
     expect(cluster.changes).toContain("delete node w-0 --ignore-not-found");
   });
 });
 
-describe("a cluster that does not answer", () => {
+describe("a cluster whose Kubernetes API is down", () => {
   beforeEach(() => {
     cluster.isApiDown = true;
   });
 
-  test("keeps its node, unless the operator says so", async () => {
+  test("while the Kubernetes API is down, a node is removed only with FORCE_NODES", async () => {
     expect((await run()).failure).toMatch(
       /^w-0 keeps its server, the Kubernetes API does not answer: connection refused\. Repair the cluster, then apply again\. To remove/,
     );
@@ -390,7 +390,7 @@ describe("a cluster that does not answer", () => {
     expect((await run()).failure).toBeUndefined();
   });
 
-  test("loses a control plane when a snapshot brings all of them back", async () => {
+  test("while the Kubernetes API is down, RESTORE_FROM allows removing a control plane, but not a worker", async () => {
     expect((await run("cp-0")).failure).toContain("If all control planes are lost: npm run restore -- SNAPSHOT.");
     cluster.operator.export({ RESTORE_FROM: "/safe/etcd.snapshot" });
     expect((await run("cp-0")).failure).toBeUndefined();

@@ -5,13 +5,13 @@ import { Operator } from "../support/operator";
 import tls from "node:tls";
 
 let operator: Operator;
-/** The servers behind each address, and those that were asked. */
+/** The server behind each address, and the addresses that were probed. */
 let servers: Record<string, Server>;
 let asked: string[];
-/** How long a silent server is waited for, in milliseconds. */
+/** The timeout for a server that does not respond, in milliseconds. */
 let patience: number;
 
-/** Talos' API, which refuses whoever has no certificate after TLS is agreed on. */
+/** Talos' API, which rejects a client without a certificate after the TLS handshake. */
 const talos = () =>
   tls.createServer({ cert: PKI.certificate.text, key: PKI.key.text, ca: PKI.authority.text, requestCert: true });
 
@@ -51,7 +51,7 @@ const run = (changes: Partial<LoadBalancerInput> = {}) =>
     }),
   );
 
-test("lists the ports to forward", async () => {
+test("for an external load balancer, the step prints the ports and backends to forward", async () => {
   const { said, failure } = await run();
   expect(failure).toBeUndefined();
   expect(said).toContain("the load balancer at 192.0.2.20 192.0.2.21 is not managed by this cluster");
@@ -60,20 +60,20 @@ test("lists the ports to forward", async () => {
   expect(said).toContain("GET /readyz");
 });
 
-test("does not list backends for a load balancer of the cluster", async () => {
+test("for a load balancer that the cluster manages, the step prints no backends", async () => {
   expect(await run({ backends: [] })).toEqual({ failure: undefined, said: "" });
 });
 
-test("asks every address, and takes TLS that is agreed on for an answer", async () => {
+test("the load balancer check probes every address on port 50000", async () => {
   await run();
   expect(asked).toEqual(["192.0.2.20:50000", "192.0.2.21:50000"]);
 });
 
 test.each([
-  ["takes the connection and has nobody behind", () => createServer((socket) => socket.destroy())],
-  ["says nothing", () => createServer((socket) => socket.on("error", () => undefined).resume())],
-  ["speaks no TLS", () => createServer((socket) => socket.on("error", () => undefined).end("hello\n"))],
-])("fails at its bound when an address %s, in one clear line", async (_name, server) => {
+  ["accepts and closes the connection", () => createServer((socket) => socket.destroy())],
+  ["never responds", () => createServer((socket) => socket.on("error", () => undefined).resume())],
+  ["does not speak TLS", () => createServer((socket) => socket.on("error", () => undefined).end("hello\n"))],
+])("the load balancer check times out with a one-line error if an address %s", async (_name, server) => {
   servers["192.0.2.20"]?.close();
   servers["192.0.2.20"] = await listening(server());
   patience = 100;
@@ -88,12 +88,12 @@ describe("an IPv6 address", () => {
     servers["2001:db8::20"] = await listening(createServer((socket) => socket.destroy()));
   });
 
-  test("must answer too", async () => {
+  test("the load balancer check fails if the IPv6 address does not respond", async () => {
     jest.spyOn(routes, "lack").mockResolvedValue(false);
     expect((await run({ addresses })).failure).toContain("no TLS on [2001:db8::20]:50000");
   });
 
-  test("causes a warning on a machine without IPv6, unless there is no other address", async () => {
+  test("without an IPv6 route, the load balancer's IPv6 address only causes a warning if it has another", async () => {
     jest.spyOn(routes, "lack").mockResolvedValue(true);
     expect(await run({ addresses })).toEqual({
       failure: undefined,

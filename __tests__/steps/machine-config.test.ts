@@ -41,14 +41,14 @@ const run = (changes: Partial<Parameters<typeof renderMachineConfig>[0]> = {}) =
     }),
   );
 
-test("writes the config for its owner only, and leaves nothing else", async () => {
+test("the machine config is written with mode 600, and no work files are left", async () => {
   const { said, failure } = await run();
   expect([failure, said]).toEqual([undefined, expect.stringMatching(/ of demo-general-0: \d+ bytes of user data\n$/)]);
   expect([operator.read(OUTPUT), operator.mode(OUTPUT)]).toEqual(["version: v1alpha1\n", "600"]);
   expect(readdirSync("talos/.work")).toEqual([]);
 });
 
-test("passes each patch to talosctl as a separate file, in order and unchanged", async () => {
+test("each patch is passed to talosctl as a separate file, in order and unchanged", async () => {
   await run();
   expect(patches).toEqual([
     '{"machine":{"type":"worker"}}',
@@ -57,7 +57,7 @@ test("passes each patch to talosctl as a separate file, in order and unchanged",
   ]);
 });
 
-test("the program's own patches come before those of the operator, which may add to them", async () => {
+test("built-in patches are applied before the user's patches", async () => {
   await run({ blocksMetadata: true, endpointAddresses: ["10.0.0.10"] });
   expect(patches.map((text) => (JSON.parse(text) as { kind?: string }).kind)).toEqual([
     ...["StaticHostConfig", "BlackholeRouteConfig"],
@@ -65,12 +65,12 @@ test("the program's own patches come before those of the operator, which may add
   ]);
 });
 
-test("works without any patch", async () => {
+test("a machine config renders without any patch", async () => {
   expect(await run({ rolePatches: [], nodePatches: [] })).toMatchObject({ failure: undefined });
   expect(patches).toEqual([]);
 });
 
-test("tells talosctl names, versions and the path of the secrets, on a command line without a secret or a patch", async () => {
+test("talosctl's command line has names, versions and the secrets' path, but no secret or patch", async () => {
   await run();
   const generate = operator.calls.find((call) => call.includes("--output-types worker")) ?? "";
   expect(generate).toContain("gen config demo https://demo.example.org:6443 --with-secrets talos/secrets.yaml");
@@ -79,7 +79,7 @@ test("tells talosctl names, versions and the path of the secrets, on a command l
   expect(operator.calls.join("\n")).not.toMatch(/8rqsnr|\{/);
 });
 
-test("prints nothing of what it renders", async () => {
+test("the content of a rendered machine config is never printed", async () => {
   config = "token: 8rqsnr.i6vqzvx9kuww2dnc\n";
   expect((await run()).said).not.toContain("8rqsnr");
 });
@@ -87,7 +87,7 @@ test("prints nothing of what it renders", async () => {
 describe("a registry with a password", () => {
   const registryCredentials = [{ host: "registry.example.org:5000", file: "keys/of a registry" }];
 
-  test("gets it from its file, which only the apply reads, and nothing of it is said", async () => {
+  test("a registry password is read from its file into the machine config, and is never printed", async () => {
     operator.write("keys/of a registry", 'robot$ci:hunter"2\n');
     const { said, failure } = await run({ registryCredentials });
     expect([failure, JSON.parse(patches[0] ?? "")]).toEqual([
@@ -100,13 +100,13 @@ describe("a registry with a password", () => {
     expect(said + operator.calls.join("\n")).not.toContain("hunter");
   });
 
-  test("gets the same password from a file with Windows' line ends", async () => {
+  test("a registry password file with Windows line endings gives the same password", async () => {
     operator.write("keys/of a registry", "robot:hunter2\r\n");
     await run({ registryCredentials });
     expect(JSON.parse(patches[0] ?? "")).toMatchObject({ auth: Buffer.from("robot:hunter2").toString("base64") });
   });
 
-  test("is named when its file is not here, or holds something else", async () => {
+  test("a missing or malformed registry password file is named in the error", async () => {
     const { failure } = await run({ registryCredentials });
     expect(failure).toMatch(/^keys\/of a registry cannot be read on this machine; registries names it/);
     operator.write("keys/of a registry", "hunter2\n");
@@ -120,7 +120,7 @@ describe("a file of patches.secret", () => {
   const file = "keys/registry.yaml";
   const secretPatches = [file];
 
-  test("is merged last, read by talosctl alone, and nothing of it is said when it is wrong", async () => {
+  test("a patches.secret file is merged last, and its content appears in no command line or error", async () => {
     operator.write(file, "password: hunter2\n");
     expect(await run({ secretPatches })).toMatchObject({ failure: undefined });
     expect(patches.at(-1)).toBe("password: hunter2\n");
@@ -131,7 +131,7 @@ describe("a file of patches.secret", () => {
     expect(said + (failure ?? "")).not.toContain("hunter2");
   });
 
-  test("is not quoted when the merged config is invalid", async () => {
+  test("a patches.secret file is not quoted when the merged config is invalid", async () => {
     operator.write(file, "password: hunter2\n");
     validation = refusal('1 error occurred:\n\t* invalid key "hunter2"\n');
     expect((await run({ secretPatches })).failure).toBe(
@@ -139,7 +139,7 @@ describe("a file of patches.secret", () => {
     );
   });
 
-  test("that is not here is named", async () => {
+  test("a missing patches.secret file is named in the error", async () => {
     expect((await run({ secretPatches })).failure).toMatch(
       /^keys\/registry\.yaml cannot be read on this machine; patches\.secret/,
     );
@@ -167,14 +167,14 @@ describe("a manifest of manifests.pinned", () => {
   });
   const render = () => run({ pinnedManifests: [{ sha256: sum, url: `${site.url}/a.yaml?b=$c` }] });
 
-  test("is fetched, compared, and applied as it is", async () => {
+  test("a pinned manifest with the right checksum is fetched and inlined unchanged", async () => {
     expect(await render()).toMatchObject({ failure: undefined });
     expect(JSON.parse(patches[0] ?? "")).toEqual({
       cluster: { inlineManifests: [{ name: `pinned-${sum.slice(0, 12)}`, contents: MANIFEST }] },
     });
   });
 
-  test("that is another one reaches no node", async () => {
+  test("a pinned manifest with the wrong checksum is refused, and no machine config is written", async () => {
     site.manifest = `${MANIFEST}---\nkind: ClusterRoleBinding\n`;
     expect((await render()).failure).toMatch(
       /^the manifest 127\.0\.0\.1:\d+\/a\.yaml is not the one that manifests\.pinned names: .* instead of/,
@@ -182,14 +182,14 @@ describe("a manifest of manifests.pinned", () => {
     expect(operator.exists(OUTPUT)).toBe(false);
   });
 
-  test("that cannot be fetched is named, with the reason", async () => {
+  test("a pinned manifest that cannot be fetched is named in the error, with the reason", async () => {
     site.isThere = false;
     expect((await render()).failure).toMatch(
       /^the manifest 127\.0\.0\.1:\d+\/a\.yaml cannot be fetched: HTTP 404; make it reachable/,
     );
   });
 
-  test("that cannot be fetched is named without the login in its URL", async () => {
+  test("the error for a pinned manifest that cannot be fetched omits the credentials in its URL", async () => {
     const url = `${site.url.replace("//", "//ci:token@")}/a.yaml?key=secret`;
     site.close();
     const { failure } = await run({ pinnedManifests: [{ sha256: sum, url }] });
@@ -198,21 +198,21 @@ describe("a manifest of manifests.pinned", () => {
   });
 });
 
-test("fails without secrets, says what to restore, and makes none", async () => {
+test("rendering fails without secrets.yaml, asks to restore it, and creates no new secrets", async () => {
   expect((await run({ secrets: "gone/secrets.yaml" })).failure).toMatch(
     /^gone\/secrets\.yaml is missing, .*restore it from your backup, .*not created again/,
   );
   expect(operator.calls).toEqual([]);
 });
 
-test("a talosctl that is too old is named: for the metadata service, and for a volume of etcd's own", async () => {
+test("the error says when talosctl is too old for blocking the metadata service or for an etcd volume", async () => {
   config = refusal('"BlackholeRouteConfig" "v1alpha1": not registered');
   expect((await run({ blocksMetadata: true })).failure).toMatch(/it is older than 1\.13; install the version/);
   [config, validation] = ["", refusal("VolumeConfig/ETCD: only EPHEMERAL is known")];
   expect((await run({ etcdVolumeGiB: 20 })).failure).toMatch(/it is older than 1\.14; install the version/);
 });
 
-test("fails on a config that talosctl refuses, and keeps the one before", async () => {
+test("a machine config that talosctl refuses fails the step, and the previous file is kept", async () => {
   operator.write(OUTPUT, "before");
   validation = refusal("1 error occurred:\n\t* no CA key\n");
   expect((await run()).failure).toBe(
@@ -221,7 +221,7 @@ test("fails on a config that talosctl refuses, and keeps the one before", async 
   expect(operator.read(OUTPUT)).toBe("before");
 });
 
-test("fails on a config that does not fit into user data, with the size and the limit", async () => {
+test("a machine config too large for user data fails with its size and the limit", async () => {
   config = incompressible(2_000);
   expect((await run({ maxBytes: 1000 })).failure).toMatch(
     /takes \d+ bytes of user data, and the limit is 1000: make its patches smaller/,

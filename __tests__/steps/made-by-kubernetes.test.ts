@@ -71,7 +71,7 @@ function service(id: string, name: string, cluster: string, refuses?: () => numb
   cloud.add("floatingIps", address(`${id}-ip`, `${id}-port`, forService(cluster)));
 }
 
-test("load balancers of the cluster's Services go with all their parts and floating IPs", async () => {
+test("a destroy deletes the load balancers of the cluster's Services, with their floating IPs", async () => {
   service(LB, "kube_service_demo_default_web", "demo");
   const { said, failure } = await run();
   expect([failure, cloud.left]).toEqual([undefined, []]);
@@ -85,13 +85,13 @@ test.each([
   "kube_service_demo-2_default_web",
   "kube_ingress_kubernetes_default_web",
   "demo",
-])("a load balancer %s outside of the cluster's network stays", async (name) => {
+])("a destroy keeps a load balancer called %s outside the cluster's network", async (name) => {
   cloud.add("loadBalancers", balancer(LB, name, { vip_network_id: "n2" }));
   expect((await run()).failure).toBeUndefined();
   expect(cloud.left).toEqual([LB]);
 });
 
-test("a load balancer of Services of two clusters stays, and is named", async () => {
+test("a destroy keeps and reports a load balancer shared by Services of two clusters", async () => {
   const tags = ["kube_service_demo_default_web", "kube_service_other_default_web"];
   cloud.add("loadBalancers", balancer(LB, tags[0] ?? "", { vip_network_id: "n2", tags }));
   const { said } = await run();
@@ -102,13 +102,13 @@ test("a load balancer of Services of two clusters stays, and is named", async ()
 describe("in the network that is destroyed with the cluster", () => {
   const name = "kube_service_kubernetes_default_web";
 
-  test("load balancers of a cloud controller with another name for the cluster go too", async () => {
+  test("a destroy deletes load balancers in the cluster's own network even under another cluster name", async () => {
     service(LB, name, "kubernetes");
     expect((await run()).failure).toBeUndefined();
     expect(cloud.left).toEqual([]);
   });
 
-  test("they stay while another cluster has servers there, and the destroy ends with what to delete", async () => {
+  test("if another cluster has servers in the network, a destroy fails and lists what to delete", async () => {
     service(LB, name, "kubernetes");
     cloud.add("ports", { id: "p7", name: "other-0", device_id: "s7", device_owner: "compute:nova" });
     const { failure } = await run();
@@ -118,13 +118,13 @@ describe("in the network that is destroyed with the cluster", () => {
     expect(operator.seconds).toBeLessThan(200);
   });
 
-  test("Neutron's own ports keep nothing", async () => {
+  test("Neutron's DHCP and router ports do not block a destroy", async () => {
     cloud.add("ports", { id: "p1", name: "", device_id: "dhcp", device_owner: "network:dhcp" });
     cloud.add("ports", { id: "p2", name: "", device_id: "r1", device_owner: "network:router_interface" });
     expect(await run()).toEqual({ said: "", failure: undefined });
   });
 
-  test("a server that OpenTofu is deleting is waited for", async () => {
+  test("a destroy waits for the port of a server that OpenTofu is still deleting", async () => {
     cloud.add("ports", { id: "p7", name: "bastion", device_id: "s7", device_owner: "compute:nova" });
     let asked = 0;
     stub.answers.set("/network/v2.0/ports", () => {
@@ -138,7 +138,7 @@ describe("in the network that is destroyed with the cluster", () => {
 describe("a load balancer that Octavia is changing", () => {
   const name = "kube_service_demo_default_web";
 
-  test("is waited for", async () => {
+  test("a destroy waits for a load balancer in PENDING_UPDATE, then deletes it", async () => {
     cloud.add("loadBalancers", balancer(LB, name, { provisioning_status: "PENDING_UPDATE" }));
     let asked = 0;
     stub.answers.set("/lb/v2.0/lbaas/loadbalancers", () => {
@@ -153,13 +153,13 @@ describe("a load balancer that Octavia is changing", () => {
     expect(said).toContain(`(${name} is PENDING_UPDATE)`);
   });
 
-  test("ends the destroy after the time limit if it keeps the network", async () => {
+  test("a load balancer stuck in PENDING_UPDATE fails the destroy if it blocks the network's deletion", async () => {
     cloud.add("loadBalancers", balancer(LB, name, { provisioning_status: "PENDING_UPDATE" }));
     cloud.add("ports", vip(LB));
     expect((await run()).failure).toContain(`still in use: load balancer ${LB}`);
   });
 
-  test("is only named if the network stays", async () => {
+  test("a load balancer stuck in PENDING_UPDATE only causes a warning if the network is kept", async () => {
     cloud.add("loadBalancers", balancer(LB, name, { provisioning_status: "PENDING_UPDATE" }));
     const { said, failure } = await run(inExistingNetwork());
     expect(failure).toBeUndefined();
@@ -169,7 +169,7 @@ describe("a load balancer that Octavia is changing", () => {
   });
 });
 
-test("floating IPs of a person, and those that no load balancer has, stay", async () => {
+test("a destroy keeps user-created floating IPs and those not attached to a load balancer", async () => {
   cloud.add("loadBalancers", balancer(LB, "kube_service_demo_default_web"));
   cloud.add("floatingIps", address("own", `${LB}-port`, "in the firewall of the bank"));
   cloud.add("floatingIps", address("kept", null, forService("demo")));
@@ -181,7 +181,7 @@ test("floating IPs of a person, and those that no load balancer has, stay", asyn
   expect(said).not.toContain("delete own");
 });
 
-test("security groups of the cluster's Services go, and no others", async () => {
+test("a destroy deletes the security groups of the cluster's Services, and no others", async () => {
   const group = (id: string, description: string) => ({ id, name: `lb-sg-${id}`, description });
   cloud.add("securityGroups", group("a", "Security Group for default/web Service LoadBalancer in cluster demo"));
   cloud.add("securityGroups", group("b", "Security group created for Ingress default/web from cluster demo"));
@@ -191,7 +191,7 @@ test("security groups of the cluster's Services go, and no others", async () => 
   expect(cloud.left).toEqual(["c", "d"]);
 });
 
-test("application credentials that applies made for the cluster go, and no others", async () => {
+test("a destroy deletes the application credentials created for the cluster, and no others", async () => {
   const credential = (name: string) => ({ id: name, name, project_id: "p1" });
   const others = ["demo2/cinder-csi-north-0123abcd", "demo-2/cinder-csi-north-0123abcd", "demo/mine"];
   for (const name of ["demo/cinder-csi-north-0123abcd", ...others]) {
@@ -201,8 +201,8 @@ test("application credentials that applies made for the cluster go, and no other
   expect(cloud.left).toEqual(others);
 });
 
-describe("volumes of claims", () => {
-  test("stay, and are listed with their claim and the command that deletes them", async () => {
+describe("volumes of PersistentVolumeClaims", () => {
+  test("a destroy keeps persistent volumes, and lists each with its claim and a delete command", async () => {
     cloud.add("volumes", stored("v1", "demo"));
     cloud.add("volumes", stored("v2", "demo-2"));
     cloud.add("snapshots", stored("s1", "demo", { metadata: { "cinder.csi.openstack.org/cluster": "demo" } }));
@@ -214,7 +214,7 @@ describe("volumes of claims", () => {
     );
   });
 
-  test("go after their snapshots if the cluster file says so, and those of other clusters stay", async () => {
+  test("with keepPersistentVolumes: false, a destroy deletes the cluster's own snapshots, then its volumes", async () => {
     cloud.add("volumes", stored("v1", "demo"), () => (cloud.left.includes("s1") ? 400 : undefined));
     cloud.add("volumes", stored("v2", "demo2"));
     cloud.add("snapshots", stored("s1", "demo"));
@@ -224,17 +224,17 @@ describe("volumes of claims", () => {
   });
 
   // Cinder's driver for Ceph, before 2024.1.
-  test("go in the order that a volume made from a snapshot needs", async () => {
+  test("a destroy deletes a volume created from a snapshot before that snapshot and its source", async () => {
     cloud.add("snapshots", stored("s1", "demo"), () => (cloud.left.includes("v2") ? 400 : undefined));
     cloud.add("volumes", stored("v1", "demo"), () => (cloud.left.includes("s1") ? 400 : undefined));
     cloud.add("volumes", stored("v2", "demo"));
     expect((await run({ keepVolumes: false })).failure).toBeUndefined();
     expect(cloud.left).toEqual([]);
-    // The first minute shows that nobody uses them.
+    // The first minute verifies that the volumes are unused.
     expect(operator.seconds - 60).toBeLessThan(10);
   });
 
-  test("that Cinder does not delete are named, and the destroy goes on", async () => {
+  test("a volume that Cinder refuses to delete is reported, and the destroy continues", async () => {
     cloud.add("volumes", stored("v1", "demo"), () => 400);
     const { said, failure } = await run({ keepVolumes: false });
     expect(failure).toBeUndefined();
@@ -244,7 +244,7 @@ describe("volumes of claims", () => {
   });
 });
 
-test("a cloud without Octavia and Cinder is fine", async () => {
+test("the cleanup of a destroy succeeds in a cloud without Octavia and Cinder", async () => {
   const endpoints = [{ interface: "public", region_id: "north", url: `${stub.url}/network` }];
   const identity = [{ interface: "public", region_id: "north", url: `${stub.url}/identity` }];
   stub.catalogue = [
@@ -254,7 +254,7 @@ test("a cloud without Octavia and Cinder is fine", async () => {
   expect(await run()).toEqual({ said: "", failure: undefined });
 });
 
-test("what the credentials may not do is not tried for long, and does not end the destroy", async () => {
+test("a 403 from Octavia causes a warning, and neither delays nor fails the destroy", async () => {
   stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 403);
   const { said, failure } = await run();
   expect([failure, operator.seconds]).toEqual([undefined, 0]);
@@ -263,20 +263,20 @@ test("what the credentials may not do is not tried for long, and does not end th
   );
 });
 
-test("kept volumes are named although Octavia refuses the login", async () => {
+test("a destroy lists the kept volumes even if Octavia returns 403", async () => {
   stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 403);
   cloud.add("volumes", stored("v1", "demo"));
   expect((await run()).said).toContain("stays; if no other cluster needs it: openstack volume delete v1\n");
 });
 
-test("an Octavia that fails ends the destroy only if the network has a load balancer", async () => {
+test("an Octavia outage fails the destroy only if the network has a load balancer", async () => {
   stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 503);
   expect([(await run({ seconds: 1800 })).failure, operator.seconds]).toEqual([undefined, 180]);
   cloud.add("ports", vip(LB));
   expect((await run()).failure).toMatch(/^load balancers of cluster demo may be left, .* Run tofu destroy again$/);
 });
 
-test("a network whose ports cannot be listed is not taken for unused", async () => {
+test("a destroy fails if the ports of the cluster's network cannot be listed", async () => {
   let asked = 0;
   stub.answers.set("/network/v2.0/ports", () => (++asked === 1 ? { ports: [] } : 503));
   expect((await run()).failure).toMatch(
@@ -284,7 +284,7 @@ test("a network whose ports cannot be listed is not taken for unused", async () 
   );
 });
 
-test("a port that Octavia has left comes with the command that deletes it", async () => {
+test("a leftover Octavia port fails the destroy with the command that deletes it", async () => {
   cloud.add("ports", { id: "left", name: "ovn-lb-hm-s1", device_id: "", device_owner: "ovn-lb-hm:distributed" });
   expect((await run()).failure).toContain("openstack port delete left");
 });
@@ -297,7 +297,7 @@ test.each([
     { project: "p2" },
     "the login is for project prod, and the cluster is in project p2",
   ],
-])("%s nothing is deleted, and the destroy goes on", async (_, variables, changes, reason) => {
+])("%s, the cleanup deletes nothing and the destroy continues", async (_, variables, changes, reason) => {
   service(LB, "kube_service_demo_default_web", "demo");
   operator.export(variables);
   const { said, failure } = await run(changes);
@@ -306,7 +306,7 @@ test.each([
   expect(stub.requests.some((request) => request.startsWith("DELETE"))).toBe(false);
 });
 
-test("a Keystone that fails is asked again, and ends the destroy if it goes on", async () => {
+test("a destroy retries Keystone errors, and fails if they persist", async () => {
   service(LB, "kube_service_demo_default_web", "demo");
   let failures = 2;
   stub.answers.set("/identity/v3/auth/tokens", () => (failures-- > 0 ? 502 : undefined));
@@ -317,7 +317,7 @@ test("a Keystone that fails is asked again, and ends the destroy if it goes on",
   );
 });
 
-test("a resumed destroy that cannot read the state does not take the cluster for a living one", async () => {
+test("a resumed destroy fails if it cannot read the state, instead of skipping the cleanup", async () => {
   operator.install("tofu", () => refusal("Error: Failed to load state"));
   const { rmSync } = jest.requireActual<typeof import("node:fs")>("node:fs");
   rmSync(`.destroying-demo.${applyName()}`);
@@ -326,7 +326,7 @@ test("a resumed destroy that cannot read the state does not take the cluster for
   );
 });
 
-test("a cluster with the name that others have by default removes only what is in its own network", async () => {
+test("destroying a cluster with the default name 'kubernetes' deletes only what is in its own network", async () => {
   operator.write(`.destroying-kubernetes.${applyName()}`);
   service(LB, "kube_service_kubernetes_default_web", "kubernetes");
   cloud.add("loadBalancers", balancer("other", "kube_service_kubernetes_shop_web", { vip_network_id: "n8" }));
@@ -336,7 +336,7 @@ test("a cluster with the name that others have by default removes only what is i
   expect(said).toMatch(/may belong to other clusters, so look before you delete it:\nload balancer .*_shop_web stays/);
 });
 
-test("while the cluster lives, nothing is deleted, whatever replaces the resource", async () => {
+test("outside a destroy, the cleanup step deletes nothing, even if its resource is replaced", async () => {
   service(LB, "kube_service_demo_default_web", "demo");
   operator.install("tofu", () => "terraform_data.whole\nterraform_data.made_by_kubernetes\n");
   operator.write(".destroying-demo.elsewhere");
@@ -346,7 +346,7 @@ test("while the cluster lives, nothing is deleted, whatever replaces the resourc
   expect(stub.requests).toEqual([]);
 });
 
-test("a destroy that ended halfway goes on where it was", async () => {
+test("a second destroy deletes the load balancer that the first one could not", async () => {
   const refusals = [500, 409];
   service(LB, "kube_service_demo_default_web", "demo", () => refusals.shift());
   await run({ seconds: 2, ...inExistingNetwork() });

@@ -10,7 +10,7 @@ beforeEach(() => {
   operator = new Operator();
   operator.export({ CI: "" });
   operator.install("talosctl", (args) => {
-    // Takes a file for whole secrets unless it says that it is half.
+    // Treats the secrets as complete unless the file is empty or contains the word half.
     if (args[1] === "config") return /half|^$/.test(operator.read(FILE)) ? refusal(HALF) : "";
     writeFileSync(args.at(-1) ?? "", MADE);
     return "";
@@ -25,7 +25,7 @@ const HALF = "failed:\n\t* certs.os is required\n\t* cannot unmarshal 8rqsnr.i6v
 const run = () => operator.run(() => makeSecrets({ cluster: "demo", file: FILE, contract: "v1.13" }));
 const isMade = () => operator.calls.some((call) => call.startsWith("talosctl gen secrets "));
 
-test("makes the secrets, for their owner only, and says to keep a copy", async () => {
+test("new secrets are created with mode 600, with a reminder to keep a copy", async () => {
   const { said, failure } = await run();
   expect([failure, said]).toEqual([undefined, expect.stringContaining("keep a copy")]);
   expect([operator.mode("talos"), operator.mode(FILE)]).toEqual(["700", "600"]);
@@ -33,13 +33,13 @@ test("makes the secrets, for their owner only, and says to keep a copy", async (
   expect([readdirSync("talos"), readdirSync("talos/.work")]).toEqual([[".gitignore", ".work", "secrets.yaml"], []]);
 });
 
-test("uses a restored file without changing its content, and restricts its permissions", async () => {
+test("a restored secrets.yaml is used unchanged, and its mode is set to 600", async () => {
   operator.write(FILE, "restored", 0o644);
   expect(await run()).toMatchObject({ failure: undefined });
   expect([operator.read(FILE), operator.mode(FILE), isMade()]).toEqual(["restored", "600", false]);
 });
 
-test("does not use the secrets of another cluster, which has its talosconfig beside them", async () => {
+test("a secrets.yaml is refused if the talosconfig next to it belongs to another cluster", async () => {
   operator.write(FILE, "restored");
   const talosconfig = (...names: readonly string[]) => {
     operator.write("talos/talosconfig", `context: x\ncontexts:\n${names.map((name) => `  ${name}: {}\n`).join("")}`);
@@ -54,7 +54,7 @@ test("does not use the secrets of another cluster, which has its talosconfig bes
   expect((await run()).failure).toBeUndefined();
 });
 
-test.each(["half a fi", ""])("does not accept incomplete secrets: %j", async (content) => {
+test.each(["half a fi", ""])("an incomplete secrets.yaml is refused and left unchanged: %j", async (content) => {
   operator.write(FILE, content);
   const { said, failure } = await run();
   expect(failure).toMatch(
@@ -67,7 +67,7 @@ test.each(["half a fi", ""])("does not accept incomplete secrets: %j", async (co
   expect(operator.read(FILE)).toBe(content);
 });
 
-test.each(["true", "1", "yes"])("a pipeline, CI=%s, makes none, and says both ways to have them", async (CI) => {
+test.each(["true", "1", "yes"])("with CI=%s, missing secrets are not created, and the error shows two ways to get them", async (CI) => {
   operator.export({ CI });
   const { failure } = await run();
   expect(failure).toMatch(/^talos\/secrets\.yaml is missing, and this is a pipeline/);
@@ -78,24 +78,24 @@ test.each(["true", "1", "yes"])("a pipeline, CI=%s, makes none, and says both wa
   expect(operator.calls).toEqual([]);
 });
 
-test.each(["false", "0"])("CI=%j is no pipeline", async (CI) => {
+test.each(["false", "0"])("CI=%j does not count as a pipeline, so secrets are created", async (CI) => {
   operator.export({ CI });
   expect(await run()).toMatchObject({ failure: undefined });
 });
 
-test("a pipeline that was given them uses them", async () => {
+test("a pipeline uses an existing secrets.yaml", async () => {
   operator.export({ CI: "true" });
   operator.write(FILE, "restored");
   expect(await run()).toMatchObject({ failure: undefined });
 });
 
-test("fails if they are missing while machine configs exist, and says what to restore", async () => {
+test("a missing secrets.yaml is an error if machine configs already exist", async () => {
   operator.write("talos/nodes/demo-general-0.yaml", "config");
   expect((await run()).failure).toMatch(/^talos\/secrets\.yaml is missing, .*restore it from your backup/);
   expect(operator.exists(FILE)).toBe(false);
 });
 
-test("leaves no half of a file when talosctl fails, and says why it did", async () => {
+test("if talosctl fails, no partial secrets.yaml is left and the reason is reported", async () => {
   operator.install("talosctl", (args) => {
     writeFileSync(args.at(-1) ?? "", "half");
     return refusal("no space left on device");

@@ -10,7 +10,7 @@ import { Operator } from "../support/operator";
 /** Times before and after the creation of the cluster, as Octavia and Cinder write them. */
 const [BEFORE, BIRTH, AFTER] = ["2025-06-01T11:59:00", "2025-06-01T12:00:00Z", "2025-06-01T12:01:00"];
 const EXISTING = { network: "", existingNetwork: "home" };
-/** What every test's project has. */
+/** Resources that exist in every test. */
 const GROUND = ["home-subnet", "group"];
 
 let stub: CloudStub;
@@ -68,7 +68,7 @@ describe("a load balancer with the cluster's name", () => {
     ["a new network", {}],
     ["an existing network", EXISTING],
     ["a state of an older release", { group: "" }],
-  ])("in another network stays with its floating IP, for %s", async (_, input) => {
+  ])("a destroy keeps a same-named load balancer in another network, and its floating IP, for %s", async (_, input) => {
     service("web", "theirs");
     const { said, failure } = await destroy(input);
     expect([failure, left()]).toEqual([undefined, ["web", "web-ip"]]);
@@ -78,7 +78,7 @@ describe("a load balancer with the cluster's name", () => {
     );
   });
 
-  test("in an existing network goes if it is younger than the cluster, and those of demo2 and demo-2 stay", async () => {
+  test("in an existing network, a destroy deletes the cluster's load balancer, but not demo2's or demo-2's", async () => {
     service("web", "home");
     cloud.addMembers("web", "home-subnet", "10.0.0.20");
     cloud.addServer("same-address-elsewhere", "theirs", "theirs-subnet", "10.0.0.20");
@@ -89,16 +89,16 @@ describe("a load balancer with the cluster's name", () => {
   });
 
   test.each([
-    ["is older than the cluster", BEFORE, EXISTING, "it is older than the cluster; if no other cluster needs it: "],
+    ["it is older than the cluster", BEFORE, EXISTING, "it is older than the cluster; if no other cluster needs it: "],
     ["the age of the cluster is unknown", AFTER, { ...EXISTING, group: "" }, "it may be older than the cluster"],
     ["an older state lacks the network", AFTER, { network: "", group: "" }, "the network of the cluster is unknown"],
-  ])("in an existing network stays if %s", async (_, made, input, reason) => {
+  ])("in an existing network, a destroy keeps a same-named load balancer if %s", async (_, made, input, reason) => {
     service("web", "home", made);
     expect((await destroy(input)).said).toContain(`kube_service_demo_default_web stays, since ${reason}`);
     expect(left()).toEqual(["web", "web-ip"]);
   });
 
-  test("stays if it serves a living server, and so does one that has no members yet", async () => {
+  test("if a same-named load balancer serves a live server, a destroy keeps it and those without members", async () => {
     service("web", "home");
     service("new", "home");
     cloud.addMembers("web", "home-subnet", "10.0.0.99");
@@ -108,16 +108,16 @@ describe("a load balancer with the cluster's name", () => {
   });
 
   test.each([
-    ["goes if the cluster has made it", AFTER, []],
-    ["stays if the cluster has taken it over", BEFORE, ["web", "web-ip"]],
-  ])("whose members alone are in the cluster's network %s", async (_, made, expected) => {
+    ["is deleted if the cluster created it", AFTER, []],
+    ["is kept if it predates the cluster", BEFORE, ["web", "web-ip"]],
+  ])("a load balancer with only its members in the destroyed network %s", async (_, made, expected) => {
     service("web", "front", made);
     cloud.addMembers("web", "home-subnet", "10.0.0.20");
     await destroy();
     expect(left()).toEqual(expected);
   });
 
-  test("stays while its members cannot be listed, and the destroy fails", async () => {
+  test("a destroy fails and keeps a load balancer whose members cannot be listed", async () => {
     service("web", "home");
     cloud.addMembers("web", "home-subnet", "10.0.0.20");
     stub.answers.set("/lb/v2.0/lbaas/pools/web-pool/members", 503);
@@ -129,8 +129,8 @@ describe("a load balancer with the cluster's name", () => {
 
   test.each([
     ["is older than the cluster", { created_at: `${BEFORE}Z` }],
-    ["demo2 has made", { description: "Floating IP for Kubernetes external service default/web from cluster demo2" }],
-  ])("goes without a floating IP that %s", async (_, changes) => {
+    ["demo2 created", { description: "Floating IP for Kubernetes external service default/web from cluster demo2" }],
+  ])("a destroy deletes a load balancer, but keeps its floating IP that %s", async (_, changes) => {
     service("web", "home");
     cloud.change("floatingIps", "web-ip", changes);
     await destroy();
@@ -138,7 +138,7 @@ describe("a load balancer with the cluster's name", () => {
   });
 });
 
-test("security groups stay if they are old, in use, of a load balancer that stays, or of demo2 or demo-2", async () => {
+test("a destroy keeps security groups that are older, in use, of a kept load balancer or of another cluster", async () => {
   const group = (id: string, made = AFTER, cluster = "demo") => {
     const description = `Security Group for default/${id} Service LoadBalancer in cluster ${cluster}`;
     cloud.add("securityGroups", { id: `${id}-group`, name: id, description, created_at: `${made}Z` });
@@ -156,7 +156,7 @@ test("security groups stay if they are old, in use, of a load balancer that stay
   ]);
 });
 
-test("application credentials and volumes stay while another cluster of this program has the name", async () => {
+test("a destroy keeps application credentials and volumes if another cluster has the same name", async () => {
   cloud.add("credentials", { id: "key", name: "demo/cinder-csi-north-0123abcd", project_id: "p1" });
   stored("volumes", "data");
   cloud.add("securityGroups", { id: "twin", name: "demo-nodes", description: "" });
@@ -172,7 +172,7 @@ describe("with keepPersistentVolumes: false", () => {
   });
   const kept = () => [...cloud.rows.volumes, ...cloud.rows.snapshots].map(({ id }) => id);
 
-  test("volumes and snapshots of demo2, demo-2 and dem stay", async () => {
+  test("destroying demo keeps the volumes and snapshots of demo2, demo-2 and dem", async () => {
     const neighbours = ["demo2", "demo-2", "dem"];
     for (const list of ["volumes", "snapshots"] as const) for (const one of neighbours) stored(list, one, {}, one);
     expect((await destroy()).said).not.toMatch(/stays/);
@@ -182,8 +182,8 @@ describe("with keepPersistentVolumes: false", () => {
   test.each<[string, (seconds: number) => boolean]>([
     ["all the time", () => true],
     ["except when the destroy begins", (seconds) => seconds > 20],
-    ["except from the second look on", (seconds) => seconds < 1 || seconds > 59],
-  ])("a volume that a living server has %s stays with its snapshot", async (_, when) => {
+    ["only at the first and the last check", (seconds) => seconds < 1 || seconds > 59],
+  ])("a destroy keeps a volume and its snapshot if it is attached to a live server %s", async (_, when) => {
     stored("volumes", "moved");
     stored("snapshots", "night", { volume_id: "moved" });
     attach("moved", "next", when);
@@ -195,7 +195,7 @@ describe("with keepPersistentVolumes: false", () => {
     );
   });
 
-  test("a volume that is being attached stays, and so does the snapshot of a used volume without the name", async () => {
+  test("a destroy keeps a volume that is being attached, and the snapshot of an untagged volume in use", async () => {
     stored("volumes", "reserved", { status: "reserved" });
     stored("volumes", "static", { ...on("next"), metadata: {} });
     stored("snapshots", "night", { volume_id: "static" });
@@ -203,13 +203,13 @@ describe("with keepPersistentVolumes: false", () => {
     expect(kept()).toEqual(["reserved", "static", "night"]);
   });
 
-  test("a volume goes once Cinder has detached it from a deleted node", async () => {
+  test("a destroy deletes a volume once Cinder has detached it from a deleted node", async () => {
     attach("own", "deleted", (seconds) => seconds < 30);
     await destroy();
     expect(kept()).toEqual([]);
   });
 
-  test("a volume that is older than the cluster stays with its snapshots", async () => {
+  test("a destroy keeps a volume that is older than the cluster, and its snapshots", async () => {
     stored("volumes", "earlier", { created_at: `${BEFORE}.000000` });
     stored("snapshots", "night", { volume_id: "earlier" });
     expect((await destroy()).said).toContain(
@@ -245,7 +245,7 @@ describe("with keepPersistentVolumes: false", () => {
         stub.answers.set("/lb/v2.0/lbaas/loadbalancers", 403);
       },
     ],
-  ])("no volume goes if %s shows another cluster of this name", async (sign, arrange) => {
+  ])("a destroy deletes no volume if %s suggests another cluster with the same name", async (sign, arrange) => {
     arrange();
     expect((await destroy()).said).toContain(
       `warning: no volume is deleted, since ${sign} may belong to another cluster called demo\n`,
@@ -254,7 +254,7 @@ describe("with keepPersistentVolumes: false", () => {
   });
 
   test.each(["/lb/v2.0/lbaas/loadbalancers", "/compute/servers/next", "/volume/snapshots/detail"])(
-    "no volume goes while %s fails, and the destroy fails",
+    "a destroy fails and deletes no volume while %s fails",
     async (path) => {
       stored("volumes", "moved", on("next"));
       stub.answers.set(path, 503);
@@ -264,7 +264,7 @@ describe("with keepPersistentVolumes: false", () => {
   );
 });
 
-test("the status lists what the cluster has made, and nothing of a namesake, of demo2 or of demo-2", async () => {
+test("the status lists only the cluster's own cloud resources, even if other clusters have similar names", async () => {
   cloud.addServer("node", "home", "home-subnet", "10.0.0.20", ["group"]);
   cloud.addServer("theirs", "home", "home-subnet", "10.0.0.99");
   for (const [id, member, cluster] of [

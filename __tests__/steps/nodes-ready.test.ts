@@ -23,13 +23,13 @@ const run = (changes: Partial<Parameters<typeof nodesReady>[0]> = {}) =>
 
 const LABELLED = "label nodes w-0 w-1 w-2 node-role.kubernetes.io/worker= --overwrite";
 
-test("labels only the workers, and can run again", async () => {
+test("only workers get the worker role label", async () => {
   expect(await run()).toMatchObject({ failure: undefined });
   expect(cluster.changes).toEqual([LABELLED]);
 });
 
 // A kubectl that was ended after half a minute had labelled one of four.
-test("labels the others when a busy API server does not answer in time", async () => {
+test("after kubectl times out, labelling is retried for the remaining workers only", async () => {
   let tries = 0;
   const late = () => {
     cluster.node("w-0").labels["node-role.kubernetes.io/worker"] = "";
@@ -41,7 +41,7 @@ test("labels the others when a busy API server does not answer in time", async (
   expect(said).toContain("waiting for the workers to be labelled: 0s of at most 60s (kubectl gave no answer in 30s)");
 });
 
-test("labels a few nodes in each call", async () => {
+test("workers are labelled in batches of five, and a second run labels none", async () => {
   const more = [3, 4, 5].map((n) => ({ ...cluster.node("w-2"), name: `w-${n}`, address: `10.0.0.2${n}`, labels: {} }));
   cluster.nodes.push(...more);
   expect(await run()).toMatchObject({ failure: undefined });
@@ -51,30 +51,30 @@ test("labels a few nodes in each call", async () => {
   expect(cluster.changes).toEqual([]);
 });
 
-test("labels nodes with the zones that their servers are in, where a zone's name can be a label", async () => {
+test("nodes are labelled with their server's zone if its name is a valid label value", async () => {
   await run({ zones: [{ name: "cp-0", zone: "az1" }, { name: "w-0", zone: "az2" }, { name: "w-1", zone: "az1" }, { name: "w-2", zone: "Rack 7" }] });
   const zones = cluster.nodes.map(({ labels }) => labels["topology.kubernetes.io/zone"]);
   expect(zones).toEqual(["az1", undefined, undefined, "az2", "az1", undefined]);
 });
 
-test("labels no node in a cluster without workers", async () => {
+test("no node is labelled in a cluster without workers", async () => {
   cluster.nodes.splice(3);
   expect(await run()).toMatchObject({ failure: undefined });
   expect(cluster.changes).toEqual([]);
 });
 
-test("fails with a worker that does not register", async () => {
+test("the nodes-ready step fails if a worker does not register", async () => {
   cluster.node("w-1").ready = undefined;
   expect((await run()).failure).toMatch(/^not every worker has registered after 60s: .*w-1/);
 });
 
-test("says that etcd refuses every change, when a worker cannot register for that", async () => {
+test("the error for an unregistered worker mentions an etcd NOSPACE alarm", async () => {
   cluster.node("w-1").ready = undefined;
   cluster.alarm = "NOSPACE";
   expect((await run()).failure).toContain("among them w-1; etcd has the alarm NOSPACE and refuses every change, see ");
 });
 
-describe("while a control plane is no voter of etcd yet, says why:", () => {
+describe("the error while a control plane is not yet an etcd voter", () => {
   const reason = async () => {
     const { failure } = await run();
     expect(failure).toMatch(/^etcd is not healthy on every control plane after 60s: /);
@@ -86,7 +86,7 @@ describe("while a control plane is no voter of etcd yet, says why:", () => {
     cluster.healthLags = true;
   });
 
-  test("one is a learner, and the next one waits for it", async () => {
+  test("the etcd health error names the learner and the control plane that waits for it", async () => {
     cluster.members = [["10.0.0.10"], ["10.0.0.12", true]];
     expect(await reason()).toContain(
       "1 of 3 are healthy voters; cp-1 waits to join, since etcd accepts one learner at a time, " +
@@ -94,14 +94,14 @@ describe("while a control plane is no voter of etcd yet, says why:", () => {
     );
   });
 
-  test("one is a voter that Talos has not looked at again, and the next one is about to join", async () => {
+  test("the etcd health error names a new voter that Talos has not rechecked, and the next node to join", async () => {
     cluster.members = [["10.0.0.10"], ["10.0.0.12"]];
     expect(await reason()).toContain(
       "cp-1 is about to join, cp-2 has become a voter, and Talos checks its health every 20 s",
     );
   });
 
-  test("the members are unknown", async () => {
+  test("the etcd health error shows each node's service state if the members cannot be listed", async () => {
     for (const name of ["cp-0", "cp-1", "cp-2"]) cluster.node(name).services.etcd = ["Running", "Fail", "Started task"];
     cluster.answers.push(["etcd members", ""]);
     expect(await reason()).toContain(
@@ -110,7 +110,7 @@ describe("while a control plane is no voter of etcd yet, says why:", () => {
   });
 });
 
-describe("fails while a pod of a control plane", () => {
+describe("control plane pods", () => {
   const pods = (...ready: readonly string[]) => {
     const items = ready.map((status, i) => ({
       metadata: { name: `pod-${i}` },
@@ -121,9 +121,9 @@ describe("fails while a pod of a control plane", () => {
   };
 
   test.each([
-    ["is not there", ["True", "True"], "2 of the control plane's pods on cp-0"],
+    ["is missing", ["True", "True"], "2 of the control plane's pods on cp-0"],
     ["is not Ready", ["True", "True", "True", "False"], "3 of the control plane's pods on cp-0"],
-  ])("%s", async (_name, ready, expected) => {
+  ])("the nodes-ready step fails if a control plane pod %s", async (_name, ready, expected) => {
     pods(...ready);
     expect((await run()).failure).toContain(
       `not every control plane serves the Kubernetes API after 60s: ${expected} are Ready`,
@@ -131,22 +131,22 @@ describe("fails while a pod of a control plane", () => {
   });
 });
 
-test("writes a new talosconfig, since the cluster may have other control planes", async () => {
+test("the nodes-ready step rewrites the talosconfig with the current control planes", async () => {
   cluster.operator.write("talos/talosconfig", "of before", 0o644);
   await run();
   expect(cluster.operator.read("talos/talosconfig")).toMatch(/^context: demo\n[^]*- 10\.0\.0\.12\n/);
   expect(cluster.operator.mode("talos/talosconfig")).toBe("600");
 });
 
-test("fails with a node that does not become Ready", async () => {
+test("the nodes-ready step fails if a node does not become Ready", async () => {
   cluster.node("w-0").ready = ["False"];
   expect((await run()).failure).toMatch(/^not every node is Ready after 60s: 1 of 6 not Ready, among them w-0/);
 });
 
 test.each([
   ["the pod network is not managed by this cluster", { cni: "none", podNetwork: false }],
-  ["the file says so", { podNetwork: false }],
-])("does not wait until nodes are Ready when %s, but labels the workers", async (_name, changes) => {
+  ["the cluster file turns the wait off", { podNetwork: false }],
+])("workers are labelled without waiting for Ready when %s", async (_name, changes) => {
   cluster.node("w-0").ready = ["False"];
   expect(await run(changes)).toMatchObject({ failure: undefined });
   expect(cluster.changes).toEqual([LABELLED]);
@@ -164,7 +164,7 @@ describe("the rights of the Job that installs Cilium", () => {
   };
   const hasRights = () => cluster.object("clusterrolebinding", "cilium-install") !== undefined;
 
-  test("end when it is done, also where an earlier Job has failed for good", async () => {
+  test("the Cilium install Job loses its rights when it completes, even if an earlier Job failed", async () => {
     cluster.objects.push(BINDING);
     job("other");
     job("cilium-install-0123", "FailureTarget", "Failed");
@@ -173,7 +173,7 @@ describe("the rights of the Job that installs Cilium", () => {
     expect([hasRights(), cluster.changes]).toEqual([false, [LABELLED, REMOVED]]);
   });
 
-  test("are left to one that is still running, which fails nothing", async () => {
+  test("a Cilium install Job that is still running keeps its rights, and the step succeeds", async () => {
     cluster.objects.push(BINDING);
     job("cilium-install-abcd");
     const { said, failure } = await run({ cni: "cilium" });
@@ -184,7 +184,7 @@ describe("the rights of the Job that installs Cilium", () => {
   });
 
   // Talos makes the binding once; a Job of later values finds none.
-  test("are given again to a Job that came after they ended, and end with it", async () => {
+  test("a later Cilium install Job gets the rights again, and loses them when it completes", async () => {
     job("cilium-install-0123", "Complete");
     const end = job("cilium-install-abcd");
     const create =
@@ -200,7 +200,7 @@ describe("the rights of the Job that installs Cilium", () => {
     expect(cluster.changes).toEqual([LABELLED, create, REMOVED]);
   });
 
-  test("are no matter of a cluster with another pod network", async () => {
+  test("the cilium-install binding is left alone in a cluster with another pod network", async () => {
     cluster.objects.push(BINDING);
     job("cilium-install-abcd", "Complete");
     await run();

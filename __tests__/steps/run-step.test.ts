@@ -12,7 +12,7 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-test("a step gets the joined content of its variables, and the programs that it starts get none of them", async () => {
+test("a step's input is joined from the STEP_INPUT variables, which are then removed from the environment", async () => {
   const input = { seconds: 7, text: "ä".repeat(50) };
   const text = gzipSync(JSON.stringify(input)).toString("base64");
   const parts = { STEP_INPUT: text.slice(0, 20), STEP_INPUT_1: text.slice(20), STEP_INPUT_2: "" };

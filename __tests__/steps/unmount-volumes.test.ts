@@ -60,30 +60,30 @@ const apply = (changes: Partial<UnmountInput> = {}) =>
   );
 const talosCalls = () => cluster.operator.calls.filter((call) => call.startsWith("talosctl"));
 
-test("a node is drained and boots without the volume that is detached, and keeps the rest of its config", async () => {
+test("before a volume is detached, its node is drained and rebooted with only that volume removed", async () => {
   expect((await apply()).failure).toBeUndefined();
   const order = cluster.changes.flatMap((call) => /^(drain|apply-config|reboot)/.exec(call)?.[1] ?? []);
   expect(order).toEqual(["drain", "apply-config", "reboot"]);
   expect(cluster.node("w-0")).toMatchObject({ config: CONFIG + volume("logs", LOGS), unschedulable: false });
 });
 
-test("a second run does not reboot the node again", async () => {
+test("running the unmount step twice reboots the node only once", async () => {
   await apply();
   expect([(await apply()).failure, cluster.node("w-0").boots]).toEqual([undefined, 1]);
 });
 
-test("without talos.allowReboots it fails before any change, so nothing is detached", async () => {
+test("detaching a mounted volume is refused without talos.allowReboots, before any change", async () => {
   expect((await apply({ allowReboots: false })).failure).toMatch(/^w-0 has data mounted.*talos\.allowReboots: true/);
   expect(cluster.changes).toEqual([]);
 });
 
-test("pods that cannot move keep the volume", async () => {
+test("a volume stays in the node's config if the drain before detaching it fails", async () => {
   cluster.answers.push([" drain ", refusal("Cannot evict pod as it would violate the pod's disruption budget")]);
   expect((await apply()).failure).toMatch(/pods have not moved/);
   expect(cluster.node("w-0").config).toContain("name: data");
 });
 
-test("a volume that the state has lost is detached too, although the file has its name", async () => {
+test("a mounted volume missing from the state counts as detached, and the error suggests npm run adopt", async () => {
   const { failure } = await apply({ attachments: [`${ATTACH}.data`, `${ATTACH}.logs`], allowReboots: false });
   expect(failure).toMatch(/^w-0 has data mounted.*npm run adopt/);
 });
@@ -91,12 +91,12 @@ test("a volume that the state has lost is detached too, although the file has it
 test.each([
   ["has no filesystem", () => (cluster.node("w-0").config = CONFIG)],
   ["could not be mounted", () => (cluster.node("w-0").unmounted["data"] = "no disks matched")],
-])("a volume that %s needs no reboot", async (_, prepare) => {
+])("detaching a volume that %s needs no reboot", async (_, prepare) => {
   prepare();
   expect([(await apply({ allowReboots: false })).failure, cluster.changes]).toEqual([undefined, []]);
 });
 
-test("a node that does not answer keeps its volume, unless FORCE_NODES names it", async () => {
+test("detaching a volume from an unreachable node requires FORCE_NODES", async () => {
   cluster.node("w-0").isDown = true;
   expect((await apply()).failure).toMatch(/FORCE_NODES=w-0 tofu apply$/);
   cluster.operator.export({ FORCE_NODES: "w-0" });
@@ -108,17 +108,17 @@ test("nothing is detached while the state cannot be read", async () => {
   expect((await apply()).failure).toMatch(/^the volumes that this apply detaches are unknown/);
 });
 
-describe("the cluster is not asked", () => {
+describe("when there is nothing to unmount", () => {
   test.each([
     ["for a node that leaves", { pools: {} }],
     ["for a node that gets a new server", { numbers: number("2") }],
     ["for attachments that are not the cluster's", { carrier: "terraform_data.whole" }],
-    ["by a resumed destroy", { whole: "terraform_data.gone" }],
-  ])("%s", async (_, changes) => {
+    ["in a resumed destroy", { whole: "terraform_data.gone" }],
+  ])("the unmount step does not call talosctl %s", async (_, changes) => {
     expect([(await apply(changes)).failure, talosCalls()]).toEqual([undefined, []]);
   });
 
-  test("by a destroy that is noted a moment later", async () => {
+  test("the unmount step does not call talosctl if the destroy marker appears a moment later", async () => {
     cluster.operator.before = () => {
       if (cluster.operator.seconds >= 4) noteDestroying({ cluster: "demo" });
     };

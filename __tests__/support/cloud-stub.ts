@@ -121,7 +121,7 @@ const external = (answer: unknown) => ({
 export class CloudStub extends LoopbackServer {
   /** Until it is started, an address of loopback at which nothing can listen. */
   public override url = "http://127.0.0.1:0";
-  /** What is answered instead of what is well: a body, a number for a status, or a function of address, method and headers. */
+  /** Overrides of the default responses: a body, a status code, or a function of URL, method and headers. */
   public readonly answers = new Map<string, unknown>();
   /** Every request, as `METHOD path?query`. */
   public readonly requests: string[] = [];
@@ -137,7 +137,7 @@ export class CloudStub extends LoopbackServer {
   public headers: Readonly<Record<string, string>> = {};
   /** What the catalogue has; by default every service, in region north. */
   public catalogue: readonly object[] | undefined;
-  /** Roles of whoever logs in. */
+  /** Roles of the user who logs in. */
   public roles = [
     { id: "r0", name: "admin" },
     { id: "r1", name: "member" },

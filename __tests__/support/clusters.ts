@@ -48,7 +48,7 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
       }),
     },
   },
-  "ports of Services and rules of one's own": {
+  "node ports and custom rules": {
     access: { ...good.access, nodePorts: ["192.0.2.0/24"], rules: [{ to: "workers", protocol: 112 }] },
   },
   "addresses of Services by Cilium": {
@@ -93,7 +93,7 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
     network: { create: { externalNetwork: "public" } },
     loadBalancer: { kind: "octavia", provider: "ovn" },
   },
-  "a floating IP that is there already": { loadBalancer: loadBalancer({ floatingIp: "203.0.113.7" }) },
+  "an existing floating IP": { loadBalancer: loadBalancer({ floatingIp: "203.0.113.7" }) },
   "a single node without a load balancer": {
     loadBalancer: { kind: "none" },
     controlPlane: { ...good.controlPlane, count: 1, schedulable: true },
@@ -112,10 +112,10 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
     dns: { kind: "none" },
     domain: undefined,
   },
-  "a load balancer of somebody else": {
+  "an external load balancer": {
     loadBalancer: { kind: "external", addresses: ["192.0.2.20", "192.0.2.21"], sources: ["10.9.0.0/24"] },
   },
-  "ingress behind a load balancer of somebody else": {
+  "ingress behind an external load balancer": {
     loadBalancer: {
       kind: "external",
       addresses: ["192.0.2.20"],
@@ -168,7 +168,7 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
 /** Clusters that use every branch of the constructs at least once, by what is special about them. */
 export const CLUSTERS: readonly (readonly [string, () => ResolvedFile])[] = [
   ["the shipped file", () => fileAt("cluster.yaml")],
-  ["the least file", () => fileAt("__tests__/fixtures/minimal.yaml")],
+  ["the minimal file", () => fileAt("__tests__/fixtures/minimal.yaml")],
   ["the file with every key", () => fileAt("__tests__/fixtures/full.yaml")],
   ...Object.entries(CHANGES).map(
     ([name, changes]) => [name, () => fileWith({ workers: { general: pool() }, ...changes })] as const,

@@ -16,7 +16,7 @@ export interface FakeNode {
   readonly name: string;
   readonly machineType: "controlplane" | "worker";
   readonly address: string;
-  /** Whether its Talos API is silent. */
+  /** Whether its Talos API is unreachable. */
   isDown: boolean;
   readonly services: Record<string, FakeService>;
   /** Its machine config, and one that counts from its next boot on. */
@@ -122,7 +122,7 @@ export class FakeCluster<Machine extends Host = Operator> {
   public readonly databases: Record<string, { size: string; inUse: string }> = {};
   /** How the talosctl that is installed prints its answers. */
   public output = TALOSCTL_1_13;
-  /** Whether the Kubernetes API is silent. */
+  /** Whether the Kubernetes API is unreachable. */
   public isApiDown = false;
   /** What `talosctl gen config` makes; by default the config that every node has. */
   public rendered = CONFIG;
@@ -263,7 +263,7 @@ export class FakeCluster<Machine extends Host = Operator> {
     if (node !== undefined) node.services["etcd"] = ["Finished", "?", "Service finished successfully"];
   }
 
-  /** What a step is told of this cluster. */
+  /** The input that describes this cluster to a step. */
   public get input() {
     return {
       cluster: "demo",

@@ -1,4 +1,4 @@
-/** Texts that somebody could write into a cluster file to have something done, or that others have stumbled over. */
+/** Texts that could be injected into a cluster file, or that have broken other programs. */
 
 const ESC = "\u001b";
 

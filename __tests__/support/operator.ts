@@ -31,7 +31,7 @@ export interface StepRun {
   readonly failure: string | undefined;
 }
 
-/** The machine of somebody who applies: with a directory, programs that are functions, and time that passes by itself. */
+/** The machine that runs an apply: a directory, programs that are functions, and a simulated clock. */
 export class Operator {
   public readonly directory = mkdtempSync(join(tmpdir(), "steps-"));
   /** Comes before each call of a program; if it throws, the program does nothing. */
@@ -150,7 +150,7 @@ export class Operator {
     return ended;
   }
 
-  /** Whoever sleeps for the shortest time wakes first, once nobody else has anything to do. */
+  /** The shortest sleep ends first, once all other work is done. */
   private sleep(seconds: number): Promise<void> {
     return new Promise((wake) => {
       this.sleepers.push({ at: this.now + seconds, wake });

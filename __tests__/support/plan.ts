@@ -2,13 +2,13 @@ import type { ResolvedFile } from "../../constructs/config/cluster";
 import type { Plan, ResourceChange, Values } from "../../constructs/review/plan";
 import { type Body, type StackJson, synthCluster, triggersOf } from "./synth";
 
-/** What somebody does besides editing the file, by a part of the resource's address. */
+/** Changes outside the cluster file, keyed by a part of the resource's address. */
 export interface Besides {
   /** OpenTofu's word for why it is replaced, for example by -replace. */
   readonly replaced?: Readonly<Record<string, string>>;
   /** Attributes that differ from the file, as they are in the cloud. */
   readonly found?: Readonly<Record<string, Values>>;
-  /** What somebody has deleted. */
+  /** A resource that was deleted outside OpenTofu. */
   readonly gone?: string;
 }
 

@@ -31,14 +31,14 @@ export function rolloutInput(cluster: FakeCluster, { wanted, only, ...input }: R
   };
 }
 
-/** Names of the nodes that the Lease says are changed or ill, with whether their change has failed. */
+/** Names of the nodes that the Lease lists as changed or unhealthy, and whether their change has failed. */
 export function changedNodes(cluster: FakeCluster): readonly (readonly [name: string, hasFailed: boolean])[] {
   const text = cluster.object("lease", "talos-openstack-turn")?.metadata.annotations?.["talos-openstack/nodes"] ?? "[]";
   const nodes = JSON.parse(text) as readonly { readonly node: string; readonly hasFailed: boolean }[];
   return nodes.map(({ node, hasFailed }) => [node, hasFailed]);
 }
 
-/** Has another apply leave nodes that it has not seen healthy. */
+/** Records nodes in the Lease as failed by another apply. */
 export function leaveChanged(cluster: FakeCluster, ...names: readonly string[]): void {
   const nodes = names.map((node) => ({ node, apply: "another-apply", hasFailed: true }));
   putLease(cluster, { "talos-openstack/nodes": JSON.stringify(nodes) }, names.join(","));
@@ -67,7 +67,7 @@ export function noteTouched(cluster: FakeCluster, then: (node: FakeNode) => void
   return touched;
 }
 
-/** Has a node be ill for so many seconds from now on. */
+/** Makes a node unhealthy for this many seconds. */
 export function illFor({ operator }: FakeCluster, { services }: FakeNode, seconds: number): void {
   const end = operator.seconds + seconds;
   Object.defineProperty(services, "kubelet", {

@@ -40,7 +40,7 @@ export class Shell {
       const found = (process.env["PATH"] ?? "").split(delimiter).find((directory) => existsSync(join(directory, tool)));
       if (found !== undefined) symlinkSync(join(found, tool), join(this.bin, tool));
     }
-    // Nobody waits for tests.
+    // A short sleep keeps the tests fast.
     writeFileSync(join(this.bin, "sleep"), "#!/bin/bash\nexec 9<> <(:); read -r -t 0.1 -u 9 || true\n", {
       mode: 0o755,
       flag: "wx",

@@ -20,7 +20,7 @@ export class StoreStub extends LoopbackServer {
   public readonly manners = { locksVersions: true, makesBuckets: true };
   private written = 0;
 
-  /** A bucket that somebody has made before. */
+  /** Adds an existing bucket. */
   public make(name: string): StubBucket {
     const bucket = { versions: false, lifecycle: "", objects: new Map<string, readonly Version[]>() };
     this.buckets.set(name, bucket);

@@ -57,11 +57,11 @@ export const fileAt = (path: string): ResolvedFile => loadConfig(join(HERE, path
 /** The cluster of such a file. */
 export const fileConfig = (path: string): ResolvedClusterConfig => fileAt(path).config;
 
-/** The least cluster file, with these keys changed. */
+/** The minimal cluster file, with these keys changed. */
 export const fileWith = (changes: Partial<ClusterFile> = {}): ResolvedFile =>
   parseFile({ ...good, ...changes }, { directory: HERE });
 
-/** The least cluster, with these keys of the file changed. */
+/** The minimal cluster, with these keys of the file changed. */
 export const config = (changes: Partial<ClusterFile> = {}): ResolvedClusterConfig => fileWith(changes).config;
 
 /** The stack of a cluster file, not synthesized yet. */
@@ -117,7 +117,7 @@ export function toldBy(text: string): unknown {
   return value === undefined ? undefined : readNative(value);
 }
 
-/** What a resource tells a step of the apply. What only the apply knows is an expression, as text. Long ones are in a local. */
+/** The input that a resource passes to a step. Apply-time values are expressions, as text. Long inputs are in a local. */
 export function inputOf<Name extends StepName>(
   body: Body,
   name: Name,

@@ -16,7 +16,7 @@ const json = synth((stack) => {
 });
 const body = only(json, "terraform_data", "access");
 
-test("talosconfig and kubeconfig are written where it is told, and again when etcd is bootstrapped again", () => {
+test("talosconfig and kubeconfig are written to the given paths, and again after a new bootstrap", () => {
   expect(inputOf(body, "restore-access")).toMatchObject({
     talosconfig: "talosconfig/talosconfig",
     kubeconfig: "kubeconfigs/kubeconfig-demo.example.org",
@@ -24,7 +24,7 @@ test("talosconfig and kubeconfig are written where it is told, and again when et
   expect(body["lifecycle"]).toMatchObject({ replace_triggered_by: ["null_resource.bootstrap"] });
 });
 
-test("they are no difference when they get older, but a plan warns before they end, and names the way to new ones", () => {
+test("a plan warns before talosconfig and kubeconfig expire, and suggests -replace to renew them", () => {
   expect(body).toMatchObject({ input: { made: "${plantimestamp()}" }, lifecycle: { ignore_changes: ["input"] } });
   expect(json).toMatchObject({
     check: {
@@ -45,7 +45,7 @@ test("they are no difference when they get older, but a plan warns before they e
 test.each([
   [8, /\\"6h\\".*the kubeconfig expires after 8 hours/],
   [8760, /\\"1440h\\".*the talosconfig expires after 90 days/],
-])("of a kubeconfig that is good for %i hours, the file that ends first counts", (kubeconfigHours, warning) => {
+])("with a kubeconfig valid for %i hours, the expiry warning names the file that expires first", (kubeconfigHours, warning) => {
   const made = synth((stack) => {
     new Access(stack, "access", {
       api: clusterApi(stack, [node("control-plane")]),

@@ -17,18 +17,18 @@ const stackOf = (...addresses: readonly IServiceAddress[]) =>
   });
 const resource = (...addresses: readonly IServiceAddress[]) => only(stackOf(...addresses), "null_resource", "pools");
 
-test("a plan shows which floating IP an address has", () => {
+test("the triggers of AddressPools show each address with its floating IP", () => {
   expect(resource(A, B)["triggers"]).toEqual({
     "demo-service-a": "10.0.0.5 203.0.113.5",
     "demo-service-b": "10.0.0.6",
   });
 });
 
-test("the step gets every address, with an empty text for a missing floating IP", () => {
+test("the address-pools step gets every address, with an empty string for a missing floating IP", () => {
   expect(inputOf(resource(A, B), "address-pools")).toMatchObject({ addresses: [A, { ...B, floatingIp: "" }] });
 });
 
-test("a restored cluster, which has the addresses of its snapshot, gets those of the file", () => {
+test("the address-pools step runs again after a restore", () => {
   const json = stackOf(A);
   expect(only(json, "null_resource", "pools")["lifecycle"]).toEqual({
     replace_triggered_by: [`null_resource.${nameOf(json, "null_resource", "bootstrap")}`],

@@ -24,7 +24,7 @@ const programs = (cloudProvider: ClusterFile["cloudProvider"], changes?: Partial
     "provider",
   );
 
-test("a cluster without the section has no resource for it", () => {
+test("the cloud provider resource exists only when a component is enabled", () => {
   const changed = (cloudProvider: ClusterFile["cloudProvider"]) =>
     addresses(synthCluster(fileOf(cloudProvider))).filter((address) => /cloud.provider/.test(address));
   expect(changed(undefined)).toEqual([]);
@@ -32,7 +32,7 @@ test("a cluster without the section has no resource for it", () => {
   expect(changed({ volumes: {} })).toContain("null_resource.cloud_provider");
 });
 
-test("runs again when anything in the section changes, and knows only the names of files", () => {
+test("the cloud-provider step runs again when its section changes, and gets credentials only as a path", () => {
   const wanted = (cloudProvider: ClusterFile["cloudProvider"]) =>
     (programs(cloudProvider)["triggers"] as { wanted: string }).wanted;
   const all = [
@@ -50,23 +50,23 @@ test("runs again when anything in the section changes, and knows only the names 
   });
 });
 
-test("runs again when nodes get another zone, and not when a zone gets more nodes", () => {
+test("the cloud-provider step runs again when a pool's zone changes, but not when the pool grows", () => {
   const wanted = (count: number, zone: string) =>
     programs({ volumes: {} }, { workers: { general: { count, flavor: "m1.large", zones: [zone] } } })["triggers"];
   expect(wanted(1, "az1")).toEqual(wanted(2, "az1"));
   expect(wanted(1, "az1")).not.toEqual(wanted(1, "az2"));
 });
 
-test("knows the zones of pools without nodes, and that Nova chooses those of the control planes", () => {
+test("the cloud-provider step gets the zones of empty pools, and an empty zone where Nova chooses", () => {
   const workers = { spare: { count: 0, flavor: "m1.large", zones: ["az3"] } };
   expect(inputOf(programs({ volumes: {} }, { workers }), "cloud-provider")).toMatchObject({ poolZones: ["", "az3"] });
 });
 
-test("a restore, which brings back old credentials or none, installs the programs again", () => {
+test("the cloud-provider step runs again after a restore", () => {
   expect(programs({ volumes: {} })["lifecycle"]).toEqual({ replace_triggered_by: ["null_resource.bootstrap"] });
 });
 
-test("the step logs in like the provider, and gets the objects of what is wanted", () => {
+test("the cloud-provider step gets the provider's cloud and the objects of enabled components only", () => {
   const input = inputOf(programs({ volumes: {} }), "cloud-provider");
   expect(input).toMatchObject({ cloud: "prod", region: "north", project: "p1", port: "port" });
   expect(input).not.toHaveProperty("loadBalancers");

@@ -5,7 +5,7 @@ import { newApp, resolve, synth } from "../support/synth";
 
 const NODES = [node("control-plane"), node("general")];
 
-test("the table of nodes stands in the JSON once, a line for each node", () => {
+test("the node table appears once in the JSON, with one row per node", () => {
   const { locals = {} } = synth((stack) => {
     clusterApi(stack, NODES);
   });
@@ -18,7 +18,7 @@ test("the table of nodes stands in the JSON once, a line for each node", () => {
   ]);
 });
 
-test("scripts get the table by a reference, and how to reach the cluster", () => {
+test("ClusterApi's environment has the cluster's connection details and a reference to the node table", () => {
   const stack = new TerraformStack(newApp(), "test");
   expect(resolve(stack, clusterApi(stack, NODES, false).environment)).toEqual({
     CLUSTER: "demo",

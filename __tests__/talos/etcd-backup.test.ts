@@ -16,30 +16,30 @@ const json = (backup: ClusterFile["backup"]) =>
 const etcdBackup = (backup: ClusterFile["backup"]) => only(json(backup), "null_resource", "backup");
 const ETCD = { s3: { bucket: "backups", credentialsFile: "keys/backup.ini" } };
 
-test("comes after the nodes", () => {
+test("the etcd-backup step runs after the nodes are ready", () => {
   expect(etcdBackup({ etcd: ETCD })["depends_on"]).toEqual([
     `null_resource.${nameOf(json({}), "null_resource", "ready")}`,
   ]);
 });
 
-test("comes back after a restore of a snapshot that lacks it", () => {
+test("the etcd-backup step runs again after a restore", () => {
   expect(etcdBackup({ etcd: ETCD })["lifecycle"]).toEqual({ replace_triggered_by: ["null_resource.bootstrap"] });
 });
 
-test("runs again when the backup changes, or the files of its keys have other names", () => {
+test("the etcd-backup step runs again when the backup section or the name of a key file changes", () => {
   const wanted = (changes: object) =>
     (etcdBackup({ etcd: { ...ETCD, ...changes } })["triggers"] as { wanted: string }).wanted;
   const all = [{}, { keep: 3 }, { s3: { ...ETCD.s3, credentialsFile: "other.ini" } }, { encryptionKeyFile: "key" }];
   expect(new Set(all.map(wanted)).size).toBe(4);
 });
 
-// Otherwise a CronJob would go on that nobody wants, and fail for ever.
-test("a section that is gone is a change too, which removes the backup", () => {
+// Otherwise the CronJob would keep running, and keep failing.
+test("removing backup.etcd triggers the etcd-backup step with no objects, which removes the backup", () => {
   expect(etcdBackup({})["triggers"]).toEqual({ wanted: "none" });
   expect(inputOf(etcdBackup({}), "etcd-backup")).toMatchObject({ objects: [], credentials: "" });
 });
 
-test("the step gets the paths of the keys, as OpenTofu sees them, and not what is in them", () => {
+test("the etcd-backup step gets the paths of key files, relative to the stack, not their contents", () => {
   const backup = etcdBackup({ etcd: { ...ETCD, encryptionKeyFile: "keys/backup.key" } });
   expect(inputOf(backup, "etcd-backup")).toMatchObject({
     credentials: "../../../keys/backup.ini",

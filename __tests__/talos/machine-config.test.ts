@@ -21,19 +21,19 @@ const rendered = (changes: Partial<MachineConfigProps> = {}) =>
 const triggers = (changes: Partial<MachineConfigProps> = {}) => rendered(changes)["triggers"];
 const told = (changes: Partial<MachineConfigProps> = {}) => inputOf(rendered(changes), "render-machine-config");
 
-test("files with passwords are a trigger by their names, and only when there are some", () => {
+test("secret patch files change a machine config's triggers, which do not show their names", () => {
   expect(triggers({ secretPatches: ["../keys.yaml"] })).not.toEqual(triggers());
   expect(JSON.stringify(rendered({ secretPatches: ["../keys.yaml"] })["triggers"])).not.toContain("keys.yaml");
 });
 
-// Of a cluster that lives, a default that is new changes no plan.
-test("what becomes of the metadata service is a trigger only when the file says it", () => {
+// A new default must not change the plan of an existing cluster.
+test("the metadata service key triggers a new machine config only when it is set explicitly", () => {
   expect(triggers({ blocksMetadata: false })).toEqual(triggers({ blocksMetadata: true }));
   expect(triggers({ metadataService: "blocked" })).not.toEqual(triggers());
   expect(triggers({ metadataService: "open" })).not.toEqual(triggers({ metadataService: "blocked" }));
 });
 
-test("what Talos is told of a node in several networks is a trigger, and only there", () => {
+test("interfaces are a machine config trigger only for a node in several networks", () => {
   const interfaces = "address 10.0.0.5\nfurther fa:16:3e:00:00:01";
   expect(triggers({ interfaces })).toMatchObject({ interfaces });
   expect(told({ interfaces }).interfaces).toEqual([{ kind: "address", address: "10.0.0.5" }, { kind: "further", macAddress: "fa:16:3e:00:00:01" }]);
@@ -41,56 +41,56 @@ test("what Talos is told of a node in several networks is a trigger, and only th
   expect(told().interfaces).toEqual([]);
 });
 
-// Of a cluster that lives, no node is rendered anew because this program has learned to tell it.
-test("a node's own address is no trigger, and a config goes with the port that the address belongs to", () => {
+// Adding this input must not render the configs of an existing cluster again.
+test("a machine config is rendered again when the node's port is replaced, not when ownAddress changes", () => {
   const own = { ownAddress: "kubelet 10.0.0.20", portId: "${openstack_networking_port_v2.port.id}" };
   expect(triggers(own)).toEqual(triggers());
   expect(told(own).ownAddresses).toEqual([{ component: "kubelet", address: "10.0.0.20" }]);
   expect(rendered(own)["lifecycle"]).toEqual({ replace_triggered_by: ["openstack_networking_port_v2.port.id"] });
 });
 
-test("images of Kubernetes are a trigger only when the file names them", () => {
+test("custom Kubernetes images trigger a new machine config and are passed to the step", () => {
   const kubernetesImages = "kubelet registry.example.org/kubelet";
   expect(triggers({ kubernetesImages })).not.toEqual(triggers());
   expect(told({ kubernetesImages }).images).toEqual([{ component: "kubelet", image: "registry.example.org/kubelet" }]);
   expect(told().images).toEqual([]);
 });
 
-test("data volumes that Talos mounts are a trigger only when there are some", () => {
+test("mounted data volumes are a machine config trigger only when there are any", () => {
   expect(triggers()).not.toHaveProperty("volumes");
   expect(triggers({ volumes: "data xfs 6f0f" })).toMatchObject({ volumes: "data xfs 6f0f" });
 });
 
-test("a manifest that is pinned is a trigger, by its SHA-256", () => {
+test("a pinned manifest's SHA-256 is a machine config trigger", () => {
   const pinned = (sum: string) => triggers({ pinnedManifests: `${sum} https://example.org/a.yaml` });
   expect(pinned("1")).not.toEqual(triggers());
   expect(pinned("1")).not.toEqual(pinned("2"));
 });
 
 describe("user data", () => {
-  test("is the file, compressed, unknown while planning so that no plan holds it", () => {
+  test("user data is the gzipped machine config, read during the apply so that no plan contains it", () => {
     expect(machineConfig().userData).toMatch(
       /^\$\{base64gzip\(file\(.*format\("%s\/nodes\/demo-general-0\.yaml%s", "talosconfig\/demo", substr\(timestamp\(\), 0, 0\)\)/,
     );
   });
 
-  test("takes a directory that is a variable", () => {
+  test("the directory in the user data expression can be a variable", () => {
     const { userData } = machineConfig({}, (stack) => new TerraformVariable(stack, "dir", {}).stringValue);
     expect(userData).toContain('format("%s/nodes/demo-general-0.yaml%s", var.dir, substr(timestamp(), 0, 0))');
   });
 
-  test("says what to do when the file is missing", () => {
+  test("the user data expression has advice for a missing machine config file", () => {
     expect(machineConfig().userData).toContain("is missing on this machine: restore secrets.yaml");
   });
 
-  test("every read of the file is deferred", () => {
+  test("every read of the machine config file is deferred to the apply", () => {
     const { userData } = machineConfig();
     const paths = userData.match(/demo-general-0\.yaml%s"[^)]*timestamp\(\)/g) ?? [];
     expect(paths).toHaveLength((userData.match(/demo-general-0\.yaml%s/g) ?? []).length);
   });
 });
 
-describe("the config is rendered again", () => {
+describe("the triggers of a machine config", () => {
   test.each<[string, Partial<MachineConfigProps>]>([
     ["the cluster's name", { cluster: "other" }],
     ["the endpoint", { endpointHost: "other.example.org" }],
@@ -99,37 +99,37 @@ describe("the config is rendered again", () => {
     ["the contract", { contract: "v1.12" }],
     ["a patch of the role", { rolePatchesHash: "def" }],
     ["a patch of the node", { patches: [{ machine: { env: { A: "c" } } }] }],
-    ["number of patches", { patches: [] }],
-    ["the number of its server", { generation: { node: 1 } }],
-  ])("for another %s", (_name, changes) => {
+    ["the number of patches", { patches: [] }],
+    ["the replace number of the server", { generation: { node: 1 } }],
+  ])("a machine config is rendered again after a change to %s", (_name, changes) => {
     expect(triggers(changes)).not.toEqual(triggers());
   });
 
-  test("not for the same", () => {
+  test("a machine config's triggers are identical for the same input", () => {
     expect(triggers()).toEqual(triggers());
   });
 
   // A machine without the files, such as a fresh runner, must see no difference.
-  test("not for what is on this machine's disk", () => {
+  test("a machine config's triggers do not depend on local files", () => {
     expect(JSON.stringify(triggers())).not.toMatch(/file|sha|md5|timestamp|exists|nodes\//);
   });
 
-  test("for another address of the API, by which nodes reach it", () => {
+  test("a machine config is rendered again when the endpoint's address changes", () => {
     expect(triggers()).toMatchObject({ endpoint: "10.0.0.10" });
     expect(triggers({ endpointAddress: "10.0.0.11" })).toMatchObject({ endpoint: "10.0.0.11" });
   });
 
-  test("and a plan shows a hash of the patches, not their text", () => {
+  test("a machine config's triggers do not contain the text of its patches", () => {
     expect(JSON.stringify(triggers())).not.toContain("machine");
   });
 });
 
 describe("the step", () => {
-  test("writes the file that the user data reads", () => {
+  test("the render step writes the file that the user data reads", () => {
     expect(told().output).toBe("talosconfig/demo/nodes/demo-general-0.yaml");
   });
 
-  test("knows what the config is made of", () => {
+  test("the render step gets all inputs of the machine config", () => {
     expect(told()).toMatchObject({
       node: "demo-general-0",
       cluster: "demo",
@@ -152,11 +152,11 @@ describe("the step", () => {
     });
   });
 
-  test("waits for the secrets", () => {
+  test("the render step depends on the secrets", () => {
     expect(rendered()["depends_on"]).toEqual([expect.stringMatching(/^null_resource\.secrets_/)]);
   });
 });
 
-test("patches are lines of JSON, one each, literal text escaped", () => {
+test("renderPatches writes one line of JSON per patch and escapes template sequences", () => {
   expect(told({ patches: [{ a: "one\ntwo" }, { b: "${c}" }] }).nodePatches).toEqual(['{"a":"one\\ntwo"}', '{"b":"$${c}"}']);
 });

@@ -21,21 +21,21 @@ function machineConfigs(node?: string) {
   });
 }
 
-/** What the apply is told to render the config of a node. */
+/** The input of the step that renders a node's config. */
 const told = (json: StackJson, node: string) =>
   inputOf(only(json, "null_resource", `configs_${node}`), "render-machine-config");
 
-test("there is one for each node, also of a pool that is called like a role", () => {
+test("each node gets a machine config, even in a pool named controlplane", () => {
   const names = Object.keys(all(machineConfigs(), "null_resource")).filter((name) => name.startsWith("configs_"));
   expect(names).toHaveLength(7);
 });
 
-test("certificates carry the names and addresses that were given", () => {
+test("certificateNames become the SANs of a machine config", () => {
   const json = machineConfigs();
   expect(readLocal(json, told(json, "general_0").sans)).toEqual(["192.0.2.10", "demo.k8s.example.org"]);
 });
 
-test("what the nodes of a role share stands in the JSON once", () => {
+test("the patches of a role appear in the JSON once, as a local that its nodes share", () => {
   const json = machineConfigs();
   const shared = Object.keys(json.locals ?? {}).filter((name) => name.includes("role-patches"));
   expect(shared).toHaveLength(2);
@@ -45,12 +45,12 @@ test("what the nodes of a role share stands in the JSON once", () => {
   }
 });
 
-test("what is a pool's own reaches its nodes only", () => {
+test("a pool's labels appear only in the patches of its own nodes", () => {
   const json = machineConfigs();
   expect(told(json, "general_1").nodePatches.join()).toContain('"nodeLabels":{"example.org/a":"b"}');
   expect(told(json, "controlplane_1").nodePatches.join()).not.toContain("nodeLabels");
 });
 
-test("fails when asked for a node that the cluster has not", () => {
+test("MachineConfigs.of throws for an unknown node", () => {
   expect(() => machineConfigs("demo-general-2")).toThrow("the cluster has no node demo-general-2");
 });

@@ -17,7 +17,7 @@ const json = (changes: Partial<NodesReadyProps> = {}) =>
   });
 const nodesReady = (changes?: Partial<NodesReadyProps>) => only(json(changes), "null_resource", "ready");
 
-test("the step knows the nodes and its bound", () => {
+test("the nodes-ready step gets the node table, the CNI and its timeout", () => {
   expect(inputOf(nodesReady(), "nodes-ready")).toMatchObject({
     nodes: expect.stringContaining("local.nodes_") as string,
     podNetwork: true,
@@ -26,7 +26,7 @@ test("the step knows the nodes and its bound", () => {
   });
 });
 
-test("runs again when the cluster has other nodes or servers, and for nothing else", () => {
+test("the nodes-ready step runs again only when the nodes or their servers change", () => {
   expect(nodesReady()["triggers"]).toEqual({
     nodes: "demo-control-plane-0 demo-general-0 demo-general-1",
     servers: "a b c",
@@ -34,7 +34,7 @@ test("runs again when the cluster has other nodes or servers, and for nothing el
   expect(nodesReady({ timeoutSeconds: 9 })["triggers"]).toEqual(nodesReady()["triggers"]);
 });
 
-test("tells the zones of nodes, and runs once for those that have no label of it yet", () => {
+test("the nodes-ready step gets the nodes' zones, with a trigger that labels existing nodes once", () => {
   const nodeZones = [{ name: "demo-general-0", zone: "az1" }];
   const made = json({ nodeZones });
   expect(Object.values(made.locals ?? {})).toContainEqual(nodeZones);
@@ -48,11 +48,11 @@ test("zones in the released form, as text, reach the step as objects", () => {
   expect(zones).toEqual([{ name: "demo-general-0", zone: "Rack 7" }]);
 });
 
-test("comes after the bootstrap", () => {
+test("the nodes-ready step runs after the bootstrap", () => {
   expect(nodesReady()["depends_on"]).toEqual([`null_resource.${nameOf(json(), "null_resource", "bootstrap")}`]);
 });
 
-test("waits for the end of each boot by itself, but leaves that to the rollout of a cluster, which may repair one", () => {
+test("rolloutFollows is false for a standalone NodesReady and true in a full cluster", () => {
   expect(inputOf(nodesReady(), "nodes-ready").rolloutFollows).toBe(false);
   const ofCluster = only(synthCluster(fileWith()), "null_resource", "nodes_ready");
   expect(inputOf(ofCluster, "nodes-ready").rolloutFollows).toBe(true);

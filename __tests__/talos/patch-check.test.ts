@@ -9,13 +9,13 @@ const stackWith = (value: string) =>
   );
 const json = stackWith("1");
 
-test("a cluster without patches has no check of them", () => {
+test("a cluster without patches has no patch check", () => {
   expect(
     Object.keys(all(synthCluster(fileWith()), "null_resource")).filter((name) => name.includes("_patches_")),
   ).toEqual([]);
 });
 
-test("everything in OpenStack, and every machine config, waits for the secrets, which run the first check", () => {
+test("all OpenStack resources and machine configs wait for the secrets, which run the first patch check", () => {
   expect(only(json, "null_resource", "talos_secrets")["provisioner"]).toMatchObject([
     { "local-exec": { command: "make-secrets" } },
     { "local-exec": { command: "check-patches" } },
@@ -27,12 +27,12 @@ test("everything in OpenStack, and every machine config, waits for the secrets, 
   for (const [, body] of waiting) expect(body["depends_on"]).toContain("null_resource.talos_secrets");
 });
 
-test("nothing waits for the check that runs again, which OpenTofu would put behind the deletions of its apply", () => {
+test("nothing depends on the repeated patch check, which OpenTofu would order after deletions", () => {
   expect(JSON.stringify(json)).not.toContain(`null_resource.${nameOf(json, "null_resource", "_patches_")}`);
   expect(only(stackWith("2"), "null_resource", "talos_secrets")).toEqual(only(json, "null_resource", "talos_secrets"));
 });
 
-test("the check waits for the secrets only, and runs again for another patch", () => {
+test("the patch check depends only on the secrets and runs again when a patch changes", () => {
   const check = only(json, "null_resource", "_patches_");
   expect(check["depends_on"]).toEqual(["null_resource.talos_secrets"]);
   expect(json.locals?.[Object.keys(json.locals).find((name) => name.includes("_patches_input")) ?? ""]).not.toMatch(

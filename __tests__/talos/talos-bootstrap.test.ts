@@ -17,31 +17,31 @@ const bootstrap = () => {
   return { json, body: only(json, "null_resource", "bootstrap") };
 };
 
-test("waits for what it was told to wait for", () => {
+test("the bootstrap depends on the given resources", () => {
   expect(bootstrap().body["depends_on"]).toEqual(["null_resource.dns", "null_resource.servers"]);
 });
 
 // Another load balancer, version or number of control planes is no reason to bootstrap a second etcd.
-test("runs once in a cluster's life", () => {
+test("the bootstrap's only trigger is the cluster's name", () => {
   expect(bootstrap().body["triggers"]).toEqual({ cluster: "demo" });
 });
 
 // While another control plane is a member of etcd, the step bootstraps nothing.
-test("and again when the first control plane has another server", () => {
+test("the bootstrap runs again when the first control plane's server is replaced", () => {
   expect(bootstrap().body["lifecycle"]).toEqual({ replace_triggered_by: ["openstack_compute_instance_v2.first.id"] });
 });
 
-test("saves the talosconfig where it is told", () => {
+test("the bootstrap step gets the talosconfig path and the load balancer's address", () => {
   expect(inputOf(bootstrap().body, "bootstrap")).toMatchObject({
     talosconfig: "talosconfig/talosconfig",
     loadBalancer: "192.0.2.10",
   });
 });
 
-test("every wait has a bound", () => {
+test("the bootstrap step gets timeouts for the Talos API and the Kubernetes API", () => {
   expect(inputOf(bootstrap().body, "bootstrap")).toMatchObject({ talosApiSeconds: 1, kubernetesApiSeconds: 2 });
 });
 
-test("a destroy needs no cluster that can be reached", () => {
+test("the bootstrap has no destroy-time step, so a destroy needs no reachable cluster", () => {
   expect(localExecOf(bootstrap().body).when).toBeUndefined();
 });

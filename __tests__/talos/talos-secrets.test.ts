@@ -15,22 +15,22 @@ function secrets() {
   return { json, file, fingerprint, made };
 }
 
-test("the file is secrets.yaml of the directory, a path and nothing else", () => {
+test("TalosSecrets exposes the path of secrets.yaml in the given directory", () => {
   expect(secrets().file).toBe("${var.dir}/secrets.yaml");
 });
 
-test("the step knows the file and the contract", () => {
+test("the make-secrets step gets the path of secrets.yaml and the version contract", () => {
   expect(inputOf(secrets().made, "make-secrets")).toMatchObject({
     file: "${var.dir}/secrets.yaml",
     contract: "v1.13",
   });
 });
 
-test("nothing makes them again while they are in the state: no name, no version, no path and no fact of a file", () => {
+test("the secrets are never regenerated while they are in the state, since triggers are ignored", () => {
   expect(secrets().made).toMatchObject({ triggers: { cluster: "demo" }, lifecycle: { ignore_changes: ["triggers"] } });
 });
 
-test("their fingerprint is the hash of a certificate, known once the file has been made, or in the apply only", () => {
+test("the CA fingerprint is a certificate hash, read after secrets.yaml exists or during the apply", () => {
   const { fingerprint, made } = secrets();
   const id = `substr(null_resource.${made.name}.id, 0, 0)`;
   const hash = (nothing: string) =>

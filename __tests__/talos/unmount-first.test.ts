@@ -12,12 +12,12 @@ function guardOf(...names: readonly string[]) {
 
 const [mounted, none] = [guardOf("data"), guardOf()];
 
-test("the step runs in a destroy, and refers to nothing that OpenTofu does not allow there", () => {
+test("the unmount-volumes step runs at destroy time, and its input contains no expression", () => {
   expect(localExecOf(none.carrier)).toMatchObject({ command: "unmount-volumes", when: "destroy" });
   expect(JSON.stringify(inputOf(mounted.carrier, "unmount-volumes"))).not.toContain("${");
 });
 
-test("the step is told the attachments that stay, the numbers of replace, and its own address", () => {
+test("the unmount-volumes step gets the remaining attachments, the replace numbers and its own address", () => {
   const { json, carrier } = mounted;
   const type = "openstack_compute_volume_attach_v2";
   const machineConfig = `null_resource.${nameOf(json, "null_resource", "configs_db_0")}`;
@@ -29,12 +29,12 @@ test("the step is told the attachments that stay, the numbers of replace, and it
   });
 });
 
-test("other names of volumes trigger it, but not the names that a state gets for the first time", () => {
+test("changed volume names trigger the unmount step, but names recorded for the first time do not", () => {
   const triggers = (before: readonly string[]) => none.references.some((to) => before.includes(to.split(".")[3] ?? ""));
   expect([triggers(mounted.stored), triggers(none.stored)]).toEqual([true, false]);
 });
 
-test("the mounted volumes in the state of an older release trigger it, also if the file has none left", () => {
+test("volumes in an older release's state trigger the unmount step, even if the file has none left", () => {
   const machineConfig = nameOf(none.json, "null_resource", "configs_db_0");
   expect(none.references).toContain(`null_resource.${machineConfig}.triggers["volumes"]`);
 });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PICTURES, pictures } from "../../tools/docs/pictures";
 
-test("docs/pictures has what npm run diagram draws; npm run pictures writes it", () => {
+test("docs/pictures has exactly the diagrams that npm run pictures writes", () => {
   const kept = readdirSync(PICTURES).map((name) => [name, readFileSync(join(PICTURES, name), "utf8")] as const);
   expect(new Map(kept)).toEqual(pictures());
 });

@@ -25,7 +25,7 @@ const OTHER = {
   rclone: "1.70.0",
 };
 
-test.each(Object.entries(OTHER))("npm run shipped writes --%s into every place", (option, version) => {
+test.each(Object.entries(OTHER))("npm run shipped --%s updates every file that pins that version", (option, version) => {
   const files = copy();
   const pin = PINS[option];
   if (pin === undefined) throw new Error(`no pin ${option}`);
@@ -40,7 +40,7 @@ test.each(Object.entries(OTHER))("npm run shipped writes --%s into every place",
   expect(files.written.size).toBeGreaterThan(0);
 });
 
-test("a release is one edit: all other places follow what releases.ts says", () => {
+test("a version change in releases.ts is propagated to all other files that pin it", () => {
   const files = copy();
   const releases = "constructs/config/releases.ts";
   files.write(
@@ -55,7 +55,7 @@ test("a release is one edit: all other places follow what releases.ts says", () 
   expect(follow(files)).toEqual([]);
 });
 
-test("helm's image is pinned by digest", () => {
+test("the Helm image must be pinned by digest", () => {
   const files = copy();
   const version = `4.99.0@sha256:${"0".repeat(64)}`;
   repin("helm", version, files);
@@ -65,7 +65,7 @@ test("helm's image is pinned by digest", () => {
   }).toThrow("--helm must be like 4.3.0@sha256:…; got 4.99.0");
 });
 
-test("a place that lost the version is named, and nothing is written", () => {
+test("repinning fails with the file's name, and writes nothing, if a file lacks the old version", () => {
   const files = copy();
   files.write("lab/lib/settings.sh", "TALOS_VERSION=v1.0.0 ");
   const before = files.written.size;

@@ -16,7 +16,7 @@ const exported = [...read("constructs/index.ts").matchAll(/^export (?:type )?\{(
     })),
 );
 
-test("the reference describes every export that is not deprecated, and no other", () => {
+test("the API reference describes exactly the exports that are not deprecated", () => {
   const meant = exported.filter(({ comment }) => comment === "").map(({ name }) => name);
   expect(meant).toContain("TalosCluster");
   expect([...described].sort()).toEqual([...meant].sort());
@@ -28,6 +28,6 @@ test("every deprecated export says what to use instead", () => {
   expect(deprecated.filter(({ comment }) => !/^ @deprecated .*`.+`/.test(comment))).toEqual([]);
 });
 
-test("fails on an export that is on no page", () => {
+test("the API reference generator fails on a module that is assigned to no page", () => {
   expect(() => pageOf("./moon/moon")).toThrow("./moon/moon is on no page");
 });

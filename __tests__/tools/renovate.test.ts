@@ -43,18 +43,18 @@ test.each(pins)("Renovate finds the version of %s once", (_, file, version) => {
   expect(found.filter((one) => one[0] === file && one[1] === version)).toHaveLength(1);
 });
 
-test("fails on a version that Renovate would change and nothing else here knows", () => {
+test("Renovate finds no versions other than the known pins", () => {
   expect(found).toHaveLength(pins.length);
 });
 
-test("Renovate finds the versions of the shipped file, which are on one line each", () => {
+test("Renovate finds the Talos and Kubernetes versions in the shipped cluster.yaml", () => {
   expect(findIn("cluster.yaml", readFileSync(join(ROOT, "cluster.yaml"), "utf8"))).toEqual([
     ["siderolabs/talos", NEW_CLUSTERS.talos],
     ["kubernetes/kubernetes", NEW_CLUSTERS.kubernetes],
   ]);
 });
 
-test("Renovate finds the versions that a cluster file says", () => {
+test("Renovate finds the Talos, Kubernetes and Cilium versions in a user's cluster file", () => {
   const text = `name: prod
 talos:
   discovery: false

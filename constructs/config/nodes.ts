@@ -37,7 +37,7 @@ export const withoutHost = (zone: string): string => zone.replace(/:.*/, "");
 export const nodeCount = (pools: Pools): number =>
   allPools(pools).reduce((count, { nodes }) => count + nodes.length, 0);
 
-/** Names of all nodes, in the order of `allNodes`. */
+/** Names of all nodes, in the order of `listNodes`. */
 export const nodeNames = (pools: Pools): readonly string[] => allNodes(pools).map(({ name }) => name);
 
 /** Fixed addresses of nodes in the cluster file. */

@@ -20,7 +20,7 @@ export const DEFAULT_VERSIONS = {
   nullProvider: "~> 3.2",
 } as const;
 
-/** News of a minor version that change a running cluster. */
+/** Changes in a minor version that affect a running cluster. */
 interface UpgradeNotes {
   readonly of: "Talos" | "Kubernetes";
   readonly minor: string;

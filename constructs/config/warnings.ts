@@ -84,7 +84,7 @@ function withoutBackends({ cloudProvider, controlPlane, workers }: ResolvedClust
       ];
 }
 
-/** Values of another tool are unknown here. */
+/** This program cannot see the Helm values that another tool sets. */
 const announcedByOthers = ({ cloudProvider, cni }: ResolvedClusterConfig): readonly string[] =>
   cloudProvider.serviceAddresses === undefined || cni.cilium.install
     ? []

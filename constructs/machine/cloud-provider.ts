@@ -16,7 +16,7 @@ export const cinderCsi = ({ cloudProvider: { volumes } }: CloudProviderSections)
 ];
 
 /**
- * Settings of the driver on nodes, which needs no credential there. Without `rescan-on-resize`, it calls a file system grown before the
+ * Settings of the driver on nodes, which needs no credential there. Without `rescan-on-resize`, it reports a file system as resized before the
  * node sees the larger disk.
  */
 const nodeSettings = ({ maxPerNode }: NonNullable<CloudProviderSections["cloudProvider"]["volumes"]>): Json => ({

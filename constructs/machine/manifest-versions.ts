@@ -4,7 +4,7 @@ import { ciliumInstall, type CiliumSections } from "./cilium";
 import { shippedDocuments } from "./shipped";
 
 /**
- * What the cluster file installs in Kubernetes, with version and a short hash, by name. Nothing here is made from secrets: a hash of a
+ * What the cluster file installs in Kubernetes, with version and a short hash, by name. Nothing here is derived from secrets: a hash of a
  * short one could be guessed.
  */
 export function manifestVersions(

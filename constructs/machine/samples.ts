@@ -8,7 +8,7 @@ import { buildNodeInput, type NodeValues, PLAIN } from "./node-input";
 import { nodePatches } from "./node-patches";
 import { rolePatches } from "./role-patches";
 
-/** Stand-ins for what only the apply knows. */
+/** Placeholders for values that only the apply knows. */
 const [ADDRESS, MAC, VOLUME] = ["192.0.2.1", "fa:16:3e:00:00:01", "00000000-0000-4000-8000-000000000000"];
 
 /** True if the cluster file has a patch that a node gets. */

@@ -13,23 +13,23 @@ export interface MadeByKubernetesProps {
   /** Whether the network is destroyed with the cluster. */
   readonly ownsNetwork: boolean;
   /**
-   * ID of a security group of the cluster; may be a token. What is older than the group was made by another cluster.
+   * ID of a security group of the cluster; may be a token. Resources older than the group belong to another cluster.
    *
    * @default - the age of the cluster is that of its own network; in an existing network, nothing is deleted
    */
   readonly groupId?: string;
   /** Keep the volumes of claims, and their snapshots. */
   readonly keepVolumes: boolean;
-  /** Time limit for the load balancers, in seconds. */
+  /** Timeout for the load balancers, in seconds. */
   readonly timeoutSeconds: number;
   /** Address in the state of a resource that is missing only if the complete cluster is destroyed, see `Members`. */
   readonly whole: string;
 }
 
 /**
- * Removes what Kubernetes has made in the cloud when the cluster is destroyed: load balancers would keep the network.
+ * Deletes the cloud resources that Kubernetes created when the cluster is destroyed: load balancers would block the network's deletion.
  *
- * Everything in the network depends on this resource. So OpenTofu destroys it after the servers, when nothing makes new load
+ * Everything in the network depends on this resource. So OpenTofu destroys it after the servers, when nothing creates new load
  * balancers, and before the network.
  */
 export class MadeByKubernetes extends Construct {

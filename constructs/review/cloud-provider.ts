@@ -1,6 +1,6 @@
 import type { Action, PlannedChange } from "./changes";
 
-/** Resources with the words for their changes, by name, also in a stack of your own. */
+/** Descriptions of changes by resource address; the patterns also match in your own stack. */
 const RESOURCES: readonly (readonly [RegExp, Readonly<Partial<Record<Action, string>>>])[] = [
   [
     /^null_resource\.(cloud_provider|.*_cloud-provider_[0-9A-F]{8})$/,

@@ -28,7 +28,7 @@ export interface PlanReview {
   /** Number of resources that the apply creates, changes and destroys; a replaced resource counts twice. */
   readonly changes: { readonly add: number; readonly change: number; readonly destroy: number };
   readonly nodes: readonly NodeChange[];
-  /** News of the versions of Talos and Kubernetes that nodes are upgraded to. */
+  /** Upgrade notes for the Talos and Kubernetes versions that nodes are upgraded to. */
   readonly notes: readonly string[];
   /** What happens to the programs that create load balancers and volumes for Kubernetes. */
   readonly cloudProvider: readonly string[];

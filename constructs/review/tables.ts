@@ -69,7 +69,7 @@ function grouped<T>(all: readonly T[], keyOf: (one: T) => readonly unknown[]): r
   return [...groups.values()];
 }
 
-/** Verdict for the review's output. */
+/** Finding in the review's output. */
 interface Verdict {
   readonly verdict: string;
   readonly about: string;
@@ -86,7 +86,7 @@ const together = (verdict: string, refusals: readonly Refusal[]): readonly Verdi
     return { verdict, about: namesOf(names), text, remedy, word: word === null ? null : wordFor(policy, names) };
   });
 
-/** Verdicts of a review; the lines that allow accepted ones are in the file already. */
+/** Findings of a review; the lines that allow accepted ones are in the file already. */
 export const verdictsOf = ({ refused, allowed, unused }: PlanReview): readonly Verdict[] => [
   ...together("refused", refused),
   ...together("allowed", allowed).map((verdict) => ({ ...verdict, remedy: "" })),

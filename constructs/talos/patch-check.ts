@@ -14,7 +14,7 @@ import type { TalosSecrets } from "./talos-secrets";
  * Lets talosctl validate the patches of a cluster: before the first apply creates anything in OpenStack, and whenever they change.
  *
  * Nothing may wait for a check that runs again, even under a new address. OpenTofu would first destroy all that the same apply replaces,
- * so every old server would have to go before the first new one. Only the secrets, which are made once, hold resources back.
+ * so every old server would have to go before the first new one. Only the secrets, which are created once, block other resources.
  */
 export class PatchCheck extends Construct {
   /** Adds the check to a cluster that has patches. */
@@ -27,7 +27,7 @@ export class PatchCheck extends Construct {
     const samples = samplesOf(config, encodeFor(this));
     const check = step(this, "check-patches", samples, { isLong: true });
     const patches = hashSamples(config, samples);
-    // After the secrets, so that a first apply reports a mistake once.
+    // After the secrets, so that a first apply reports an error once.
     new Resource(this, "Resource", { triggers: { patches }, provisioners: [check], dependsOn: [done] });
     done.provisioners = [...(done.provisioners ?? []), check];
     Aspects.of(cluster).add({

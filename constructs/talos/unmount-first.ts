@@ -20,7 +20,7 @@ export interface UnmountFirstProps {
 }
 
 /**
- * Has running nodes unmount the data volumes that an apply detaches.
+ * Makes running nodes unmount the data volumes that an apply detaches.
  *
  * An attachment that has left the file has no block for a provisioner, and OpenTofu runs nothing before its destroy but the destroys of
  * what depended on it in the state. So such a resource is replaced when volumes change, and its destroy runs the step.

@@ -12,12 +12,12 @@ describe(`a small cluster on the cloud ${process.env["OS_CLOUD"] ?? ""}`, () => 
     return Array.from(nodes, ([name, node]) => `${name} ${isReady(node) ? "Ready" : "NotReady"}`).sort();
   };
 
-  step("the cloud lets us in, and has nothing by the cluster's name", async () => {
+  step("the login succeeds, and the cloud has no resource with the cluster's name", async () => {
     trial = await Trial.begin();
     expect(await trial.leftovers()).toEqual({});
   });
 
-  step("the cluster file fits: it is synthesized, and OpenTofu finds its providers", async () => {
+  step("the cluster file synthesizes, and tofu init finds the providers", async () => {
     await trial.synth({ workers: 1 });
     await trial.tofu("init", "-input=false");
   });
@@ -33,16 +33,16 @@ describe(`a small cluster on the cloud ${process.env["OS_CLOUD"] ?? ""}`, () => 
 
   step("npm run check finds that everything works", () => trial.check());
 
-  step("a plan sees no difference", () => trial.expectNoDiff());
+  step("a plan after the first apply shows no changes", () => trial.expectNoDiff());
 
-  step("a worker more: one apply, and it is Ready", async () => {
+  step("an added worker is Ready after one apply", async () => {
     await trial.synth({ workers: 2 });
     await trial.tofu("apply", "-input=false", "-auto-approve");
     expect(await readyNodes()).toContain(`${trial.name}-e2e-1 Ready`);
     await trial.expectNoDiff();
   });
 
-  step("a destroy leaves nothing by the cluster's name", async () => {
+  step("a destroy leaves no resource with the cluster's name", async () => {
     await trial.tofu("destroy", "-input=false", "-auto-approve");
     expect(await trial.leftovers()).toEqual({});
   });
@@ -53,7 +53,7 @@ describe(`a small cluster on the cloud ${process.env["OS_CLOUD"] ?? ""}`, () => 
   });
 });
 
-test("what is left of a cluster is what carries its name", () => {
+test("a cluster's leftovers are the resources whose name or tags contain the cluster's name", () => {
   const found = { servers: ["e2e-1-lb", "other"], "floating IPs": ["192.0.2.7 cluster=e2e-1"], images: ["debian-12"] };
   expect(leftOf(found, "e2e-1")).toEqual({ servers: ["e2e-1-lb"], "floating IPs": ["192.0.2.7 cluster=e2e-1"] });
 });

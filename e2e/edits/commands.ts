@@ -18,7 +18,7 @@ export interface EditsStory {
 
 /** Looks at plans that are asked for on the command line, and at a state from before the memory. */
 export function commandChecks({ check }: Story, run: Run, { file, planned, other }: EditsStory): void {
-  check("a fact that is meant is recorded anew by -replace, and nothing else is replaced", async () => {
+  check("-replace=terraform_data.facts accepts a new domain, and removes only the DNS record", async () => {
     const moved = { ...file(), domain: "moved.example", dns: { kind: "external" as const } };
     const { passes, lost } = await planned(moved, ["-replace=terraform_data.facts"]);
     expect({ passes, lost }).toEqual({
@@ -33,7 +33,7 @@ export function commandChecks({ check }: Story, run: Run, { file, planned, other
   });
 
   check(
-    "a control plane is replaced by -replace, and etcd's bootstrap looks again when it is the first one",
+    "-replace of a control plane replaces its server, and reruns the bootstrap only for the first one",
     async () => {
       await run.first.synth(file());
       const { resources } = JSON.parse(run.project.bucket.get(STATE_KEY) ?? "") as {
@@ -59,7 +59,7 @@ export function commandChecks({ check }: Story, run: Run, { file, planned, other
     },
   );
 
-  check("a state from before the memory gets the memory and nothing else", async () => {
+  check("for a state without recorded facts and protection, the plan adds only terraform_data resources", async () => {
     const before = run.project.bucket.get(STATE_KEY) ?? "";
     const state = (...args: string[]) => run.project.commands.run("tofu", ["state", ...args], { cwd: run.first.stack });
     await run.first.synth(file());

@@ -18,14 +18,14 @@ interface Reviewed {
 const NETWORK = "198.51.100.0/24";
 
 const REVIEWED: readonly Reviewed[] = [
-  { what: "no edit" },
+  { what: "an unchanged file" },
   {
-    what: "a worker more",
+    what: "an added worker",
     make: (file) => ({ ...file, workers: { ...file.workers, general: { ...file.workers.general, count: 3 } } }),
     touched: ["general-2"],
   },
   {
-    what: "another flavor",
+    what: "a changed flavor",
     make: (file) => ({ ...file, workers: { ...file.workers, general: { ...file.workers.general, flavor: "other" } } }),
   },
   {
@@ -37,7 +37,7 @@ const REVIEWED: readonly Reviewed[] = [
     refused: [`apis: ${NETWORK}`],
   },
   {
-    what: "a control plane that the file replaces",
+    what: "a replaced control plane",
     make: (file) => ({
       ...file,
       controlPlane: { ...file.controlPlane, replace: { [`${CLUSTER}-control-plane-1`]: 1 } },
@@ -49,7 +49,7 @@ const REVIEWED: readonly Reviewed[] = [
 /** Looks at what `npm run review` says of real plans. */
 export function reviewChecks({ check }: Story, run: Run, file: () => EditedFile): void {
   for (const { what, make = (same: EditedFile) => same, refused = [], touched = [] } of REVIEWED) {
-    check(`a review tells of ${what} what is refused, and which nodes are touched`, async () => {
+    check(`npm run review reports the expected refusals and affected nodes for ${what}`, async () => {
       const { first, project } = run;
       await first.synth(make(file()));
       await first.tofu("plan", "-input=false", "-out=reviewed");

@@ -8,7 +8,7 @@ import type { Story } from "../support/story";
 
 /** Looks at image, servers and server groups through the cloud's own APIs. */
 export function computeChecks({ check }: Story, run: Run): void {
-  check("the schematic was registered, its image fetched once, and it is in Glance unpacked", async () => {
+  check("the Talos image is downloaded once and stored unpacked in Glance", async () => {
     const { images, project } = run;
     expect(images.fetched).toEqual([expect.stringMatching(/\/openstack-amd64\.raw\.xz$/)]);
     const content = images.contentOf(images.fetched[0] ?? "");
@@ -31,7 +31,7 @@ export function computeChecks({ check }: Story, run: Run): void {
     ]);
   });
 
-  check("every server runs on its port, with flavor, config drive and metadata", async () => {
+  check("every server is ACTIVE on its port, with the expected flavor, config drive and metadata", async () => {
     const servers = await nova.servers(run.project.cloud);
     const ports = await neutron.ports(run.project.cloud);
     expect([...servers.keys()].sort()).toEqual([...NODES, `${CLUSTER}-lb`].sort());
@@ -49,7 +49,7 @@ export function computeChecks({ check }: Story, run: Run): void {
     }
   });
 
-  check("the server groups hold the servers of their pool", async () => {
+  check("each server group contains the servers of its pool", async () => {
     const servers = await nova.servers(run.project.cloud);
     const groups = await nova.serverGroups(run.project.cloud);
     const ids = (names: readonly string[]) => names.map((name) => servers.get(name)?.id).sort();

@@ -51,7 +51,7 @@ export function machineConfigChecks({ check }: Story, run: Run): void {
     }
   });
 
-  check("the certificates will carry the load balancer's address and the cluster's name", async () => {
+  check("every machine config lists the floating IP and the cluster's DNS name in certSANs", async () => {
     const names = [await neutron.floatingIp(run.project.cloud), fqdnOf(run.project)];
     for (const name of NODES) {
       const { machine, cluster } = config(name).main;
@@ -60,7 +60,7 @@ export function machineConfigChecks({ check }: Story, run: Run): void {
     }
   });
 
-  check("control planes have the control planes' patch, workers their labels and taints and no key of a CA", () => {
+  check("control planes get their role's patch; workers get their labels and taints, and no CA key", () => {
     for (const name of NODES) {
       const { machine, cluster } = config(name).main;
       if (machine.type === "controlplane") {

@@ -7,7 +7,7 @@ import type { Story } from "../support/story";
 
 /** Looks at ports, groups, record and load balancer through the cloud's own APIs. */
 export function networkChecks({ check }: Story, run: Run): void {
-  check("every node has a port with an address of the subnet and the groups of its role", async () => {
+  check("every node has a port with an address in the subnet and the security groups of its role", async () => {
     const { cloud } = run.project;
     const { cidr } = run.file.network.create;
     const names = await neutron.groupNames(cloud);
@@ -31,7 +31,7 @@ export function networkChecks({ check }: Story, run: Run): void {
     expect(new Set(actual.map(({ address }) => address)).size).toBe(actual.length);
   });
 
-  check("the security groups have the rules of the program's table, each with a prefix or a group", async () => {
+  check("the security groups have exactly the expected rules, each limited to a CIDR or a group", async () => {
     const { access, cni, loadBalancer } = parseFile(run.file).config;
     const table = firewallRules({
       access,
@@ -45,7 +45,7 @@ export function networkChecks({ check }: Story, run: Run): void {
     expect(actual.filter((rule) => / ingress .*(0\.0\.0\.0|::)\/0/.test(rule))).toEqual([]);
   });
 
-  check("the record holds the floating IP, and the name resolves to it", async () => {
+  check("the cluster's A record points to the floating IP, and the name resolves to it", async () => {
     const { cloud, zone, commands } = run.project;
     const address = await neutron.floatingIp(cloud);
     const { zones } = await cloud.get<{ zones: { id: string }[] }>("dns", `/v2/zones?name=${zone}.`);
@@ -58,7 +58,7 @@ export function networkChecks({ check }: Story, run: Run): void {
     expect(new Set(answer.match(/^\S+/gm))).toEqual(new Set([address]));
   });
 
-  check("the load balancer serves the addresses of the control planes' ports", async () => {
+  check("HAProxy is running, with the control planes' addresses as its backends", async () => {
     const { cloud, commands, privateKey } = run.project;
     const options = ["-i", privateKey, "-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null"];
     const address = await neutron.floatingIp(cloud);

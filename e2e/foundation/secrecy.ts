@@ -11,7 +11,7 @@ export function secrecyChecks({ check }: Story, run: Run, plan: string): void {
   const secrets = () => needles(run.first.read("talosconfig", CLUSTER, "secrets.yaml"));
   let places: Haystack[];
 
-  check("neither state, plan, cdktf.out nor any log holds a secret", async () => {
+  check("no secret appears in the state, the plan, cdktf.out or the logs", async () => {
     const { project, first } = run;
     const unzipped = join(project.directory, "plan");
     await project.commands.run("python3", ["-m", "zipfile", "-e", join(first.stack, plan), unzipped]);
@@ -27,7 +27,7 @@ export function secrecyChecks({ check }: Story, run: Run, plan: string): void {
     expect(search(places, secrets())).toEqual([]);
   });
 
-  check("the search finds each secret that is planted, plain and compressed as user data is", () => {
+  check("the secret scan finds every planted secret, in plain text or gzipped like user data", () => {
     for (const { what, text } of secrets()) {
       for (const planted of [text, gzipSync(`key: ${text}\n`).toString("base64")]) {
         const place = { name: "planted", text: `{"value":"${planted}"}` };
@@ -43,7 +43,7 @@ export function secrecyChecks({ check }: Story, run: Run, plan: string): void {
     for (const { name } of places) expect(found).toContain(`${name}: ${secret?.what ?? ""}`);
   });
 
-  check("only their owner can read the files that hold secrets", () => {
+  check("files that contain secrets are readable only by their owner", () => {
     const { talosconfigDir } = run.first;
     const files = filesBelow(talosconfigDir);
     expect(files).toEqual(

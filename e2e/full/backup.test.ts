@@ -32,7 +32,7 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
     store.close();
   });
 
-  step("a cluster is made that backs itself up every minute, and its first backup is good", async () => {
+  step("the first apply of a cluster with etcd backups stores a backup and reads it back", async () => {
     const credential = await ec2Credential(run.project.cloud);
     bucket = new Bucket(`${run.project.name}-backups`, credential);
     bucket.create();
@@ -64,7 +64,7 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
     expect(text).toMatch(/etcd_backup \(local-exec\): stored and read back etcd-\S+\.snapshot\.encrypted/);
   });
 
-  step("objects are made, and a backup by the clock comes after them", async () => {
+  step("a scheduled etcd backup is stored after test objects are created", async () => {
     await makeObjects(run.first.client(), 20);
     objects = await listObjects(run.first.client());
     expect(objects.length).toBeGreaterThan(40);
@@ -82,18 +82,18 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
     expect(snapshots().filter((key) => key.includes(name))).toEqual([]);
   });
 
-  step("and the next one is good again; the oldest go", async () => {
+  step("npm run backup succeeds once the store works again, and the oldest backups are pruned", async () => {
     const { code, text } = await npm("backup");
     expect([code, text]).toEqual([0, expect.stringContaining("stored and read back")]);
     await waitUntil("old backups to go", 300, () => Promise.resolve(snapshots().length <= KEEP || undefined));
   });
 
-  step("after the last backup much is changed, and whoever watches on the worker knows it", async () => {
+  step("after the last backup, etcd's revision advances, and the worker still sees new pods and Services", async () => {
     await suspendBackups(true);
     await new Watchers(run.project, run.first.client(), NODES.workers[0] ?? "").goAhead();
   });
 
-  step("all control planes are deleted, and no apply begins with an empty etcd", async () => {
+  step("with all control planes deleted, an apply refuses to bootstrap an empty etcd", async () => {
     await deleteServers(run.project.cloud, NODES.controlPlanes);
     const refused = await apply(run.project, run.first);
     expect(complaints(refused)).toEqual([
@@ -139,7 +139,7 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
     );
   });
 
-  step("a destroy leaves nothing behind", async () => {
+  step("the restored cluster is destroyed without an error", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
   });
 

@@ -49,7 +49,7 @@ describe("a node whose boot never ends, since an extension waits", () => {
   const status = () => run.project.commands.attempt("npm", ["run", "--silent", "status"], { cwd: run.first.directory });
   const serverId = async () => (await servers(run.project.cloud)).get(NODE)?.id;
 
-  step("the first apply fails, although the node is Ready", async () => {
+  step("the first apply fails if an extension blocks the boot, although the node is Ready", async () => {
     await run.first.prepare(run.file);
     const applied = await apply(run.project, run.first);
     failure = complaints(applied).join("\n");
@@ -60,11 +60,11 @@ describe("a node whose boot never ends, since an extension waits", () => {
     server = await serverId();
   });
 
-  check("it names the node, the service, what that waits for, and the way out", () => {
+  check("the error for a stuck boot names the node, the service, the missing device and the fix", () => {
     for (const part of [NODE, `ext-${SERVICE}`, CHANNEL, "extensions: []"]) expect(failure).toContain(part);
   });
 
-  check("documents of Talos 1.14 have reached the kubelet, the Node and the API server", async () => {
+  check("patches with Talos 1.14 documents reach the kubelet, the Node and the API server", async () => {
     const get = (path: string, ...what: string[]) =>
       run.first.client().kubectl("get", ...what, "-o", `jsonpath=${path}`);
     expect(await get("{.status.capacity.pods} {.metadata.labels.example\\.org/rack}", "node", NODE)).toBe("42 r7");
@@ -72,7 +72,7 @@ describe("a node whose boot never ends, since an extension waits", () => {
     expect(await get("{.spec.containers[0].command}", ...pod)).toContain("--event-ttl=2h");
   });
 
-  check("npm run status needs attention for the same", async () => {
+  check("npm run status reports a stuck boot with the node, the service and the missing device", async () => {
     const { code, text } = await status();
     process.stdout.write(`\nnpm run status says:\n${text}\n`);
     attention = text.trimEnd();
@@ -81,7 +81,7 @@ describe("a node whose boot never ends, since an extension waits", () => {
     for (const part of ["attention", NODE, `ext-${SERVICE}`, CHANNEL]) expect(rest).toContain(part);
   });
 
-  check("without the extension, as advised, the next apply ends well on the same server", async () => {
+  check("once the blocking extension is removed, the next apply succeeds on the same server", async () => {
     offerInstaller(NO_EXTENSIONS, run.file.talos.version);
     const { image, timeouts } = run.file;
     await run.first.synth({

@@ -35,15 +35,15 @@ describe("each check of a promise fails where what keeps the promise is missing"
       cause: "`manifests.kubeletServingCertApprover`",
       says: /^- +Array \[\n- +"system:node:/m,
     },
-    "kubectl logs and exec reach pods of another node": {
+    "kubectl logs and kubectl exec work for pods on workers": {
       cause: "`manifests.kubeletServingCertApprover`",
       says: /remote error: tls: internal error/,
     },
-    "kubectl top shows every node, by metrics-server that verifies the kubelets": {
+    "kubectl top shows CPU and memory usage for every node": {
       cause: "`manifests.metricsServer`",
       says: /Metrics API not available/,
     },
-    "a pod reaches a Service whose pod is on another node: by its name, and by its own node's port": {
+    "a pod reaches a Service on another node, by its DNS name and by the local node port": {
       cause: "the Service's pod",
       take: async () => {
         await approveAll();
@@ -51,12 +51,12 @@ describe("each check of a promise fails where what keeps the promise is missing"
       },
       says: /nc: |command terminated/,
     },
-    "a NetworkPolicy that lets nobody in does so on the other node too, until it goes": {
+    "a deny-all NetworkPolicy blocks traffic from another node until it is deleted": {
       cause: "Cilium: Flannel knows no policies",
       take: () => client.kubectl("set", "selector", "service", "web", "app=web"),
       says: /the policy to deny/,
     },
-    "a node port that no access list names is open on the node itself, and closed to all others": {
+    "a node port that is in no access list is open on the node, and closed from outside": {
       cause: "the security group, by a rule that lets everybody in",
       take: async () => {
         const { cloud } = run.project;
@@ -66,38 +66,38 @@ describe("each check of a promise fails where what keeps the promise is missing"
       },
       says: /^- +false,\n\+ +true,/m,
     },
-    "pods resolve names of the cluster, and by the node's resolver those of the world outside": {
+    "pods resolve cluster names, and external names through the node's resolver": {
       cause: "CoreDNS",
       take: () => client.kubectl("scale", "deployment", "coredns", "-n", "kube-system", "--replicas=0"),
       says: /no servers could be reached|timed out|refused|can't resolve/,
     },
-    "root of a pod with hostUsers: false is nobody on the node": {
+    "root in a pod with hostUsers: false is an unprivileged user on the node": {
       cause: "`user.max_user_namespaces` of patches/cluster.yaml",
       says: /kernelparamspecs|container not found|not found/,
     },
-    "the kernel logs what a pod does under profiles/audit.json, and forbids nothing of it": {
+    "the seccomp profile profiles/audit.json logs a pod's system calls without blocking them": {
       cause: "`seccompProfiles` of patches/cluster.yaml",
       says: /container not found/,
     },
-    "the audit log says who did what once, never the content, and nothing of the load balancer's probes": {
+    "the audit log records each request once, without its content, and omits health probes": {
       cause: "`auditPolicy` of patches/controlplane.yaml",
       says: /RequestReceived/,
     },
-    "a Talos ServiceAccount of kube-system gets a credential that reads, and changes nothing": {
+    "a Talos ServiceAccount in kube-system gets a read-only credential": {
       cause: "`kubernetesTalosAPIAccess` of patches/controlplane.yaml",
       says: /the credential/,
     },
-    "another role or another namespace gets none": {
+    "a Talos ServiceAccount with another role or in another namespace is refused": {
       cause: "`kubernetesTalosAPIAccess` of patches/controlplane.yaml",
       says: /doesn't have a resource type/,
     },
-    "pods beside the control plane reach the Talos API, pods on workers do not": {
+    "pods on control planes reach the Talos API, and pods on workers do not": {
       cause: "`kubernetesTalosAPIAccess` of patches/controlplane.yaml",
       says: /bad address/,
     },
   };
 
-  step("a cluster is made by a program that ships nothing for its pods", async () => {
+  step("a cluster is created without the shipped patches and manifests", async () => {
     for (const [name, patch] of Object.entries(PATCHES)) {
       writeFileSync(join(run.first.directory, "patches", `${name}.yaml`), JSON.stringify(patch));
     }
@@ -110,7 +110,7 @@ describe("each check of a promise fails where what keeps the promise is missing"
   const broken: Story = {
     ...tale,
     check: (name, body) => {
-      tale.check(`not kept, and found: ${name}`, async () => {
+      tale.check(`on a deliberately broken cluster, this check fails: ${name}`, async () => {
         const { cause, take, says } = causes[name] ?? { cause: "", says: /$^/ };
         await take?.();
         const said = await failureOf(body);
@@ -119,7 +119,7 @@ describe("each check of a promise fails where what keeps the promise is missing"
       });
     },
     step: (_, body) => {
-      step("of the pods, those start that need nothing special", async () => {
+      step("without the shipped patches, the Talos ServiceAccount is rejected and plain pods still start", async () => {
         expect(await failureOf(body)).toContain("talos.dev");
         await client.wait(120, "--for=condition=Ready", "pod/web", "pod/client");
       });
@@ -131,7 +131,7 @@ describe("each check of a promise fails where what keeps the promise is missing"
     () => run.project,
   );
 
-  step("a destroy, and the report", async () => {
+  step("the cluster is destroyed, and the report covers every broken check", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     expect(rows.map(([name]) => name).sort()).toEqual(Object.keys(causes).sort());
     report(

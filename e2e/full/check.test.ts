@@ -42,7 +42,7 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     return new Map(found.map(({ name, troubles }) => [name, troubles?.[0]?.text ?? ""]));
   };
   const fails = (what: string, name: string, reason: RegExp, broken: () => Promise<readonly string[]>, mend = noop) => {
-    check(`${what}: ${name} needs attention`, async () => {
+    check(`when ${what}, npm run check flags "${name}"`, async () => {
       const options = await broken();
       const start = Date.now();
       try {
@@ -72,7 +72,7 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     await applyWell(run.project, run.first);
   };
 
-  step("a cluster in which everything works", async () => {
+  step("npm run check finds no problem in a healthy cluster", async () => {
     const { controlPlane, workers, access } = run.file;
     file = {
       ...run.file,
@@ -107,13 +107,13 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     },
     apply,
   );
-  fails("an image that no registry has", "pods", /nothing/, () =>
+  fails("the test image is in no registry", "pods", /nothing/, () =>
     Promise.resolve(["--image=docker.io/library/nothing:1"]),
   );
-  fails("a name that nobody has", "outside DNS", /do not resolve/, () =>
+  fails("the external name does not exist", "outside DNS", /do not resolve/, () =>
     Promise.resolve([`--outside=nobody.${run.project.zone}`]),
   );
-  fails("a way out that leads nowhere", "way out", /do not connect to/, () =>
+  fails("the egress target is unreachable", "way out", /do not connect to/, () =>
     Promise.resolve([`--egress=${OPERATOR}:9`]),
   );
   fails(
@@ -131,7 +131,7 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     },
   );
   fails(
-    "a StorageClass without its driver",
+    "the default StorageClass has no driver",
     "volumes",
     /no pod can write to a new volume/,
     async () => {
@@ -148,16 +148,16 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
       await client.kubectl("delete", "storageclass", "nothing");
     },
   );
-  fails("an address that is nobody's", "load balancers", /does not answer this machine/, async () => {
+  fails("a Service's external address is unreachable", "load balancers", /does not answer this machine/, async () => {
     const { address } = await addFloatingIp(run.project.cloud);
     void giveAddress(address);
     return [];
   });
 
-  check("all is well again", async () => {
+  check("npm run check finds no problem once the faults are repaired", async () => {
     expect(await checked()).toEqual(new Map());
   });
-  fails("kube-proxy runs nowhere", "Services", /do not reach a Service by its name/, async () => {
+  fails("kube-proxy runs on no node", "Services", /do not reach a Service by its name/, async () => {
     await kubectl(
       "patch",
       "daemonset/kube-proxy",
@@ -168,7 +168,7 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     return [];
   });
 
-  step("a destroy, and what the command said is written down", async () => {
+  step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     report("check", file, "A control plane and a worker with Flannel, broken in one way at a time.", {
       head: ["what is broken", "what needs attention", "what is said of it", "seconds"],

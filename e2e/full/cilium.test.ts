@@ -44,25 +44,25 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
     expect(await metricsAreOpen()).toBe(false);
   });
 
-  step("another value takes effect in the same apply: nodes reach the metrics of each other's agents", async () => {
+  step("changed Cilium values take effect in one apply: the agents' metrics port opens", async () => {
     await apply("`values` changed", { version: OLDER, values: METRICS });
     expect(await release()).toMatchObject({ chart: OLDER, values: METRICS });
     await waitUntil("the metrics to be open", 300, async () => ((await metricsAreOpen()) ? true : undefined));
   });
 
-  step("a version that the file says no more stays, though new clusters get another one", async () => {
+  step("removing the Cilium version from the file keeps the installed version", async () => {
     await apply("`version` taken out", { values: METRICS });
     expect(await release()).toMatchObject({ chart: OLDER, values: METRICS });
     await agentsRun(client, OLDER, NODES.length);
   });
 
-  step("another version takes effect too: the agents are replaced, with the same values", async () => {
+  step("changing the Cilium version replaces the agents and keeps the values", async () => {
     await apply("`version` changed", { version: SHIPPED, values: METRICS });
     expect(await release()).toMatchObject({ chart: SHIPPED, values: METRICS });
     await agentsRun(client, SHIPPED, NODES.length);
   });
 
-  step("of the Jobs only the last one is left, and upgrade-k8s leaves the release alone", async () => {
+  step("only one Cilium installer Job remains, and upgrade-k8s leaves the Helm release unchanged", async () => {
     const before = await release();
     expect(await installerHas(client, "jobs")).toHaveLength(1);
     await upgradeKubernetes("`upgrade-k8s`, to the next version");
@@ -73,7 +73,7 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
     expect(await release()).toEqual(before);
   });
 
-  step("handed over, the installer goes with the apply, and no upgrade-k8s brings it back", async () => {
+  step("install: false removes the Cilium installer, and upgrade-k8s does not bring it back", async () => {
     const before = await release();
     expect(await installerHas(client, "clusterrolebindings")).toEqual(["cilium-install"]);
     await apply("`install: false`", { values: METRICS, install: false }, UPGRADED);
@@ -83,7 +83,7 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
     expect(await release()).toEqual(before);
   });
 
-  step("somebody else upgrades the release, and an apply that changes the config takes nothing back", async () => {
+  step("with install: false, an apply does not revert a manual helm upgrade of Cilium", async () => {
     await upgradeRelease("--set=operator.replicas=1");
     const theirs = await release();
     expect(theirs).toMatchObject({ values: { ...METRICS, operator: { replicas: 1 } } });

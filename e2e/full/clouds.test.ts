@@ -16,19 +16,19 @@ describe("the example cluster files, each applied to the kind of cloud that it i
   let cloud: ExampleCloud;
   let cloudflare: Cloudflare | undefined;
 
-  step("the lab gets what examples find in their clouds, and what lies beside them", async () => {
+  step("the lab is set up with the existing resources and files that the examples refer to", async () => {
     cloud = await makeExampleCloud(run.project);
     cloudflare = await serveCloudflare(run.project);
     takeAlong(run.first);
   });
 
   for (const example of CLOUDS) {
-    check(example, async () => {
+    check(`the example ${example} becomes Ready, plans no changes, and is destroyed cleanly`, async () => {
       await live(run, onTheLab(run, example, cloud.counterparts(example)), { env: cloudflare?.env });
     });
   }
 
-  step("nothing is left", async () => {
+  step("the project has no leftovers after all examples are destroyed", async () => {
     await cloud.delete();
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });

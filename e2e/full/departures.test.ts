@@ -80,7 +80,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
   const forcing = (...nodes: string[]) =>
     apply(run.project, run.first, [], undefined, { FORCE_NODES: nodes.join(" ") });
 
-  step("five control planes and four workers, and a Service that is asked all the time", async () => {
+  step("a cluster of five control planes and four workers comes up, with a Service under constant load", async () => {
     file = {
       ...run.file,
       // The lab has four hypervisors, and Nova may choose the same one for two servers of a group that it makes at once.
@@ -99,7 +99,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     await expectNodes([...controlPlane(0, 1, 2, 3, 4), ...worker(0, 1, 2, 3)]);
   });
 
-  step("a worker out of the middle", async () => {
+  step("a worker listed in `without` leaves the cluster, and no request fails", async () => {
     await change({ general: { count: 3, without: worker(1) } });
     const plan = await run.first.tofu("plan", "-input=false");
     expect(plan).toMatch(new RegExp(`terraform_data\\.members_\\d\\["${CLUSTER}-general-1"\\] will be destroyed`));
@@ -109,7 +109,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     await row("`count: 3, without: [e2e-general-1]`, of four workers", applied, "it leaves, the others stay");
   });
 
-  step("two of five control planes, the first and the last one", async () => {
+  step("the first and the last of five control planes leave the cluster, and no request fails", async () => {
     await change({ controlPlane: { count: 3, without: controlPlane(0, 4) } });
     const applied = await applyWell(run.project, run.first);
     expect(left(applied).sort()).toEqual(controlPlane(0, 4));
@@ -121,7 +121,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     );
   });
 
-  step("a disruption budget keeps the pods of a worker, and the worker stays", async () => {
+  step("a disruption budget blocks the removal of a worker until it allows an eviction", async () => {
     await service.keep(3);
     await change({ general: { count: 2 } });
     await run.first.synth({ ...file, timeouts: { ...file.timeouts, drain: 40 } });
@@ -138,7 +138,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
   });
 
   step(
-    "a control plane gets a new server by a number in the file, and a whole pool one of another flavor",
+    "`replace` gives new servers to one control plane and to a whole pool with a new flavor",
     async () => {
       const replaced = [...controlPlane(1), ...worker(0, 2)];
       await change({
@@ -158,7 +158,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     },
   );
 
-  step("a control plane that is dead gets a new server", async () => {
+  step("`replace` gives a new server to a control plane that is down", async () => {
     const [dead = ""] = controlPlane(2);
     await power(run.project.cloud, dead, "stop");
     await waitForSilence(run.project, dead);
@@ -168,7 +168,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     await row("`replace` of a control plane that is down", applied, "the others take it out of etcd", true);
   });
 
-  step("a worker that is dead goes when the operator says so", async () => {
+  step("a worker that is down is removed only with FORCE_NODES", async () => {
     const [dead = ""] = worker(2);
     await power(run.project.cloud, dead, "stop");
     await client.wait(180, "--for=condition=Ready=Unknown", `node/${dead}`);
@@ -185,7 +185,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     await row("the same with `FORCE_NODES`", applied, "it goes as it is", true);
   });
 
-  step("a pool gets another name: its pods move when the new node is there", async () => {
+  step("renaming a pool moves its pods to the new node, and no request fails", async () => {
     const { general } = file.workers ?? {};
     if (general === undefined) throw new Error("the cluster has no pool general");
     file = { ...file, workers: { renamed: { ...general, replace: {}, without: [] } } };
@@ -196,7 +196,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     await row("a pool renamed", applied, "the new node comes, the old one leaves");
   });
 
-  step("a destroy asks no cluster, and leaves nothing behind", async () => {
+  step("a destroy with all control planes down leaves nothing behind", async () => {
     for (const name of controlPlane(1, 2, 3)) await power(run.project.cloud, name, "stop");
     const start = Date.now();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");

@@ -34,7 +34,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     await run.first.expectNoDiff();
   };
 
-  step("a cluster of three control planes and one worker, with objects", async () => {
+  step("a cluster of three control planes and one worker is created and filled with test objects", async () => {
     file = {
       ...run.file,
       workers: { general: { ...run.file.workers.general, count: 1 } },
@@ -47,7 +47,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     objects = await listObjects(client);
   });
 
-  step("an apply renews the talosconfig and the kubeconfig", async () => {
+  step("-replace=terraform_data.access renews the talosconfig and the kubeconfig", async () => {
     const before = [client.kubeconfig, client.talosconfig].map((path) => readFileSync(path, "utf8"));
     const { seconds } = await applyWell(run.project, run.first, ["-replace=terraform_data.access"]);
     const after = [client.kubeconfig, client.talosconfig].map((path) => readFileSync(path, "utf8"));
@@ -57,7 +57,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     rows.push(["nothing; the credentials get old", "`tofu apply -replace=terraform_data.access`", seconds, "new ones"]);
   });
 
-  step("the load balancer is lost: an apply makes another one behind the same address", async () => {
+  step("an apply recreates a deleted load balancer with the same floating IP", async () => {
     const address = await neutron.floatingIp(run.project.cloud);
     await deleteServers(run.project.cloud, [LOAD_BALANCER]);
     await waitUntil("the API to be away", 60, () =>
@@ -72,7 +72,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     rows.push(["the load balancer", "`tofu apply`", seconds, "a new server behind the same address"]);
   });
 
-  step("one control plane of three is lost: an apply replaces it", async () => {
+  step("an apply replaces one deleted control plane out of three", async () => {
     await deleteServers(run.project.cloud, [FIRST]);
     const { seconds, text } = await applyWell(run.project, run.first);
     expect(text).toContain(`${FIRST} was down, and has left the cluster`);
@@ -80,7 +80,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     rows.push([`${FIRST} of three`, "`tofu apply`", seconds, "the others take it out of etcd; a new one joins"]);
   });
 
-  step("two of three are lost: an apply makes none, and says what to do", async () => {
+  step("with two of three control planes deleted, an apply fails and suggests npm run restore", async () => {
     await deleteServers(run.project.cloud, [FIRST, CONTROL_PLANES[1] ?? ""]);
     const refused = await apply(run.project, run.first);
     expect(refused.code).toBe(1);
@@ -88,7 +88,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     rows.push(["two of three", "`tofu apply`", refused.seconds, "makes no server, and says what to do"]);
   });
 
-  step("the one that is left has everything: the cluster begins again with its data", async () => {
+  step("npm run restore recovers every object from the etcd data of the last control plane", async () => {
     const start = Date.now();
     await run.project.commands.run(
       "talosctl",
@@ -108,7 +108,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     rows.push(["the same", did, secondsSince(start), `all ${objects.length} objects of a list, with their UIDs`]);
   });
 
-  step("a destroy, and the report", async () => {
+  step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     expect(await inventory(run.project.cloud)).toEqual(run.before);
     report(

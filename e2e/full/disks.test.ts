@@ -42,7 +42,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
   let nodes: Map<string, Node>;
   let seconds: number;
 
-  step("the cloud has two zones more; manifests, an image and a secret patch lie ready", async () => {
+  step("the lab is set up with two more zones, manifests, an image file and a secret patch", async () => {
     await makeZones(run.project.admin);
     texts = await serveTexts({ "pinned.yaml": HEADER_POD, "extra.yaml": headerService(30081, 30444) });
     const { directory } = run.first;
@@ -60,7 +60,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     file = wanted();
   });
 
-  step("one apply brings up three nodes in their zones, on their disks", async () => {
+  step("one apply brings up three Ready nodes in three availability zones", async () => {
     await run.first.prepare(file);
     ({ seconds } = await applyWell(run.project, run.first));
     client = run.first.client();
@@ -69,7 +69,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     expect(NODES.filter((name) => !isReady(nodes.get(name)))).toEqual([]);
   });
 
-  check("each server is in its zone, and boots from what the file says", async () => {
+  check("each server is in its configured zone, and boots from a volume or a local disk as configured", async () => {
     const all = await servers(run.project.cloud);
     const seen = [...all.values()].map((server) => [
       server.name,
@@ -84,7 +84,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     ]);
   });
 
-  check("the volumes have their size and zone, and are at their servers", async () => {
+  check("each volume has its configured size and zone, and is attached to its server", async () => {
     const all = await servers(run.project.cloud);
     const nameOf = (id: string | undefined) => [...all.values()].find((server) => server.id === id)?.name;
     const seen = (await volumes(run.project.cloud)).map(
@@ -103,7 +103,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     );
   });
 
-  check("the image is the file, byte for byte", async () => {
+  check("the image in Glance is identical to image.file", async () => {
     const { images } = await run.project.cloud.get<{ images: { size: number; os_hash_value: string }[] }>(
       "image",
       "/v2/images?os_distro=talos",
@@ -127,7 +127,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     expect(annotations(STORAGE)).toEqual({ ...written("file", "worker"), "example.org/owner": "storage team" });
   });
 
-  check("labels and taints of the pools are at the nodes, and pods may run on the control plane", () => {
+  check("nodes have their pool's labels and taints, and a schedulable control plane has no taint", () => {
     expect(nodes.get(STORAGE)?.metadata.labels).toMatchObject({ "example.org/disk": "fast" });
     expect(nodes.get(STORAGE)?.spec.taints).toEqual([
       { key: "example.org/storage", value: "yes", effect: "NoSchedule" },
@@ -135,7 +135,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     expect(nodes.get(CONTROL_PLANE)?.spec.taints ?? []).toEqual([]);
   });
 
-  check("what a secret patch says is in the machine configs, and nowhere else", async () => {
+  check("a secret patch's password is in the machine configs, but not in the state, cdktf.out or the logs", async () => {
     const all = await servers(run.project.cloud);
     for (const name of NODES) {
       expect(await userData(run.project.admin, all.get(name)?.id ?? "")).toContain(PASSWORD);
@@ -143,19 +143,19 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     expect(search(publicPlaces(run.project, run.first), [{ what: "the password", text: PASSWORD }])).toEqual([]);
   });
 
-  check("the pinned manifest was fetched by the operator, the other one by the control plane", () => {
+  check("a pinned manifest is fetched by the operator's machine, an extra one by the control plane", () => {
     const askers = (path: string) => (texts?.asked ?? []).filter((one) => one.path === path).map(({ by }) => by);
     expect(new Set(askers("pinned.yaml"))).toEqual(new Set([OPERATOR]));
     expect(askers("extra.yaml").some((by) => by !== OPERATOR)).toBe(true);
   });
 
-  check("an ingress controller learns each client's address by the PROXY protocol, on both ports", async () => {
+  check("HAProxy passes the client's address to a pod by the PROXY protocol, on ports 80 and 443", async () => {
     const address = await neutron.floatingIp(run.project.cloud);
     await client.wait(120, "--for=condition=Ready", "pod/header");
     await expectOperatorInHeader(address);
   });
 
-  check("the tag is at what can have one", async () => {
+  check("openstack.tags are set on the ports, the network and the floating IP", async () => {
     const tagged = async (kind: string) =>
       (
         await run.project.cloud.get<Record<string, { tags: string[] }[]>>(
@@ -168,7 +168,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     expect(await tagged("floatingips")).toBe(1);
   });
 
-  step("there is no difference", () => run.first.expectNoDiff());
+  step("a plan of a cluster with volumes and zones shows no changes", () => run.first.expectNoDiff());
 
   step("a destroy of the protected cluster is refused, and everything is still there", async () => {
     const before = await inventory(run.project.cloud);
@@ -178,7 +178,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     expect(await inventory(run.project.cloud)).toEqual(before);
   });
 
-  step("with -var protect=false it goes, but for the volume that the file keeps", async () => {
+  step("a destroy with -var protect=false removes everything except the volumes that are kept", async () => {
     const end = ["destroy", "-input=false", "-auto-approve", "-var", "protect=false", "-suppress-forget-errors"];
     await run.first.tofu(...end);
     const kept = [`${GENERAL}-cache`, `${STORAGE}-data`];
@@ -188,7 +188,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     }
   });
 
-  step("what ran is written down", () => {
+  step("the results are written to e2e/full/report.md", () => {
     report(
       "disks",
       file,

@@ -36,7 +36,7 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
   let seconds: number;
   let address: string;
 
-  step("a team has two networks behind one router, a bastion, and a zone that takes signed updates", async () => {
+  step("the lab is set up with two networks on one router, a bastion, and a zone for signed updates", async () => {
     const { project, first } = run;
     nodeNetwork = await existingNetwork(project.cloud, "nodes", OPERATOR);
     front = await nodeNetwork.addNeighbour("front", "10.67.0.0/24");
@@ -46,7 +46,7 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
     file = wanted();
   });
 
-  step("one apply goes through the bastion, and brings up the only node", async () => {
+  step("one apply through the bastion brings up a single Ready node", async () => {
     await run.first.prepare(file);
     ({ seconds } = await applyWell(run.project, run.first));
     client = run.first.client(apiName());
@@ -55,50 +55,50 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
     expect([...nodes].map(([name, node]) => [name, isReady(node)])).toEqual([[CONTROL_PLANE, true]]);
   });
 
-  check("the load balancer serves the operator, and takes SSH from nobody but the bastion", async () => {
+  check("with a bastion, the operator reaches both APIs on the load balancer, but not SSH", async () => {
     expect(await Promise.all([6443, 50000, 22].map((port) => reaches(address, port)))).toEqual([true, true, false]);
   });
 
-  check("the load balancer is in its own network, the node in the other one", async () => {
+  check("the load balancer is in loadBalancer.network, and the node is in the cluster's network", async () => {
     const ports = await neutron.ports(run.project.cloud);
     expect(neutron.addressOf(ports.get(LOAD_BALANCER))).toMatch(/^10\.67\.0\./);
     expect(neutron.addressOf(ports.get(CONTROL_PLANE))).toMatch(/^10\.66\.0\./);
   });
 
-  check("the load balancer was asked to install nothing, since its image has HAProxy", async () => {
+  check("with packages: false, the load balancer's cloud-init installs no packages", async () => {
     const id = (await servers(run.project.cloud)).get(LOAD_BALANCER)?.id ?? "";
     const firstBoot = await userData(run.project.admin, id);
     expect(firstBoot).toContain("haproxy.cfg");
     expect(firstBoot).not.toMatch(/^package/m);
   });
 
-  check("the zone has the name and the wildcard, for as long as the file says", async () => {
+  check("the RFC 2136 zone has the API record and the wildcard record, with the configured TTL", async () => {
     const records = [`${TTL} ${address}`];
     expect(await zone.addresses(apiName())).toEqual(records);
     expect(await zone.addresses(`shop.apps.${apiName()}`)).toEqual(records);
     expect(await zone.addresses(`shop.${apiName()}`)).toEqual([]);
   });
 
-  check("the zone refuses who has no key", async () => {
+  check("the RFC 2136 zone refuses an unsigned update", async () => {
     expect(await zone.updateWithoutKey(`other.${zone.name}`, "192.0.2.1")).toContain("REFUSED");
     expect(await zone.addresses(`other.${zone.name}`)).toEqual([]);
   });
 
-  check("pods get no answer from the metadata service", async () => {
+  check("with metadataService: blocked, pods cannot reach the metadata service", async () => {
     const id = (await servers(run.project.cloud)).get(CONTROL_PLANE)?.id ?? "";
     const answers = askMetadata(id);
     expect(answers.length).toBeGreaterThan(1);
     expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 0));
   });
 
-  check("the control planes' server group has the policy", async () => {
+  check("the control planes' server group has the configured policy, soft-anti-affinity", async () => {
     const groups = await serverGroups(run.project.cloud);
     expect([...groups.values()].map(({ policy }) => policy)).toEqual(["soft-anti-affinity"]);
   });
 
-  step("there is no difference", () => run.first.expectNoDiff());
+  step("a plan of a cluster behind a bastion shows no changes", () => run.first.expectNoDiff());
 
-  step("a destroy leaves nothing but what was the team's, and no record", async () => {
+  step("a destroy removes the DNS records, and leaves only the resources that existed before", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     expect(await zone.addresses(apiName())).toEqual([]);
     expect(await zone.addresses(`shop.apps.${apiName()}`)).toEqual([]);
@@ -109,7 +109,7 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
     expect({ ...left, images: images?.filter((name) => name !== IMAGE.name) }).toEqual(run.before);
   });
 
-  step("what ran is written down", () => {
+  step("the results are written to e2e/full/report.md", () => {
     report(
       "doors",
       file,

@@ -10,19 +10,19 @@ describe("a company whose proxy is the only way out, with an appliance, name ser
   const run = useRun(tale);
   let company: Company;
 
-  step("the lab gets what examples/enterprise.yaml finds in its company", async () => {
+  step("the lab is set up with the infrastructure that examples/enterprise.yaml expects", async () => {
     company = await makeCompany(run);
   });
 
-  step("the cluster is made, Ready, without a difference, and destroyed", async () => {
+  step("the enterprise example becomes Ready, plans no changes, and is destroyed cleanly", async () => {
     await live(run, company.file, { hear: company.hear });
   });
 
-  step("its images came through the proxy", () => {
+  step("the enterprise cluster sends requests through the HTTP proxy", () => {
     expect([...company.proxied]).not.toEqual([]);
   });
 
-  step("nothing is left", async () => {
+  step("the project has no leftovers after the enterprise example is destroyed", async () => {
     await company.delete();
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });

@@ -67,7 +67,7 @@ describe("etcd, watched and defragmented", () => {
     ).rejects.toThrow(/database space exceeded/);
   const remove = () => client.kubectl("delete", "configmap", "-l", "big=true");
 
-  step("three control planes with a small quota are well", async () => {
+  step("three control planes with a small etcd quota come up without an alarm", async () => {
     const { controlPlane, patches } = run.file;
     file = {
       ...run.file,
@@ -85,7 +85,7 @@ describe("etcd, watched and defragmented", () => {
     expect(await etcd()).toMatchObject({ code: 0, quotaBytes: QUOTA, alarms: [] });
   });
 
-  step("while an apply changes control planes, none is defragmented", async () => {
+  step("npm run defragment is refused while a rollout changes control planes", async () => {
     const sysctls = { "vm.max_map_count": "262144" };
     file = {
       ...file,
@@ -103,7 +103,7 @@ describe("etcd, watched and defragmented", () => {
     await run.first.expectNoDiff();
   });
 
-  step("a pod reads the metrics that need no login, and reaches the others", async () => {
+  step("with access.monitoring, a pod reads etcd and kube-proxy metrics, and reaches the TLS metrics ports", async () => {
     const [address = ""] = Object.values(await nodeAddresses(run.project.cloud, CONTROL_PLANES.slice(1)));
     const get = (port: number) => `busybox wget -q -O - http://${address}:${port}/metrics 2>&1 | busybox grep -m 1 -e`;
     const script = [
@@ -125,7 +125,7 @@ describe("etcd, watched and defragmented", () => {
     );
   });
 
-  step("a database with unused space is full, and is defragmented", async () => {
+  step("npm run defragment recovers an etcd that is full of unused space, even after Ctrl-C", async () => {
     const start = Date.now();
     while ((await etcd()).sizeBytes < QUOTA * 0.9) await add();
     await remove();
@@ -146,14 +146,14 @@ describe("etcd, watched and defragmented", () => {
     await add();
   });
 
-  step("so is one that is full of data, once objects are deleted", async () => {
+  step("npm run defragment recovers an etcd that was full of data, once objects are deleted", async () => {
     await fill();
     await remove();
     await defragmented(0, "etcd accepts changes again");
     await add();
   });
 
-  step("an apply still finds no difference, and a destroy leaves nothing", async () => {
+  step("an apply and a destroy succeed after etcd is defragmented", async () => {
     expect((await apply(run.project, run.first)).code).toBe(0);
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     report("etcd", file, `Three control planes with a quota of ${QUOTA / 1024 ** 2} MiB for etcd.`, {

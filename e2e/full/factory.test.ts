@@ -43,7 +43,7 @@ describe("trouble with the factory that the nodes' image comes from", () => {
   };
   const synth = (image: object) => run.first.synth({ ...run.file, image: { ...run.file.image, ...image } });
 
-  step("a slow download ends well", async () => {
+  step("a slow image download succeeds", async () => {
     await run.first.prepare(run.file);
     run.images.trouble = "slow";
     const { seconds } = await expectWhole();
@@ -52,7 +52,7 @@ describe("trouble with the factory that the nodes' image comes from", () => {
   });
 
   for (const [trouble, sentence] of SENTENCES) {
-    step(`an image that is "${trouble}" is said in one sentence, and nothing is uploaded`, async () => {
+    step(`an image download with the fault "${trouble}" fails with a clear error, and uploads nothing`, async () => {
       run.images.trouble = trouble;
       const before = await usable(run);
       const { code, said, seconds } = await applies();
@@ -64,7 +64,7 @@ describe("trouble with the factory that the nodes' image comes from", () => {
     });
   }
 
-  step("a page that nobody unpacks is looked through, and no server boots from it", async () => {
+  step('an HTML page served in place of a raw image fails the apply with "is not a raw disk"', async () => {
     await synth({ format: "raw" });
     run.images.trouble = "page";
     const { code, said, seconds } = await applies();
@@ -79,9 +79,9 @@ describe("trouble with the factory that the nodes' image comes from", () => {
 
   for (const [schematics, name, sentence] of [
     ["refuse", "the schematic is refused", "refuses the schematic: unknown extension; correct image.schematic"],
-    ["none", "a mirror without schematics", "is not there (HTTP 404); set image.registerSchematic: false"],
+    ["none", "a mirror has no schematics API", "is not there (HTTP 404); set image.registerSchematic: false"],
   ] as const) {
-    step(`${name}: said in one sentence, before anything is fetched`, async () => {
+    step(`when ${name}, the apply fails with one error before it downloads an image`, async () => {
       const fetched = run.images.fetched.length;
       run.images.schematics = schematics;
       await synth({ schematic: { extensions: [], kernelArgs: [`console=${schematics}`] } });
@@ -96,7 +96,7 @@ describe("trouble with the factory that the nodes' image comes from", () => {
     });
   }
 
-  step("a factory of one's own has the empty schematic's image once that was posted", async () => {
+  step("a self-hosted factory serves the empty schematic's image only after that schematic is posted", async () => {
     own = await startImageServer({ known: [] });
     await synth({ factoryUrl: own.url, schematic: { extensions: [], kernelArgs: [] } });
     const { code, said, seconds } = await applies();

@@ -10,7 +10,7 @@ describe("a first apply of the shipped file takes its time", () => {
   const tale = story();
   const run = useRunOf(shippedFile, tale);
 
-  tale.step("it says what it waits for", async () => {
+  tale.step("a first apply of the shipped cluster file succeeds, and its timeline is written to the report", async () => {
     await run.first.prepare(run.file);
     const start = Date.now();
     const applied = await applyWell(run.project, run.first);

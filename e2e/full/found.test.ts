@@ -38,13 +38,13 @@ describe("found: image and network are there already, by name and by ID", () => 
   let client: ClusterClient;
   let made: Server | undefined;
 
-  step("somebody has made a network and uploaded two images", async () => {
+  step("the lab is set up with an existing network and two existing images", async () => {
     network = await existingNetwork(run.project.cloud, "team", OPERATOR);
     for (const name of IMAGES) await addImage(run.project.cloud, { name, lab_machine: "talos" });
     byName = namedFile();
   });
 
-  step("by their names, one apply brings up a control plane and does not wait for the pod network", async () => {
+  step("an apply with an existing image and network, by name, succeeds without waiting for Ready nodes", async () => {
     await run.first.prepare(byName);
     const objects = new Set<string>();
     const applied = await apply(run.project, run.first, [], ({ text }) => {
@@ -60,7 +60,7 @@ describe("found: image and network are there already, by name and by ID", () => 
     rows.push(["image and network by name, one control plane", "Ready", applied.seconds]);
   });
 
-  check("it boots the image of that name, in the network of that name", async () => {
+  check("the control plane boots from the named image, in the named network", async () => {
     expect(made?.image).toMatchObject({ id: await imageId(IMAGES[0]) });
     expect((await neutron.ports(run.project.cloud)).get(CONTROL_PLANE)).toMatchObject({ network_id: network.id });
   });
@@ -71,7 +71,7 @@ describe("found: image and network are there already, by name and by ID", () => 
     expect(answers.map(({ status }) => status)).toContain(200);
   });
 
-  check("Kubernetes has the version and the addresses of the file", async () => {
+  check("Kubernetes has the version, pod CIDR and service CIDR of the cluster file", async () => {
     const node = (await client.nodes()).get(CONTROL_PLANE);
     expect(node?.status.nodeInfo.kubeletVersion).toBe(KUBERNETES.version);
     expect(await client.kubectl("version")).toContain(`Server Version: ${KUBERNETES.version}`);
@@ -83,7 +83,7 @@ describe("found: image and network are there already, by name and by ID", () => 
     }
   });
 
-  check("any name below the wildcard leads to the load balancer, and no other", async () => {
+  check("names under the DNS wildcard resolve to the load balancer, and other subdomains do not resolve", async () => {
     const address = await neutron.floatingIp(run.project.cloud);
     const resolve = async (name: string) =>
       (await run.project.commands.run("dig", ["+short", `${name}.${fqdnOf(run.project)}`, "A"])).trim();
@@ -91,7 +91,7 @@ describe("found: image and network are there already, by name and by ID", () => 
     expect(await resolve("shop")).toBe("");
   });
 
-  step("by their IDs, the next apply adds a worker of the other image to the same network", async () => {
+  step("an apply with an existing image and network, by ID, adds a Ready worker", async () => {
     byId = {
       ...byName,
       image: { id: await imageId(IMAGES[1]) },
@@ -105,19 +105,19 @@ describe("found: image and network are there already, by name and by ID", () => 
     rows.push(["the same by ID, a worker more", "Ready", seconds]);
   });
 
-  check("the worker boots that image, and the control plane is the server that it was", async () => {
+  check("a new worker boots from the changed image, and the control plane keeps its server", async () => {
     const all = await servers(run.project.cloud);
     expect(all.get(WORKER)?.image).toMatchObject({ id: await imageId(IMAGES[1]) });
     expect(all.get(CONTROL_PLANE)).toMatchObject({ id: made?.id, image: made?.image });
     expect((await neutron.ports(run.project.cloud)).get(WORKER)).toMatchObject({ network_id: network.id });
   });
 
-  check("the control planes have a server group with their policy, the worker has none", async () => {
+  check("control planes get a server group with their policy, and a pool with the policy none gets no group", async () => {
     const groups = [...(await serverGroups(run.project.cloud)).values()];
     expect(groups.map(({ policy, members }) => [policy, members])).toEqual([["affinity", [made?.id]]]);
   });
 
-  step("there is no difference, and a destroy leaves what was there", async () => {
+  step("a plan shows no changes, and a destroy keeps the existing network and images", async () => {
     await run.first.expectNoDiff();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     await network.delete();
@@ -125,7 +125,7 @@ describe("found: image and network are there already, by name and by ID", () => 
     expect(await inventory(run.project.cloud)).toEqual({ ...run.before, images });
   });
 
-  step("what ran is written down", () => {
+  step("the results are written to e2e/full/report.md", () => {
     report(
       "found",
       byName,

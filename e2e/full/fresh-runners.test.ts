@@ -46,7 +46,7 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
     );
   const row = (what: string, { seconds }: Applied, happened: string) => rows.push([what, `${seconds}s`, happened]);
 
-  step("a cluster of one control plane and three workers", async () => {
+  step("a cluster of one control plane and three workers is created", async () => {
     file = {
       ...run.file,
       controlPlane: { ...run.file.controlPlane, count: 1 },
@@ -59,7 +59,7 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
     file = { ...file, timeouts: { ...file.timeouts, nodesReady: 60 } };
   });
 
-  step("a patch with which no kubelet starts, by three fresh runners in a row: one worker is ill", async () => {
+  step("a patch that breaks the kubelet reaches only one worker, even after applies by three fresh runners", async () => {
     let ill: string[] = [];
     for (const number of [1, 2, 3]) {
       const applied = await apply(run.project, await freshRunner([BROKEN]));
@@ -74,7 +74,7 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
     }
   });
 
-  step("another patch instead, by fresh runners: the one that is ill is mended first, then the others", async () => {
+  step("a corrected patch from a fresh runner repairs the broken worker and reaches all the others", async () => {
     file = { ...file, timeouts: { ...file.timeouts, nodesReady: 300 } };
     for (let number = 1; ; number++) {
       const applied = await apply(run.project, await freshRunner([SYSCTL]));
@@ -91,7 +91,7 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
     expect(await changedNode()).toBe("");
   });
 
-  step("killed while a node is changed, its orphans touch nothing, and a fresh runner completes it", async () => {
+  step("a fresh runner resumes a rollout that was killed while it changed a node", async () => {
     const runner = await freshRunner([]);
     const { moment, ...applied } = await killed(run.project, runner, / is changed now/, "tofu");
     expect(moment).toBeDefined();
@@ -108,7 +108,7 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
     row("applied again by a fresh runner", next, "complete");
   });
 
-  step("a destroy, and the report", async () => {
+  step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     report(
       "fresh-runners",

@@ -28,24 +28,24 @@ describe("an apply that is killed at any moment is finished by the next one", ()
   let file: ClusterFile;
   let secrets: string | undefined;
 
-  step("a cluster of three control planes and one worker is wanted", async () => {
+  step("a cluster file with three control planes and one worker is synthesized", async () => {
     file = { ...run.file, workers: { general: { ...run.file.workers.general, count: 1 } } };
     await run.first.prepare(file);
   });
 
   for (const [i, moment] of MOMENTS.entries()) {
-    step(`killed ${moment.name}`, async () => {
+    step(`a first apply that is killed (${moment.name}) leaves no orphans after npm run adopt`, async () => {
       first.push(await killAt(moment, VICTIMS[i % VICTIMS.length] ?? "all"));
     });
   }
 
-  step("the next apply completes the cluster", async () => {
+  step("after repeated kills, the next apply completes the cluster", async () => {
     const { seconds } = await applyWell(run.project, run.first);
     first.push(["not killed", "-", `after ${seconds}s`, "no", "none", ...(await state())]);
   });
 
   for (const [i, name] of MOMENTS_OF_LIFE.entries()) {
-    step(`the cluster lives: killed ${name}, and completed`, async () => {
+    step(`on a running cluster, an apply that is killed (${name}) is completed by the next one`, async () => {
       const moment = MOMENTS.find((one) => one.name === name);
       if (moment === undefined) throw new Error(`there is no moment ${name}`);
       const begins = { ...moment, line: " \\(local-exec\\): " };
@@ -55,7 +55,7 @@ describe("an apply that is killed at any moment is finished by the next one", ()
     });
   }
 
-  step("there is no difference, and nothing twice", async () => {
+  step("after all kills, a plan shows no changes, and no resource is orphaned or duplicated", async () => {
     await run.first.expectNoDiff();
     expect(await orphans(run.project, run.before)).toEqual([]);
     expect(doubles(await inventory(run.project.cloud))).toEqual([]);

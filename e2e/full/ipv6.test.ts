@@ -91,7 +91,7 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
 
   afterAll(() => router?.stop());
 
-  step("the provider has a network with both families, and a router that speaks BGP", async () => {
+  step("the lab is set up with a dual-stack provider network and a BGP router", async () => {
     const { cloud, directory } = run.project;
     network = await providerNetwork(run.project, "default", PEERING.peers, "2001:db8:82::/64");
     office = await make(cloud, "network", "/v2.0/routers", {
@@ -113,13 +113,13 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     await client.wait(180, "--for=condition=Ready", "pod/header");
   });
 
-  check("without the key, the name has no AAAA record and the load balancer's IPv6 address is closed", async () => {
+  check("without loadBalancer.ipv6, there is no AAAA record and the load balancer's IPv6 address is closed", async () => {
     before = await machines();
     expect(door).toMatch(/^2001:db8:82:/);
     await expectNoIpv6();
   });
 
-  check("the running cluster gets loadBalancer.ipv6, and no node or server changes", async () => {
+  check("enabling loadBalancer.ipv6 on a running cluster changes no node or server", async () => {
     const { loadBalancer, access } = run.file;
     const both = [`${OPERATOR}/32`, IPV6.network];
     await run.first.synth({
@@ -132,26 +132,26 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     await run.first.expectNoDiff();
   });
 
-  check("kubectl and talosctl work by the AAAA record alone, since the IPv4 address is private", async () => {
+  check("kubectl and talosctl work when the cluster's name has only an AAAA record", async () => {
     const name = fqdnOf(run.project);
     expect([await dig("AAAA", name), await dig("A", name)]).toEqual([door, ""]);
     expect(await client.kubectl("get", "nodes")).toContain(WORKER);
     expect(await client.talosctl("-e", name, "-n", ipv4Of(WORKER), "get", "hostname")).toContain(WORKER);
   });
 
-  check("a pod behind port 443 reads the client's address, of either family", async () => {
+  check("a pod behind port 443 sees the client's IPv4 or IPv6 address in the PROXY header", async () => {
     const address = await dig("AAAA", `shop.apps.${fqdnOf(run.project)}`);
     expect(address).toBe(door);
     expect(await waitUntil("the pod to answer", 30, () => clientInHeader(address, 443))).toBe(IPV6.operator);
     expect(await clientInHeader(ipv4Of(`${CLUSTER}-lb`), 443)).toBe(OPERATOR);
   });
 
-  check("both APIs and port 443 are open to the allowed network, and closed to another one", async () => {
+  check("over IPv6, both APIs and port 443 are open to the allowed network and closed to another one", async () => {
     expect(await openPorts(door, DOORS, IPV6.operator)).toEqual(DOORS);
     expect(await openPorts(door, DOORS, IPV6.stranger)).toEqual([]);
   });
 
-  check("no node answers on its own IPv6 address, and Kubernetes does not use it", async () => {
+  check("the nodes' IPv6 addresses are closed from outside, and their InternalIP stays IPv4", async () => {
     const nodes = await client.nodes();
     for (const name of NODES) {
       const [address, server] = [neutron.addressOf(ports.get(name), 6), ports.get(name)?.device_id ?? ""];
@@ -163,14 +163,14 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     }
   });
 
-  check("the key goes again, with its records and rules, and no node or server changes", async () => {
+  check("removing loadBalancer.ipv6 deletes its records and rules, and changes no node or server", async () => {
     await run.first.synth(run.file);
     rows.push(["IPv6 goes again", (await applyWell(run.project, run.first)).seconds]);
     await expectNoIpv6();
     expect(await machines()).toEqual(before);
   });
 
-  check("a Service gets an address, the router learns the way to it, and a client reaches it", async () => {
+  check("a Service's address is announced to the router by BGP, and a client reaches it", async () => {
     service = await waitUntil("the Service to have an address", 90, async () => {
       const path = "jsonpath={.status.loadBalancer.ingress[0].ip}";
       return (await client.kubectl("get", "service", "site", "-o", path)) || undefined;
@@ -184,7 +184,7 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     await waitUntil("the Service to answer", 30, async () => (await answerAt(443)) === ZEROS || undefined);
   });
 
-  check("the example's rule opens port 443 of that address, and no other", async () => {
+  check("the BGP example's firewall rule opens port 443 of the Service's address, but not port 8443", async () => {
     // The lab applies security groups only to the address pairs that are single addresses.
     const pairs = [PEERING.announced, service].map((address) => ({ ip_address: address }));
     await run.project.cloud.send("PUT", "network", `/v2.0/ports/${ports.get(WORKER)?.id ?? ""}`, {
@@ -194,7 +194,7 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     expect(await answerAt(443)).toBe(ZEROS);
   });
 
-  check("the route goes with the Service", async () => {
+  check("deleting a Service withdraws its BGP route", async () => {
     expect(await router?.nextHops(service)).toHaveLength(1);
     const start = Date.now();
     await client.kubectl("delete", "service", "site");
@@ -202,7 +202,7 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     rows.push(["the router forgets a deleted Service", secondsSince(start)]);
   });
 
-  step("a destroy leaves nothing but what was the provider's", async () => {
+  step("a destroy leaves only the provider's own network and router", async () => {
     await run.first.synth(run.file);
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     await run.project.cloud.send("DELETE", "network", `/v2.0/routers/${office}`);

@@ -37,7 +37,7 @@ describe("keys stay where they belong", () => {
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
 
-  step("secrets are made, and the making is interrupted", async () => {
+  step("interrupting the generation of secrets leaves no private key outside the cluster's directories", async () => {
     const { general } = run.file.workers;
     file = {
       ...run.file,
@@ -52,12 +52,12 @@ describe("keys stay where they belong", () => {
     }
   });
 
-  step("a cluster of one control plane and one worker is made", async () => {
+  step("a cluster of one control plane and one worker is created", async () => {
     await applyWell(run.project, run.first);
   });
 
   for (const [what, resource, ...after] of MOMENTS) {
-    step(`interrupted while ${what}`, async () => {
+    step(`an apply that is interrupted while ${what} leaves no stray private key`, async () => {
       const address = addressIn(run.first, resource);
       for (const how of ["Ctrl-C", "SIGKILL"] as const) {
         for (const later of after) await interrupt(what, address, later, how, [`-replace=${address}`]);
@@ -65,7 +65,7 @@ describe("keys stay where they belong", () => {
     });
   }
 
-  step("the next apply completes it", async () => {
+  step("after the interruptions, an apply succeeds and leaves no temporary files", async () => {
     await applyWell(run.project, run.first);
     expect(leftWork()).toEqual([]);
     // A search that finds nothing is worth what it would have found.
@@ -85,14 +85,14 @@ describe("keys stay where they belong", () => {
     );
   });
 
-  step("while it is open, pods read their node's machine config from the metadata service", async () => {
+  step("with metadataService: open, pods can read their node's machine config", async () => {
     for (const answers of await askFromPods()) {
       expect(answers.length).toBeGreaterThan(1);
       expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 200));
     }
   });
 
-  step("by default they get no answer, and neither after a reboot", async () => {
+  step("by default, pods cannot reach the metadata service, even after a reboot", async () => {
     file = { ...file, talos: run.file.talos };
     await run.first.prepare(file);
     await applyWell(run.project, run.first);
@@ -107,7 +107,7 @@ describe("keys stay where they belong", () => {
     await run.first.expectNoDiff();
   });
 
-  step("rotated CAs: what the old ones have signed is refused, what there is now works", async () => {
+  step("npm run rotate replaces the CAs without printing a key, and the new credentials work", async () => {
     const old = { talosconfig: readText("talosconfig"), secrets: readText("secrets.yaml") };
     const text = await run.project.commands.run("npm", ["run", "rotate", "--", CLUSTER], { cwd: run.first.directory });
     expect(text).toContain("done: what the old CAs have signed is refused");
@@ -118,7 +118,7 @@ describe("keys stay where they belong", () => {
     expect([...nodes.values()].map(isReady)).toEqual([true, true]);
   });
 
-  step("a rollout after it pushes no old CA", async () => {
+  step("a rollout after a CA rotation does not push the old CAs to the nodes", async () => {
     const options = [`-replace=${addressIn(run.first, /\.rollout$/)}`];
     const refused = await run.first.attempt("plan", "-input=false", "-lock=false");
     expect(refused.text.replace(/\s+/g, " ")).toContain("has an OS CA with SHA-256");
@@ -126,7 +126,7 @@ describe("keys stay where they belong", () => {
     expect(text.match(/has this machine config already/g)).toHaveLength(2);
   });
 
-  step("a destroy leaves nothing behind", async () => {
+  step("the cluster is destroyed without an error after a CA rotation", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
   });
 

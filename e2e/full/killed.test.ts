@@ -31,7 +31,7 @@ describe("a first apply is killed, and the next one runs in another clone", () =
     [35, "s3"],
   ] as const) {
     step(
-      `after ${seconds} seconds, with a state that is ${kind}: nothing is made twice, and a destroy leaves nothing`,
+      `a first apply killed after ${seconds}s, with ${kind} state, resumes in another clone without duplicates`,
       async () => {
         const { project } = run;
         const file = fileOf(kind);

@@ -25,7 +25,7 @@ describe("a cluster keeps its majority through kills, and works after a rotation
   });
 
   step(
-    "three control planes become one, although the apply is killed after each call that changes something",
+    "scaling from three control planes to one completes, although the apply is killed after every change",
     async () => {
       await run.first.synth({ ...run.file, controlPlane: { ...run.file.controlPlane, count: 1 } });
       const start = Date.now();
@@ -52,7 +52,7 @@ describe("a cluster keeps its majority through kills, and works after a rotation
     },
   );
 
-  check("when a rotation is done, the API answers and CoreDNS trusts it", async () => {
+  check("after npm run rotate, the Kubernetes API responds and CoreDNS trusts the new CA", async () => {
     const start = Date.now();
     await run.project.commands.run("npm", ["run", "rotate", "--", CLUSTER], { cwd: run.first.directory });
     const seconds = secondsSince(start);

@@ -54,11 +54,11 @@ describe("kinds: an API without a name, and a load balancer of somebody else", (
   describe("dns.kind none, with a floating IP on an existing network", () => {
     let address: string;
 
-    step("a network with a router is there already", async () => {
+    step("the lab is set up with an existing network and router", async () => {
       network = await existingNetwork(run.project.cloud, "team", OPERATOR);
     });
 
-    step("one apply brings up the nodes, which join with discovery off", async () => {
+    step("with dns.kind none and discovery off, one apply brings up Ready nodes", async () => {
       unnamed = smallCluster({
         domain: undefined,
         dns: { kind: "none" },
@@ -72,7 +72,7 @@ describe("kinds: an API without a name, and a load balancer of somebody else", (
       rows.push(["`dns.kind: none`, floating IP on an existing network", "Ready", seconds]);
     });
 
-    check("kubeconfig, talosconfig and both certificates carry the address", async () => {
+    check("with dns.kind none, the kubeconfig, the talosconfig and the API certificate use the floating IP", async () => {
       const view = JSON.parse(await client.kubectl("config", "view", "--raw", "-o", "json")) as {
         clusters: { cluster: { server: string; "certificate-authority-data": string } }[];
       };
@@ -84,32 +84,32 @@ describe("kinds: an API without a name, and a load balancer of somebody else", (
       expect(await client.talosctl("version", "--short")).toContain("NODE:");
     });
 
-    step("there is no difference, and the restore command gives access by the address", async () => {
+    step("with dns.kind none, a plan shows no changes, and npm run access writes a working kubeconfig", async () => {
       await run.first.expectNoDiff();
       const text = await run.project.commands.run("npm", ["run", "access"], { cwd: run.first.directory });
       expect(text).toMatch(/kubeconfig expires/);
       await expectReady();
     });
 
-    step("a destroy leaves nothing behind but the network", async () => {
+    step("a destroy leaves only the existing network behind", async () => {
       await run.first.tofu("destroy", "-input=false", "-auto-approve");
       await network.delete();
       expect(await inventory(run.project.cloud)).toEqual(run.before);
     });
   });
 
-  describe("loadBalancer.kind external, Octavia in front", () => {
-    step("somebody makes a load balancer that has no backends yet", async () => {
+  describe("loadBalancer.kind external, with an existing Octavia load balancer", () => {
+    step("the lab is set up with an external load balancer that has no backends", async () => {
       network = await existingNetwork(run.project.cloud, "team", OPERATOR);
       front = await OctaviaLoadBalancer.create(run.project.cloud, "front", network.subnetId);
       await front.listen(6443, 50000, 80, 443);
     });
 
-    step("and the records of the cluster's name, for it and for ingress", async () => {
+    step("DNS records for the API and for ingress are pointed at the external load balancer", async () => {
       for (const name of RECORDS) await setRecord(run.project, `${name}${fqdnOf(run.project)}`, [front.publicAddress]);
     });
 
-    step("the apply says which backends it wants; they are added; the nodes become Ready", async () => {
+    step("the apply prints the backends for the external load balancer, and completes once they are added", async () => {
       file = smallCluster({
         loadBalancer: {
           kind: "external",
@@ -145,12 +145,12 @@ describe("kinds: an API without a name, and a load balancer of somebody else", (
       rows.push(["`loadBalancer.kind: external`, Octavia in front", "Ready", applied.seconds]);
     });
 
-    check("the program has no server of its own beside the nodes", async () => {
+    check("with an external load balancer, the nodes are the only servers", async () => {
       const { servers } = await inventory(run.project.cloud);
       expect(servers).toEqual(NODES);
     });
 
-    check("a pod of the workers answers on ports 80 and 443, by the wildcard's name", async () => {
+    check("a pod responds on ports 80 and 443 of the external load balancer, under the wildcard name", async () => {
       const manifest = join(run.first.directory, "header.yaml");
       writeFileSync(
         manifest,
@@ -172,7 +172,7 @@ describe("kinds: an API without a name, and a load balancer of somebody else", (
       }
     });
 
-    step("there is no difference, and a destroy leaves what is not the program's", async () => {
+    step("a plan shows no changes, and a destroy keeps the external load balancer and its network", async () => {
       await run.first.expectNoDiff();
       await run.first.tofu("destroy", "-input=false", "-auto-approve");
       for (const name of RECORDS) await setRecord(run.project, `${name}${fqdnOf(run.project)}`, []);

@@ -48,13 +48,13 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
     return said;
   };
 
-  step("another cluster of the project has a Service and a claim", async () => {
+  step("the lab is set up with a Service and a volume that belong to another cluster", async () => {
     const { cloud } = run.project;
     await makeService(cloud, NEIGHBOUR, await makePlace(cloud, "neighbour"));
     await makeClaim(cloud, NEIGHBOUR, "neighbour");
   });
 
-  step("another installer's cluster of the same name has a load balancer with a floating IP", async () => {
+  step("the lab is set up with a load balancer of an unrelated cluster that has the same name", async () => {
     const { cloud } = run.project;
     const { subnetId } = await existingNetwork(cloud, "namesake", OPERATOR);
     withoutNamesake = await inventory(cloud);
@@ -62,7 +62,7 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
     before = await inventory(cloud);
   });
 
-  step("the cluster has both, and a load balancer that knows it by another name", async () => {
+  step("a plan shows no changes after Kubernetes creates load balancers and a volume", async () => {
     file = {
       ...run.file,
       controlPlane: { ...run.file.controlPlane, count: 1, schedulable: true },
@@ -78,7 +78,7 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
     await run.first.expectNoDiff();
   });
 
-  step("a destroy of the running cluster keeps its volume and its snapshot, and says how to delete them", async () => {
+  step("a destroy keeps the cluster's PersistentVolume and snapshot, and prints how to delete the volume", async () => {
     const said = await destroy("the cluster runs");
     expect(said).toMatch(
       /volume kept-volume \(1 GiB, default\/data\) stays; if no other cluster needs it: openstack volume delete /,
@@ -89,7 +89,7 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
     await expectLeft(["kept-volume"], ["kept-snapshot"]);
   });
 
-  step("the load balancer of the same name has survived, and still has its floating IP", async () => {
+  step("the load balancer of an unrelated cluster with the same name survives the destroy", async () => {
     const { cloud } = run.project;
     expect(await cloud.get("load-balancer", `/v2/lbaas/loadbalancers/${namesake.loadBalancer}`)).toMatchObject({
       loadbalancer: { provisioning_status: "ACTIVE" },
@@ -103,7 +103,7 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
   });
 
   step(
-    "a destroy of a dead cluster deletes its volume if the file says so, and not that of the earlier one",
+    "with keepPersistentVolumes: false, a destroy of a stopped cluster deletes only its own volume",
     async () => {
       await run.first.prepare({ ...file, openstack: { ...file.openstack, keepPersistentVolumes: false } });
       await applyWell(run.project, run.first);

@@ -43,7 +43,7 @@ describe("what goes through the load balancer goes on", () => {
   let log: Follower;
   let began: number;
 
-  step("a cluster of three control planes and one worker, with a pod that prints", async () => {
+  step("a cluster of three control planes and one worker comes up, with a pod that logs continuously", async () => {
     file = { ...run.file, workers: { general: { ...run.file.workers.general, count: 1 } } };
     await run.first.prepare(file);
     await applyWell(run.project, run.first);
@@ -62,7 +62,7 @@ describe("what goes through the load balancer goes on", () => {
     );
   });
 
-  step("a watch and a followed log begin", async () => {
+  step("kubectl get --watch and kubectl logs --follow stream through the load balancer", async () => {
     began = Date.now();
     watch = new Follower(run.project, client, "get", "configmaps", "--watch", "--output=name");
     log = new Follower(run.project, client, "logs", "--follow", "printer");
@@ -71,12 +71,12 @@ describe("what goes through the load balancer goes on", () => {
     await goOn("opened");
   });
 
-  step("they survive a reload", async () => {
+  step("an open watch and a log stream survive a reload of HAProxy", async () => {
     await onLoadBalancer(run.project, "systemctl reload haproxy");
     await goOn("systemctl reload haproxy");
   });
 
-  step("they survive a changed configuration", async () => {
+  step("an open watch and a log stream survive an apply that reconfigures HAProxy", async () => {
     file = {
       ...file,
       access: { ...run.file.access, ingress: [`${OPERATOR}/32`] },
@@ -91,7 +91,7 @@ describe("what goes through the load balancer goes on", () => {
     log.end();
   });
 
-  step("with a control plane stopped, every call succeeds once the health check has noticed", async () => {
+  step("every API call succeeds once HAProxy has marked a stopped control plane as down", async () => {
     const calls = new ApiCalls(await neutron.floatingIp(run.project.cloud), client.kubeconfig);
     let noticed = false;
     const noticing = onLoadBalancer(run.project, UNTIL_DOWN).then(() => (noticed = true));
@@ -123,16 +123,16 @@ describe("what goes through the load balancer goes on", () => {
     expect(failed).toBe(0);
   });
 
-  step("a destroy leaves nothing, with a control plane stopped", async () => {
+  step("a destroy with one control plane stopped leaves nothing behind", async () => {
     await destroy("one control plane of three stopped");
   });
 
-  step("nor with nothing there but the network", async () => {
+  step("a destroy after an apply of only the network leaves nothing behind", async () => {
     await applyWell(run.project, run.first, [`-target=${addressIn(run.first, /_router_interface_v2\./)}`]);
     await destroy("an apply of the network only (-target)");
   });
 
-  step("nor after an interrupted apply, once what the provider had given up is in the state", async () => {
+  step("a destroy after an interrupted apply and npm run adopt leaves nothing behind", async () => {
     const { code } = await apply(run.project, run.first, [], ({ text }, tofu) => {
       if (text.includes("_compute_instance_v2.") && text.includes(": Creating...")) tofu.kill("SIGINT");
     });
@@ -145,14 +145,14 @@ describe("what goes through the load balancer goes on", () => {
     await destroy("an apply ended by one Ctrl-C while servers were made", lost);
   });
 
-  step("nor after a killed apply, once what OpenTofu had not stored is in the state", async () => {
+  step("a destroy after a killed apply and npm run adopt leaves nothing behind", async () => {
     await killed(run.project, run.first, /null_resource\.talos_bootstrap \(local-exec\): waiting/, "all");
     await unlock(run.project, run.first);
     const lost = await adoptLost();
     await destroy("an apply killed (SIGKILL) while it waited for the Talos API", lost);
   });
 
-  check("the report is written", () => {
+  check("the results are written to e2e/full/report.md", () => {
     report(
       "load-balancer",
       file,

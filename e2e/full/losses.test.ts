@@ -30,7 +30,7 @@ describe("any one machine is lost, behind each kind of load balancer", () => {
     { name: "Octavia", choose: () => ({ kind: "octavia" as const }) },
   ];
 
-  step("a cluster of three control planes and nothing else", async () => {
+  step("a cluster of three control planes without workers is created", async () => {
     file = {
       ...run.file,
       controlPlane: { ...run.file.controlPlane, schedulable: true },
@@ -44,13 +44,13 @@ describe("any one machine is lost, behind each kind of load balancer", () => {
   });
 
   describe.each(kinds)("$name", ({ name, choose }) => {
-    step("takes over in an apply", async () => {
+    step("one apply switches the cluster to another kind of load balancer, and the next plan shows no changes", async () => {
       await run.first.synth({ ...file, loadBalancer: choose() });
       await witness.notice(`**${name}**: the apply that makes it`, () => applyWell(run.project, run.first));
       await run.first.expectNoDiff();
     });
 
-    step("each machine is switched off, and on again", async () => {
+    step("the API stays available while each server is switched off and on again", async () => {
       for (const machine of [...(await servers(run.project.cloud)).keys()].sort()) {
         const { failed } = await witness.notice(`${machine} is switched off`, () =>
           switchOff(run.project.cloud, machine),

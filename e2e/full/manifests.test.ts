@@ -36,7 +36,7 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
   let texts: TextServer | undefined;
   let metricsServer: string;
 
-  step("one apply installs a tool by its URL, and the shipped metrics-server", async () => {
+  step("one apply installs a manifest from a URL, and the shipped metrics-server", async () => {
     client = run.first.client();
     texts = await serveTexts({
       "v1.0.0/tool.yaml": tool("1.0.0"),
@@ -49,7 +49,7 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
     metricsServer = await identity();
   });
 
-  step("a newer one by one line reaches the cluster, and what was edited by hand stays", async () => {
+  step("a new version in a manifest's URL updates its objects and keeps manual edits", async () => {
     for (const name of ["tool", "tool-constant"]) await edit(name);
     const { text } = await apply("another version in the URL", "v1.1.0");
     expect(text).toMatch(/^ +~ "[^"]*\/\*\/tool\.yaml" += "v1\.0\.0" -> "v1\.1\.0"$/m);
@@ -58,7 +58,7 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
     expect(await settings("tool-constant")).toEqual({ color: "red" });
   });
 
-  step("an apply that is killed before it has changed the objects is finished by the next one", async () => {
+  step("a manifest update that is killed before it changes any object is completed by the next apply", async () => {
     await run.first.prepare(fileWith("v1.2.0"));
     await interrupted(run.project, run.first, /is changed now/, 10_000, "SIGKILL", []);
     await unlock(run.project, run.first);
@@ -67,7 +67,7 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
     expect(await settings("tool")).toEqual({ version: "1.2.0", color: "red" });
   });
 
-  step("where the manifest changes what was edited, the apply fails and says so, until it may", async () => {
+  step("a manifest change that conflicts with a manual edit fails the apply, unless FORCE_MANIFESTS is set", async () => {
     await run.first.prepare(fileWith("v1.3.0"));
     const refused = await applyWell(run.project, run.first).catch(String);
     expect(refused).toContain(
@@ -81,7 +81,7 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
     await run.first.expectNoDiff();
   });
 
-  step("switched off, both stay as they are, also when Talos synchronizes its manifests and prunes", async () => {
+  step("objects of manifests that are removed from the file stay in the cluster, even after upgrade-k8s", async () => {
     await apply("both taken out of the file", undefined);
     const version = (await client.nodes()).get(CONTROL_PLANE)?.status.nodeInfo.kubeletVersion ?? "";
     await client.talosctl("-n", await address(), "upgrade-k8s", "--to", version);
@@ -89,7 +89,7 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
     expect(await settings("tool")).toEqual({ version: "1.3.0", color: "green" });
   });
 
-  step("and another owner takes them over without a conflict", async () => {
+  step("kubectl apply --server-side takes over the released metrics-server without a conflict", async () => {
     await client.kubectl("apply", "--server-side", "-f", SHIPPED);
     expect(await identity()).toBe(metricsServer);
     const managers = await client.kubectl(

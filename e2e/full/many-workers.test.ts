@@ -26,7 +26,7 @@ describe("twelve workers are upgraded, and a Service goes on", () => {
   let client: ClusterClient;
   let service: AskedService;
 
-  step("a cluster of one control plane and twelve workers, and a Service that is asked all the time", async () => {
+  step("a cluster of one control plane and twelve workers comes up, with a Service under constant load", async () => {
     const { general } = run.file.workers;
     file = {
       ...run.file,
@@ -42,7 +42,7 @@ describe("twelve workers are upgraded, and a Service goes on", () => {
   });
 
   for (const atOnce of [1, 4] as const) {
-    step(`${atOnce} at a time`, async () => {
+    step(`twelve workers are upgraded ${atOnce} at a time, and no request fails`, async () => {
       const { extensions, kernelArgs } = SCHEMATICS[atOnce];
       const schematic = { extensions: [...extensions], kernelArgs: [...kernelArgs] };
       offerInstaller(schematic, NEW_CLUSTERS.talos);
@@ -63,7 +63,7 @@ describe("twelve workers are upgraded, and a Service goes on", () => {
     });
   }
 
-  step("a destroy, and the report", async () => {
+  step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     report(
       "many-workers",

@@ -75,7 +75,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
   };
   const finish = async () => applyWell(run.project, await fresh());
 
-  step("a cluster of the older minors, with data and a Service", async () => {
+  step("a cluster on the previous Talos and Kubernetes minors comes up, with data and a Service", async () => {
     await promisify(execFile)(LAB, ["releases"]);
     const { general } = run.file.workers;
     old = {
@@ -103,7 +103,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     await expectAll(OLD, OLD_KUBERNETES);
   });
 
-  step("a review of the plan says what the new minors change", async () => {
+  step("npm run review prints the upgrade notes for the new Talos and Kubernetes minors", async () => {
     // Nodes that went back install the old version again, if the new one waits for their next boot.
     for (const version of [OLD, NEW]) offerInstaller(run.file.image.schematic, version);
     file = { ...old, talos: { version: NEW }, kubernetes: { version: NEW_KUBERNETES } };
@@ -120,7 +120,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     }
   });
 
-  step("the first node is new, and the operator goes back", async () => {
+  step("a minor upgrade is undone after the first node by talosctl rollback and the old cluster file", async () => {
     let name = "";
     await during("the first node is upgraded", "after it", async () => {
       const ended = await killAt(`\\S+ runs Talos ${NEW}`);
@@ -134,7 +134,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     await expectAll(OLD, OLD_KUBERNETES);
   });
 
-  step("both lines again: killed twice, and finished by other machines", async () => {
+  step("a minor upgrade of Talos and Kubernetes that is killed twice completes with one reboot per node", async () => {
     file = { ...old, talos: { version: NEW }, kubernetes: { version: NEW_KUBERNETES } };
     const watch = await BootWatch.start(run.project);
     await during("Talos", "while the second node installs", () => killAt("\\S+-control-plane-1 installs Talos"));
@@ -149,7 +149,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     await run.first.expectNoDiff();
   });
 
-  step("a destroy, and the report", async () => {
+  step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     report(
       "minors",

@@ -47,7 +47,7 @@ describe("names: a program that makes the records, one name more, and records of
     cpSync(join(__dirname, "support", "bind-records.sh"), join(directory, SCRIPT));
   };
 
-  step("a team has a zone in BIND, in which somebody has taken a name already", async () => {
+  step("the lab is set up with a BIND zone in which one of the cluster's names is already taken", async () => {
     zone = await makeZone(run.project, `${run.project.name}.test`, env().BIND_KEY);
     await zone.set(more(), [FOREIGN]);
     addProgram(run.first);
@@ -61,7 +61,7 @@ describe("names: a program that makes the records, one name more, and records of
     await run.first.prepare(file);
   });
 
-  step("the apply ends at that name, says whose it is, and leaves it", async () => {
+  step("an apply fails on a DNS name that is taken, prints its address, and leaves the record unchanged", async () => {
     const ended = await applied(run.first);
     expect(ended.code).toBe(1);
     expect(complaints(ended)).toEqual([
@@ -71,7 +71,7 @@ describe("names: a program that makes the records, one name more, and records of
     rows.push(["a name that somebody else has", "refused, and left as it is", ended.seconds]);
   });
 
-  step("that record goes, and the next apply brings up the cluster", async () => {
+  step("once the conflicting DNS record is deleted, the next apply brings up the cluster", async () => {
     await zone.set(more(), []);
     const ended = await applied(run.first);
     expect(ended).toMatchObject({ code: 0 });
@@ -81,23 +81,23 @@ describe("names: a program that makes the records, one name more, and records of
     rows.push(["`dns.kind: command` with `names` and `wildcard`", "Ready", ended.seconds]);
   });
 
-  check("the zone has all three names, for as long as the file says", async () => {
+  check("the zone has the API name, the extra name and the wildcard, with the configured TTL", async () => {
     const { own: records, ...others } = await said();
     expect(records).toEqual([expect.stringMatching(new RegExp(`^${TTL} [\\d.]+$`))]);
     address = records[0]?.split(" ")[1] ?? "";
     expect(others).toEqual({ more: records, wildcard: records });
   });
 
-  check("both APIs answer to the other name, with certificates that carry it", async () => {
+  check("both APIs are reachable under a name from dns.names, with valid certificates", async () => {
     expect(await client.kubectl("--server", `https://${more()}:6443`, "get", "nodes", "-o", "name")).toContain(
       CONTROL_PLANE,
     );
     expect(await client.talosctl("--endpoints", more(), "version", "--short")).toContain("NODE:");
   });
 
-  step("there is no difference", () => run.first.expectNoDiff());
+  step("a plan of a cluster with dns.kind command shows no changes", () => run.first.expectNoDiff());
 
-  step("a name that somebody has moved stays where it is when the file gives it up; the wildcard goes", async () => {
+  step("removing DNS names from the file deletes the wildcard, but keeps a record that points elsewhere", async () => {
     const before = (await servers(run.project.cloud)).get(CONTROL_PLANE)?.id;
     await zone.set(more(), [FOREIGN]);
     file = { ...file, dns: program() };
@@ -109,7 +109,7 @@ describe("names: a program that makes the records, one name more, and records of
     rows.push(["`names` and `wildcard` taken out", "the cluster's records go, no server does", ended.seconds]);
   });
 
-  step("another machine destroys the cluster, and its record with it", async () => {
+  step("a destroy from a fresh runner also deletes the cluster's DNS record", async () => {
     const other = await freshRunner(run, "other", file);
     addProgram(other);
     const ended = await applied(other, ["-destroy"]);
@@ -119,7 +119,7 @@ describe("names: a program that makes the records, one name more, and records of
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("what ran is written down", () => {
+  step("the results are written to e2e/full/report.md", () => {
     report(
       "names",
       file,

@@ -30,10 +30,10 @@ describe("neighbours: two clusters in one project", () => {
     nodes: nodesOf(name, workers),
   });
 
-  describe("from two cluster files", () => {
+  describe("two clusters from two cluster files", () => {
     const both = () => [neighbour(CLUSTER, 0), neighbour(SECOND, 1)] as const;
 
-    step("two applies at the same time bring up both", async () => {
+    step("two concurrent applies bring up two clusters in one project", async () => {
       const alone: ClusterFile = { ...run.file, controlPlane: { ...run.file.controlPlane, count: 1 }, workers: {} };
       const other: ClusterFile = {
         ...alone,
@@ -48,7 +48,7 @@ describe("neighbours: two clusters in one project", () => {
       rows.push(["two cluster files, applied at the same time", "Ready", Math.max(...applied.map((a) => a.seconds))]);
     });
 
-    step("each has its own nodes, and no difference", async () => {
+    step("each of two clusters sees only its own nodes, and its plan shows no changes", async () => {
       for (const one of both()) {
         await expectOwnNodes(one);
         await one.checkout.expectNoDiff();
@@ -57,7 +57,7 @@ describe("neighbours: two clusters in one project", () => {
 
     apartChecks(tale, () => run.project, both);
 
-    step("the one whose name the other begins with is destroyed, and the other one lives on", async () => {
+    step("destroying a cluster does not affect another one whose name starts with the same prefix", async () => {
       const [first, second] = both();
       const names = async () => Object.values(await inventory(run.project.cloud)).flat();
       const before = await names();
@@ -70,18 +70,18 @@ describe("neighbours: two clusters in one project", () => {
       await second.checkout.expectNoDiff();
     });
 
-    step("when that one is destroyed too, nothing is left", async () => {
+    step("nothing is left after the second cluster is destroyed too", async () => {
       const [, second] = both();
       await second.checkout.tofu("destroy", "-input=false", "-auto-approve");
       expect(await inventory(run.project.cloud)).toEqual(run.before);
     });
   });
 
-  describe("in one stack: examples/two-clusters.ts", () => {
+  describe("two clusters in one stack: examples/two-clusters.ts", () => {
     const both = () => [neighbour("blue", 1), neighbour("green", 2)] as const;
     const stack = () => new Checkout(run.project, "first", EXAMPLE);
 
-    step("one apply brings up both", async () => {
+    step("one apply brings up both clusters of examples/two-clusters.ts", async () => {
       const { domain, image, network, loadBalancer, dns, access, controlPlane, cni, patches, timeouts } = run.file;
       const common = {
         ...{ domain, image, network, loadBalancer, dns, access, cni, patches, timeouts },
@@ -93,14 +93,14 @@ describe("neighbours: two clusters in one project", () => {
       rows.push(["`examples/two-clusters.ts`", "Ready", seconds]);
     });
 
-    step("each has its own nodes, and the stack no difference", async () => {
+    step("each of two clusters in one stack sees only its own nodes, and the plan shows no changes", async () => {
       for (const one of both()) await expectOwnNodes(one);
       await stack().expectNoDiff();
     });
 
     apartChecks(tale, () => run.project, both);
 
-    check("the outputs say where the nodes are", async () => {
+    check("the stack's outputs list the node addresses of each cluster", async () => {
       const outputs = JSON.parse(await stack().tofu("output", "-json")) as Record<string, { value: unknown }>;
       for (const { name, nodes } of both()) {
         expect(outputs[`${name}-nodes`]?.value).toEqual(await neutron.nodeAddresses(run.project.cloud, nodes));

@@ -30,7 +30,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
   let file: ClusterFile;
   let seconds: number;
 
-  step("a team has a router with a network behind it, one without a way out, and two security groups", async () => {
+  step("the lab is set up with a router, routed and isolated networks, and two security groups", async () => {
     team = await existingNetwork(run.project.cloud, "team", OPERATOR);
     front = await team.addNeighbour("front", "10.67.0.0/24");
     monitoring = await securityGroup("monitoring");
@@ -44,7 +44,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     }
   });
 
-  step("one apply makes a network behind that router; the load balancer in front of it reaches the nodes", async () => {
+  step("one apply brings up a cluster behind an existing router, with the load balancer in another network", async () => {
     const external = (await externalNetwork(run.project.cloud)) ?? "";
     const flavorOf = ({ flavor }: { readonly flavor: string }) =>
       idOf(run.project.cloud, "compute", "/flavors", "flavors", flavor);
@@ -92,7 +92,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     ({ seconds } = await applyWell(run.project, run.first));
   });
 
-  check("Neutron has the rules of the file", async () => {
+  check("Neutron has the security group rules from access.nodePorts and access.rules", async () => {
     expect(await neutron.rules(run.project.cloud)).toEqual(
       expect.arrayContaining([
         `${CLUSTER}-nodes ingress IPv4 tcp 30000-32767 ${front.cidr}`,
@@ -104,14 +104,14 @@ describe("networks: a team's router, everything by its ID, and ports that others
     );
   });
 
-  check("workers are in the groups of workers, and in the team's", async () => {
+  check("a worker's port is in the nodes and workers security groups, and in the pool's extra group", async () => {
     const names = await neutron.groupNames(run.project.cloud);
     const groups = (await worker()).security_groups.map((id) => names.get(id));
     expect(groups.sort()).toEqual([`${CLUSTER}-nodes`, `${CLUSTER}-workers`, "monitoring"]);
   });
 
   check(
-    "the worker has its fixed address, and another one in the storage network, of which Kubernetes knows nothing",
+    "a worker has its fixed address as InternalIP, and a second port in the storage network",
     async () => {
       const ports = await neutron.ports(run.project.cloud);
       const [own, further] = [ports.get(WORKER), ports.get(`${WORKER}-disks`)];
@@ -123,7 +123,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     },
   );
 
-  step("there is no difference, also when a controller has given a port a group and an address", async () => {
+  step("a plan shows no changes after a controller adds a security group and an address pair to a port", async () => {
     await run.first.expectNoDiff();
     const { id, security_groups: groups } = await worker();
     await run.project.cloud.send("PUT", "network", `/v2.0/ports/${id}`, {
@@ -132,7 +132,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     await run.first.expectNoDiff();
   });
 
-  step("with the last rule for workers, their ports lose its group, and keep all others", async () => {
+  step("removing the last rule for workers detaches only the workers security group from their ports", async () => {
     const rules = (file.access.rules ?? []).filter(({ to }) => to !== "workers");
     await run.first.prepare({ ...file, access: { ...file.access, rules } });
     await applyWell(run.project, run.first);
@@ -142,7 +142,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     expect(groups.map((id) => names.get(id))).not.toContain(`${CLUSTER}-workers`);
   });
 
-  step("another security group of the pool takes neither away", async () => {
+  step("changing a pool's securityGroups keeps the group and the address pair that a controller added", async () => {
     const { general } = file.workers ?? {};
     if (general === undefined) throw new Error("the cluster has no pool general");
     await run.first.prepare({ ...file, workers: { general: { ...general, securityGroups: [] } } });
@@ -153,7 +153,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     expect(pairs).toMatchObject([{ ip_address: PAIR }]);
   });
 
-  step("a destroy leaves nothing but what was the team's", async () => {
+  step("a destroy leaves only the existing router, networks and security groups", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     for (const id of [monitoring, controller]) {
       await run.project.cloud.send("DELETE", "network", `/v2.0/security-groups/${id}`);
@@ -163,7 +163,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("what ran is written down", () => {
+  step("the results are written to e2e/full/report.md", () => {
     report(
       "networks",
       file,

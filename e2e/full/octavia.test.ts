@@ -60,7 +60,7 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
     made.push(["`loadBalancer.kind: octavia`", "Ready", seconds]);
   });
 
-  step("an ingress controller learns each client's address by the PROXY protocol, on both ports", async () => {
+  step("Octavia passes the client's address to a pod by the PROXY protocol, on ports 80 and 443", async () => {
     const path = join(run.project.directory, "header.yaml");
     writeFileSync(path, [HEADER_POD, headerService(INGRESS.httpNodePort, INGRESS.httpsNodePort)].join("---"));
     await client.kubectl("apply", "-f", path);
@@ -68,11 +68,11 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
     await expectOperatorInHeader(address);
   });
 
-  step("HAProxy takes its place: the address stays, and the nodes", async () => {
+  step("switching from Octavia to HAProxy keeps the floating IP and the nodes", async () => {
     await takeTurns("octavia to haproxy", { ...file, loadBalancer: { ...run.file.loadBalancer, ingress: INGRESS } });
   });
 
-  step("and Octavia takes it back", async () => {
+  step("switching from HAProxy back to Octavia keeps the floating IP and the nodes", async () => {
     await takeTurns("haproxy to octavia", file);
   });
 
@@ -81,7 +81,7 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("a single node without a load balancer takes a floating IP that the project has", async () => {
+  step("a single node without a load balancer serves the API on an existing floating IP", async () => {
     own = await addFloatingIp(run.project.cloud);
     single = {
       ...run.file,
@@ -96,7 +96,7 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
     made.push(["`loadBalancer.kind: none`, `floatingIp`", "Ready", seconds]);
   });
 
-  step("a destroy leaves the floating IP, and nothing else", async () => {
+  step("a destroy keeps the existing floating IP, and removes everything else", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     expect((await inventory(run.project.cloud))["floating IPs"]).toEqual([own.address]);
     await run.project.cloud.send("DELETE", "network", `/v2.0/floatingips/${own.id}`);

@@ -30,7 +30,7 @@ describe("own files: state and credentials are files where the operator wants th
   let client: ClusterClient;
   let seconds: number;
 
-  step("the cloud is named by the cluster file, and by no variable", async () => {
+  step("a cluster file with openstack.cloud synthesizes and initializes without OS_CLOUD", async () => {
     operator = { ...run.project, commands: run.project.commands.without("OS_CLOUD") };
     checkout = new Checkout(operator, "own");
     file = {
@@ -57,7 +57,7 @@ describe("own files: state and credentials are files where the operator wants th
     expect([...nodes].map(([name, node]) => [name, isReady(node)])).toEqual([[CONTROL_PLANE, false]]);
   });
 
-  step("with a pod network of the operator's own it is Ready, and runs pods", async () => {
+  step("with cni.kind none, the node becomes Ready and runs pods once your own pod network is installed", async () => {
     const manifest = join(checkout.directory, "own-pod-network.yaml");
     writeFileSync(manifest, OWN_POD_NETWORK);
     await client.kubectl("apply", "-f", manifest);
@@ -65,7 +65,7 @@ describe("own files: state and credentials are files where the operator wants th
     await client.wait(180, "--for=condition=Ready", "pod", "-n", "kube-system", "-l", "k8s-app=kube-dns");
   });
 
-  check("state, secrets and credentials are where the file says, and nowhere else", () => {
+  check("the state, secrets and credentials are written only to the configured paths", () => {
     const state = JSON.parse(checkout.read(STATE)) as { resources: unknown[] };
     expect(state.resources.length).toBeGreaterThan(10);
     expect(run.project.bucket.keys()).toEqual([]);
@@ -73,7 +73,7 @@ describe("own files: state and credentials are files where the operator wants th
     expect([checkout.talosconfigDir, checkout.kubeconfigsDir].filter(existsSync)).toEqual([]);
   });
 
-  check("the providers are those that the file asks for", () => {
+  check("the lock file has the provider version constraints of the cluster file", () => {
     const lock = readFileSync(join(checkout.stack, ".terraform.lock.hcl"), "utf8");
     const constraints = Array.from(lock.matchAll(/constraints = "(.*)"/g), ([, constraint]) => constraint);
     expect(constraints.sort()).toEqual([file.providers?.openstack, file.providers?.null].sort());
@@ -84,18 +84,18 @@ describe("own files: state and credentials are files where the operator wants th
     expect(Number(await client.talosctl("-n", address, "read", "/sys/class/net/eth0/mtu"))).toBe(MTU);
   });
 
-  check("the control planes' server group has the policy", async () => {
+  check("the control planes' server group has the configured policy, soft-affinity", async () => {
     const groups = await serverGroups(run.project.cloud);
     expect([...groups.values()].map(({ policy }) => policy)).toEqual(["soft-affinity"]);
   });
 
-  step("there is no difference, and a destroy leaves nothing in the cloud", async () => {
+  step("with a local state, a plan shows no changes, and a destroy leaves nothing in the cloud", async () => {
     await checkout.expectNoDiff();
     await checkout.tofu("destroy", "-input=false", "-auto-approve");
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("what ran is written down", () => {
+  step("the results are written to e2e/full/report.md", () => {
     report(
       "own-files",
       file,

@@ -54,7 +54,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     patches: { ...file.patches, worker: [sysctls(value)] },
   });
 
-  step("a cluster is made from what is in Git", async () => {
+  step("the plan and apply jobs create a cluster from a Git repository", async () => {
     // The key comes from the forge, by an agent.
     const loadBalancer = { ...run.file.loadBalancer, sshPrivateKeyFile: undefined };
     file = {
@@ -80,7 +80,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
   });
 
   step(
-    "a change request adds a worker, and encrypts the state: exactly its plan is applied after the merge",
+    "a merge request that adds a worker and encrypts the state is planned, then applied after the merge",
     async () => {
       file = {
         ...file,
@@ -97,7 +97,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     },
   );
 
-  step("a plan is refused when somebody has changed the state since", async () => {
+  step("the apply job refuses a saved plan if the state has changed since", async () => {
     file = { ...file, state: { ...run.file.state, encryption: "required" } };
     await forge.propose("late", withWorkerPatch("262144"));
     await passes("a patch", "plan", "late");
@@ -107,7 +107,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     expect([code, text]).toEqual([1, expect.stringContaining("Saved plan is stale")]);
   });
 
-  step("a change request whose plan would replace a server is refused, and so is its merge", async () => {
+  step("the plan job refuses a change that replaces a server, and the apply job refuses its merge", async () => {
     const before = plans();
     await forge.propose("replaces", withWorkerPatch("262145"));
     const planned = await job("a server that would be replaced", "plan", "replaces");
@@ -119,17 +119,17 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     expect([code, text]).toEqual([1, expect.stringContaining("nobody has planned these very files")]);
   });
 
-  step("main is planned again, and applied", async () => {
+  step("the plan and apply jobs succeed on main once the server is untainted", async () => {
     await mark("untaint");
     await passes("main, planned again", "plan");
     applied = await passes("main, planned again", "apply");
   });
 
-  step("a night in which all is well", async () => {
+  step("the nightly job reports no drift for an unchanged cluster", async () => {
     expect(textOf(await passes("a night", "nightly"), "report.md")).toContain("The cloud is as the file wants it");
   });
 
-  check("what was changed by hand in OpenStack is in the report of the night", async () => {
+  check("the nightly job reports a security group that was renamed by hand", async () => {
     const { cloud } = run.project;
     const [id = "", name = ""] =
       [...(await neutron.groupNames(cloud))].find(([, group]) => group === `${CLUSTER}-nodes`) ?? [];
@@ -144,7 +144,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     ]);
   });
 
-  check("so is what was changed on a node", async () => {
+  check("the nightly job reports a machine config that was changed by hand", async () => {
     const { [FIRST]: address = "" } = await neutron.nodeAddresses(run.project.cloud, WORKERS);
     const patch = (value: string) =>
       client.talosctl("-n", address, "patch", "machineconfig", "--patch", JSON.stringify(sysctls(value)));
@@ -157,7 +157,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     ]);
   });
 
-  step("no key of the cluster is in what the jobs printed; a destroy, and the report", async () => {
+  step("the job logs contain no cluster secret, age key or SSH key, and the destroy succeeds", async () => {
     const secrets = textOf(applied, join("talosconfig", CLUSTER, "secrets.yaml"));
     const { SOPS_AGE_KEY = "", SSH_PRIVATE_KEY = "" } = forge.secrets;
     const keys =

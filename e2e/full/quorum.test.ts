@@ -43,7 +43,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     );
   };
 
-  step("c3bdb107 applies three control planes and two workers", async () => {
+  step("the release at commit c3bdb107 creates three control planes and two workers", async () => {
     file = run.file;
     const released = new Checkout(run.project, "released", CLUSTER, release("c3bdb107", run.project.directory));
     await released.prepare(file);
@@ -53,7 +53,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     await expectNodes(client, NODES);
   });
 
-  step("today's program replaces nothing in OpenStack, and reboots no node", async () => {
+  step("applying the current version to a cluster from c3bdb107 replaces no resource and reboots no node", async () => {
     const before = [await ids(), await boots()];
     await run.first.prepare(file);
     const planned = await plan(run.project, run.first, file);
@@ -64,7 +64,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     note("the same file, by today's program", seconds, /Plan: [^.]*/.exec(planned.text)?.[0] ?? "");
   });
 
-  step("three control planes become one, although each removal from etcd is ten seconds late", async () => {
+  step("scaling from three control planes to one succeeds when each etcd removal is delayed by ten seconds", async () => {
     const late = delayRemovals(join(run.project.directory, "late"));
     await run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count: 1 } }));
     const { seconds } = await applyWell(run.project, run.first, [], undefined, late.env);
@@ -73,7 +73,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     note("three control planes to one, each removal from etcd 10 s late", seconds, `${late.calls().length} late calls`);
   });
 
-  check("Talos reports the API server of a control plane as the repair of a rollout reads it", async () => {
+  check("Talos reports the API server's static pod as Ready in the format that a rollout reads", async () => {
     const id = `kube-system/kube-apiserver-${FIRST}`;
     const status = await client.talosctl("-n", await addressOf(FIRST), "get", "staticpodstatus", id, "-o", "json");
     expect(JSON.parse(status)).toMatchObject({
@@ -107,7 +107,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     note("`replace` of a worker whose kubelet is dead", seconds, "it has a new server");
   });
 
-  check("a patch reboots each node, the only control plane too", async () => {
+  check("with allowReboots, a patch that needs a reboot restarts every node, even the only control plane", async () => {
     const before = await boots();
     const patches = { global: [...run.file.patches.global, REBOOT] };
     await run.first.synth((file = { ...file, talos: { ...file.talos, allowReboots: true }, patches }));

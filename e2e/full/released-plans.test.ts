@@ -27,7 +27,7 @@ describe(`a cluster made by ${RELEASE} with its default versions`, () => {
   afterAll(undo);
   let released: Checkout;
 
-  tale.step("it is applied by the program of that release", async () => {
+  tale.step("an earlier release creates a cluster with its default versions", async () => {
     const sources = join(run.project.directory, RELEASE);
     mkdirSync(sources);
     const archive = execFileSync("git", ["archive", RELEASE], { cwd: ROOT, maxBuffer: 1e9 });
@@ -39,7 +39,7 @@ describe(`a cluster made by ${RELEASE} with its default versions`, () => {
     await released.tofu("apply", "-input=false", "-auto-approve");
   });
 
-  tale.step("a plan of today's program takes nothing away, and upgrades nothing", async () => {
+  tale.step("the current version plans no deletion and no upgrade for a cluster from an earlier release", async () => {
     run.first.takeSecretsOf(released);
     await run.first.prepare(run.file);
     const { passes, lost, kept, text } = await plan(run.project, run.first, run.file);

@@ -35,7 +35,7 @@ describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) =>
   let released: Checkout;
   let made: unknown;
 
-  step("it is applied by the program of that release", async () => {
+  step("an earlier release creates a running cluster", async () => {
     await prepareReleases(run.project);
     released = new Checkout(run.project, "released", CLUSTER, release(commit, run.project.directory));
     await released.prepare(run.file);
@@ -43,7 +43,7 @@ describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) =>
     made = await inKubernetes();
   });
 
-  step("a plan of today's program takes nothing away that users would miss", async () => {
+  step("for a cluster from an earlier release, the plan deletes no server, network, address or volume", async () => {
     run.first.takeSecretsOf(released);
     await run.first.prepare(run.file);
     const planned = await plan(run.project, run.first, run.file);
@@ -52,7 +52,7 @@ describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) =>
     expect(planned.lost.filter((address) => PRECIOUS.test(address))).toEqual([]);
   });
 
-  step("its apply changes no server and restarts no pod, and leaves no difference", async () => {
+  step("applying the current version to an older cluster replaces no server and restarts no DaemonSet pod", async () => {
     const before = await ids();
     await run.first.tofu("apply", "-input=false", "-auto-approve");
     expect(await ids()).toEqual(before);
@@ -62,7 +62,7 @@ describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) =>
     await run.first.expectNoDiff();
   });
 
-  step("a destroy leaves nothing behind but the data", async () => {
+  step("a destroy leaves only the data volume behind", async () => {
     const end = ["destroy", "-input=false", "-auto-approve", "-var", "protect=false", "-suppress-forget-errors"];
     await run.first.tofu(...end);
     const left = await inventory(run.project.cloud);
@@ -107,7 +107,7 @@ describe.each(Object.entries(KILLS))("%s by 60e8eaa is killed", (_, { moment, ch
   const { step } = tale;
   const run = useRunOf(fileOf, tale);
 
-  step("today's program finishes it", async () => {
+  step("the current version completes a killed apply of an earlier release, and keeps the servers", async () => {
     await prepareReleases(run.project);
     const sources = release(RELEASED["state format 2"], run.project.directory);
     const released = new Checkout(run.project, "released", CLUSTER, sources);

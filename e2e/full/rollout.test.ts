@@ -45,7 +45,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
     await run.first.expectNoDiff();
   };
 
-  step("a cluster of one control plane and one worker", async () => {
+  step("a cluster of one control plane and one worker is created", async () => {
     file = {
       ...run.file,
       controlPlane: { ...run.file.controlPlane, count: 1 },
@@ -58,7 +58,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
     ids = await serverIds();
   });
 
-  step("two control planes more", async () => {
+  step("two added control planes join etcd, and the existing servers stay", async () => {
     file = { ...file, controlPlane: { ...run.file.controlPlane, count: 3 } };
     await run.first.synth(file);
     const { seconds } = await applyWell(run.project, run.first);
@@ -72,7 +72,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
     rows.push(["two control planes more", `${seconds}s`, "three members of etcd, the other servers untouched"]);
   });
 
-  step("a patch", async () => {
+  step("a control plane patch is rolled out to all three nodes, one at a time", async () => {
     const applied = await rollOut(patched([SYSCTL]));
     expect(changedIn(applied)).toHaveLength(3);
     expect(await holders("vm.max_map_count")).toEqual(CONTROL_PLANES);
@@ -80,7 +80,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
     rows.push(["a patch of control planes (a sysctl)", `${applied.seconds}s`, "one after the other"]);
   });
 
-  step("a patch with which the API server does not start stops at the first node", async () => {
+  step("the rollout of a patch that breaks the API server stops at the first node", async () => {
     const broken = patched([SYSCTL, BROKEN], { timeouts: { ...file.timeouts, nodesReady: 60 } });
     await run.first.synth(broken);
     const applied = await apply(run.project, run.first);
@@ -93,21 +93,21 @@ describe("changed machine configs reach a control plane of three, one node at a 
     rows.push(["a patch with which no API server starts", `${applied.seconds}s`, `stops: ${first}`]);
   });
 
-  step("applied again, it stops there again", async () => {
+  step("applying a broken patch again fails without touching a second node", async () => {
     const { code, seconds } = await apply(run.project, run.first);
     expect(code).toBe(1);
     expect(await holders("no-such-flag")).toHaveLength(1);
     rows.push(["the same applied again", `${seconds}s`, "stops, no other node touched"]);
   });
 
-  step("taken back, the node is mended", async () => {
+  step("reverting a broken patch repairs the affected node", async () => {
     const applied = await rollOut(patched([SYSCTL]));
     expect(await holders("no-such-flag")).toEqual([]);
     await expectHealthy();
     rows.push(["the patch taken back", `${applied.seconds}s`, "the node is mended, all healthy"]);
   });
 
-  step("a patch that needs reboots, which the file allows", async () => {
+  step("with allowReboots, control planes reboot one at a time, and any API outage is under 30 seconds", async () => {
     const calls = new ApiCalls(await neutron.floatingIp(run.project.cloud), client.kubeconfig);
     let over = false;
     const watching = calls.silence(() => over);

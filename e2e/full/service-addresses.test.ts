@@ -89,7 +89,7 @@ describe("addresses of Services where the cloud has no Octavia", () => {
     client = run.first.client();
   });
 
-  step("a running cluster gets addresses, and keeps its servers", async () => {
+  step("enabling Cilium load balancer addresses on a running cluster keeps its servers", async () => {
     const before = await servers(run.project.cloud);
     file = {
       ...file,
@@ -104,7 +104,7 @@ describe("addresses of Services where the cloud has no Octavia", () => {
     await run.first.expectNoDiff();
   });
 
-  step("a Service gets one, and answers from outside by its floating IP", async () => {
+  step("a LoadBalancer Service gets a reserved address, and is reachable on its floating IP", async () => {
     const labels = { app: "web" };
     // On the control plane, so that workers only pass requests on.
     const pod = {
@@ -148,19 +148,19 @@ describe("addresses of Services where the cloud has no Octavia", () => {
     rows.push(["a Service answers from outside", secondsSince(start), "-"]);
   });
 
-  check("npm run check calls the floating IP", async () => {
+  check("npm run check reaches a LoadBalancer Service on its floating IP", async () => {
     const args = ["bin/run.mjs", "bin/check.ts", "--timeout=300"];
     const { text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
     expect(text).toMatch(/well +load balancers +198\.51\.100\.\d+ answers this machine/);
   });
 
-  step("another worker takes over from one that shuts down", async () => {
+  step("a Service's address fails over to another worker when its worker shuts down", async () => {
     const worker = await takeOver("the worker that answers shuts down", (name) => switchOff(run.project.cloud, name));
     await switchOn(run.project.cloud, worker);
     await client.wait(300, "--for=condition=Ready", `node/${worker}`);
   });
 
-  step("another worker takes over from one that is lost, whose next server may answer again", async () => {
+  step("a Service's address fails over when its worker is deleted, and still works after the next apply", async () => {
     await takeOver("the worker that answers is lost", (name) => lose(run.project.cloud, name));
     const { seconds } = await applyWell(run.project, run.first);
     rows.push(["the lost worker gets another server", seconds, "-"]);
@@ -168,7 +168,7 @@ describe("addresses of Services where the cloud has no Octavia", () => {
     await run.first.expectNoDiff();
   });
 
-  step("with addresses: 0 the ports of workers are as before, and the section can go", async () => {
+  step("addresses: 0 removes the workers' address pairs and the IP pool, and the section can then be removed", async () => {
     await run.first.synth({ ...file, cloudProvider: { loadBalancers: { kind: "cilium", addresses: 0 } } });
     await applyWell(run.project, run.first);
     expect(await pairs()).toEqual(WORKERS.map(() => []));
@@ -179,7 +179,7 @@ describe("addresses of Services where the cloud has no Octavia", () => {
     await run.first.expectNoDiff();
   });
 
-  step("a destroy leaves nothing, also while Services have addresses", async () => {
+  step("a destroy leaves nothing behind, even with reserved Service addresses", async () => {
     await run.first.synth(file);
     await applyWell(run.project, run.first);
     await run.first.tofu("destroy", "-input=false", "-auto-approve");

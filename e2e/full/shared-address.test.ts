@@ -34,12 +34,12 @@ describe("control planes share an address, and nothing stands before them", () =
     return CONTROL_PLANES.find((name) => hasAddress(all.get(name)?.id ?? "", shared));
   };
 
-  step("a team has a network, into which a way leads from the operator's machine", async () => {
+  step("the lab is set up with an existing network that is routed from the operator's machine", async () => {
     team = await existingNetwork(run.project.cloud, "team", OPERATOR);
     blockTheWay = leadInside(team.cidr, await neutron.routerAddress(run.project.cloud));
   });
 
-  step("one apply brings up three control planes, of which one has the address", async () => {
+  step("one apply brings up three control planes, one of which holds the virtual address", async () => {
     file = {
       ...run.file,
       network: { name: team.name, cidr: team.cidr },
@@ -57,7 +57,7 @@ describe("control planes share an address, and nothing stands before them", () =
     await run.first.expectNoDiff();
   });
 
-  step("its holder is switched off: another one has the address", async () => {
+  step("the virtual address moves to another control plane when its holder is switched off", async () => {
     const before = (await holder()) ?? "";
     const calls = new ApiCalls(await neutron.floatingIp(run.project.cloud), client.kubeconfig);
     let over = false;
@@ -72,7 +72,7 @@ describe("control planes share an address, and nothing stands before them", () =
     await client.wait(300, "--for=condition=Ready", `node/${before}`);
   });
 
-  step("a destroy leaves nothing but the team's network", async () => {
+  step("a destroy leaves only the existing network behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     await team.delete();
     expect(await inventory(run.project.cloud)).toEqual(run.before);

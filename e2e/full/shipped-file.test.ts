@@ -15,26 +15,26 @@ describe("the shipped file, beside another installer's cluster of the same name"
   const rows: (string | number)[][] = [];
   let before: Inventory;
 
-  step("the other cluster has a load balancer with a floating IP", async () => {
+  step("the lab is set up with a load balancer of an unrelated cluster that has the same name", async () => {
     const { cloud } = run.project;
     const { subnetId } = await existingNetwork(cloud, "namesake", OPERATOR);
     await makeService(cloud, CLUSTER, { subnetId, isRouted: true }, "ingress");
     before = await inventory(cloud);
   });
 
-  step("one apply brings up the cluster", async () => {
+  step("one apply brings up the cluster of the shipped cluster.yaml", async () => {
     await run.first.prepare(run.file);
     rows.push(["the first apply", (await applyWell(run.project, run.first)).seconds]);
   });
 
-  check("npm run check finds that it works", async () => {
+  check("npm run check finds that the shipped cluster works", async () => {
     const start = Date.now();
     const text = await run.project.commands.run("npm", ["run", "--silent", "check"], { cwd: run.first.directory });
     rows.push(["`npm run check`", secondsSince(start)]);
     expect(text).toMatch(new RegExp(`^${CLUSTER} +works`, "m"));
   });
 
-  step("a destroy deletes the load balancer of its own Service, and leaves the other one", async () => {
+  step("a destroy deletes the load balancer of its own Service, but not that of a cluster with the same name", async () => {
     const { cloud } = run.project;
     await makeService(cloud, CLUSTER, await placeOf(cloud, CLUSTER));
     const start = Date.now();

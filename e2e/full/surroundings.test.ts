@@ -33,7 +33,7 @@ describe("what nodes need around them, and what control planes take as workers d
   let nodes: Map<string, Node>;
   let seconds: number;
 
-  step("a CA and the password of a registry lie ready", async () => {
+  step("a CA certificate and a registry password are written to files", async () => {
     const own = join(run.first.directory, "own");
     mkdirSync(own);
     writeFileSync(join(own, "registry"), `robot:${PASSWORD}\n`);
@@ -44,7 +44,7 @@ describe("what nodes need around them, and what control planes take as workers d
     file = wanted();
   });
 
-  step("without discovery, a worker joins all the same", async () => {
+  step("a worker joins the cluster with discovery turned off", async () => {
     await run.first.prepare(file);
     ({ seconds } = await applyWell(run.project, run.first));
     client = run.first.client();
@@ -52,7 +52,7 @@ describe("what nodes need around them, and what control planes take as workers d
     expect([CONTROL_PLANE, WORKER].map((name) => isReady(nodes.get(name)))).toEqual([true, true]);
   });
 
-  check("the control plane has its labels, annotations and taints, and its own taint besides", () => {
+  check("a control plane has the configured labels, annotations and taints, plus the default taint", () => {
     const { metadata, spec } = nodes.get(CONTROL_PLANE) ?? {};
     expect(metadata?.labels).toMatchObject({ "node-role.kubernetes.io/infra": "" });
     expect(metadata?.annotations).toMatchObject({ "example.org/owner": "platform team" });
@@ -63,13 +63,13 @@ describe("what nodes need around them, and what control planes take as workers d
     ]);
   });
 
-  check("its data volume is at its server", async () => {
+  check("a control plane's data volume is attached to its server", async () => {
     const server = (await servers(run.project.cloud)).get(CONTROL_PLANE);
     const seen = (await volumes(run.project.cloud)).map(({ name, attachments }) => [name, attachments[0]?.server_id]);
     expect(seen).toEqual([[`${CONTROL_PLANE}-registry`, server?.id]]);
   });
 
-  check("each pool boots its own image, and its servers say what the file says", async () => {
+  check("each pool boots its own image, and its servers have the configured metadata", async () => {
     const all = await servers(run.project.cloud);
     const [first, second] = [all.get(CONTROL_PLANE), all.get(WORKER)];
     expect(first?.image).not.toEqual(second?.image);
@@ -77,7 +77,7 @@ describe("what nodes need around them, and what control planes take as workers d
     expect(second?.metadata).toMatchObject({ team: "apps", pool: "general" });
   });
 
-  check("the password is in the machine configs, and nowhere else", async () => {
+  check("a registry password is in the machine config, but not in the state, cdktf.out or the logs", async () => {
     const auth = Buffer.from(`robot:${PASSWORD}`).toString("base64");
     const all = await servers(run.project.cloud);
     const { main, others } = machineConfig(await userData(run.project.admin, all.get(WORKER)?.id ?? ""));
@@ -87,18 +87,18 @@ describe("what nodes need around them, and what control planes take as workers d
     expect(search(publicPlaces(run.project, run.first), secrets)).toEqual([]);
   });
 
-  check("the API server takes tokens of the issuer", async () => {
+  check("the API server runs with the configured OIDC issuer", async () => {
     const pods = await client.kubectl("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-apiserver", "-o", "json");
     expect(pods).toContain(`--oidc-issuer-url=${ISSUER}`);
   });
 
-  step("there is no difference, and a destroy leaves what was there", async () => {
+  step("a plan shows no changes, and a destroy leaves nothing behind", async () => {
     await run.first.expectNoDiff();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("what ran is written down", () => {
+  step("the results are written to e2e/full/report.md", () => {
     report(
       "surroundings",
       file,

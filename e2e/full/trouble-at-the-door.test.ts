@@ -27,7 +27,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
   /** What leaves out the record, and the control plane with all that needs it. */
   let upToHaproxy: string[];
 
-  step("a load balancer is wanted, and somebody else makes the record of its name", async () => {
+  step("a cluster file with HAProxy and external DNS is synthesized", async () => {
     const { file } = run;
     good = {
       ...file,
@@ -39,7 +39,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
     upToHaproxy = [RECORDS, addressIn(run.first, /_instance_v2\..*control-plane_0/)].map((one) => `-exclude=${one}`);
   });
 
-  step("SSH to the load balancer only from another network", async () => {
+  step("if access.ssh excludes the operator, the apply times out and names access.ssh", async () => {
     await troubles.expect({
       name: "the load balancer takes SSH from another network only (access.ssh)",
       resource: HAPROXY,
@@ -56,7 +56,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
     await troubles.mend("access.ssh put right", good, upToHaproxy);
   });
 
-  step("the wrong SSH key", async () => {
+  step("with the wrong SSH key, the apply fails and names loadBalancer.sshPrivateKeyFile", async () => {
     const key = join(run.project.directory, "another-key");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
     await troubles.expect({
@@ -70,7 +70,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
     await troubles.mend("the right key", good, upToHaproxy);
   });
 
-  step("HAProxy refuses its configuration", async () => {
+  step("if HAProxy rejects its configuration, the apply fails with HAProxy's reason", async () => {
     await onLoadBalancer(run.project, "sed -i s/^haproxy:/gone:/ /etc/passwd");
     await troubles.expect({
       name: "HAProxy refuses the configuration (the machine has lost the user haproxy)",
@@ -85,7 +85,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
     await troubles.mend("the user is back", good, upToHaproxy);
   });
 
-  step("another process has HAProxy's port", async () => {
+  step("if another process has HAProxy's port, the apply fails with \"cannot bind\"", async () => {
     await onLoadBalancer(run.project, `systemctl stop haproxy; systemd-run --unit=other ${ANOTHER_PROCESS}`);
     await troubles.expect({
       name: "another process has port 6443 of the load balancer, and HAProxy does not start",
@@ -100,7 +100,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
     expect(await onLoadBalancer(run.project, "systemctl is-active haproxy")).toContain("active");
   });
 
-  step("the record of the cluster's name is wrong", async () => {
+  step("if the cluster's DNS record is wrong, the apply times out and prints the wrong address", async () => {
     await record(["192.0.2.1"]);
     await troubles.expect({
       name: "the record of the cluster's name is wrong",
@@ -115,7 +115,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
     await troubles.mend("the record put right", good, ONLY_RECORDS);
   });
 
-  step("the record comes late", async () => {
+  step("the apply continues when the DNS record is created while it waits", async () => {
     await record([]);
     const address = await neutron.floatingIp(run.project.cloud);
     let made: Promise<void> | undefined;

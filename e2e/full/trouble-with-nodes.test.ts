@@ -19,7 +19,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
   const troubles = new Troubles(run);
   let good: ClusterFile;
 
-  step("one control plane and one worker are made", async () => {
+  step("one control plane and one worker are created, but not bootstrapped", async () => {
     const { file } = run;
     good = {
       ...file,
@@ -30,7 +30,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
     await applyWell(run.project, run.first, [`-exclude=${BOOTSTRAP}`]);
   });
 
-  step("the first control plane dies before the bootstrap", async () => {
+  step("if the first control plane is down at the bootstrap, the apply times out and names timeouts.talosApi", async () => {
     const name = `${CLUSTER}-control-plane-0`;
     await power(run.project.cloud, name, "stop");
     await waitForSilence(run.project, name);
@@ -46,7 +46,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
     troubles.mended("the next apply starts the server and bootstraps it, as far as the next trouble");
   });
 
-  step("the wait for the Kubernetes API expires", async () => {
+  step("a timeout while waiting for the Kubernetes API names timeouts.kubernetesApi", async () => {
     await troubles.expect({
       name: "timeouts.kubernetesApi is too short",
       resource: BOOTSTRAP,
@@ -58,7 +58,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
     troubles.mended("the next apply finds etcd running and goes on, as far as the next trouble");
   });
 
-  step("the wait for Ready nodes expires", async () => {
+  step("a timeout while waiting for Ready nodes names timeouts.nodesReady, and a longer wait succeeds", async () => {
     await troubles.expect({
       name: "timeouts.nodesReady is too short",
       resource: READY,
@@ -70,7 +70,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
     await troubles.mend("a longer wait", good);
   });
 
-  step("the cluster is complete", async () => {
+  step("after the timeouts are fixed, all nodes are Ready and a plan shows no changes", async () => {
     const nodes = await run.first.client().nodes();
     expect([...nodes.values()].map(isReady)).toEqual([true, true]);
     await run.first.expectNoDiff();

@@ -32,7 +32,7 @@ describe("two load balancers with a virtual address", () => {
     return NODES.map((name) => all.get(name)?.id);
   };
 
-  step("a cluster with one load balancer", async () => {
+  step("a cluster with one load balancer is created", async () => {
     single = {
       ...run.file,
       controlPlane: { ...run.file.controlPlane, count: 1 },
@@ -45,7 +45,7 @@ describe("two load balancers with a virtual address", () => {
     witness = new Witness(run.project, client, new ApiCalls(address, client.kubeconfig));
   });
 
-  step("a second one is a word in the file: the address stays, and so does every node", async () => {
+  step("adding a second load balancer keeps the floating IP and every node", async () => {
     const before = await nodeIds();
     file = { ...single, loadBalancer: { ...run.file.loadBalancer, count: 2, virtualAddress: true } };
     await run.first.synth(file);
@@ -56,13 +56,13 @@ describe("two load balancers with a virtual address", () => {
     await run.first.expectNoDiff();
   });
 
-  check("one of them has the address, and both follow the same configuration", async () => {
+  check("one of two load balancers holds the virtual address, and keepalived.conf lists both", async () => {
     expect(BALANCERS).toContain(await holder());
     const text = await onLoadBalancer(run.project, "cat /etc/keepalived/keepalived.conf");
     for (const name of BALANCERS) expect(text).toContain(`@^${name} `);
   });
 
-  step("each is lost in turn, while it has the address, and comes back by an apply", async () => {
+  step("the virtual address fails over when either load balancer is deleted, and an apply recreates it", async () => {
     const lost = new Set<string>();
     while (lost.size < BALANCERS.length) {
       const name = await holder();
@@ -81,7 +81,7 @@ describe("two load balancers with a virtual address", () => {
     await run.first.expectNoDiff();
   });
 
-  step("the address moves when HAProxy dies, and its machine does not", async () => {
+  step("the virtual address fails over when HAProxy stops on a server that keeps running", async () => {
     const name = await holder();
     const { failed } = await witness.notice(`HAProxy of ${name} ends`, () =>
       onLoadBalancer(run.project, "systemctl stop haproxy"),
@@ -91,7 +91,7 @@ describe("two load balancers with a virtual address", () => {
     expect(failed).toBeLessThan(20);
   });
 
-  step("both get another configuration, one after the other", async () => {
+  step("reconfiguring two load balancers fails no API call", async () => {
     file = {
       ...file,
       access: { ...run.file.access, ingress: [`${OPERATOR}/32`] },
@@ -109,7 +109,7 @@ describe("two load balancers with a virtual address", () => {
     expect(await inventory(run.project.cloud)).toEqual(run.before);
   });
 
-  check("the report is written", () => {
+  check("the results are written to e2e/full/report.md", () => {
     report(
       "two-balancers",
       file,

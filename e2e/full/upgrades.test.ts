@@ -93,7 +93,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     rows.push(["not killed", "-", `${last.seconds}s`, "complete"]);
   };
 
-  step("a cluster of three control planes and two workers", async () => {
+  step("a cluster of three control planes and two workers comes up healthy", async () => {
     file = { ...run.file, timeouts: { ...run.file.timeouts, drain: 120 } };
     await run.first.prepare(file);
     await applyWell(run.project, run.first);
@@ -101,7 +101,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     await expectHealthy(NEW_CLUSTERS.talos, NEW_CLUSTERS.kubernetes);
   });
 
-  step("an installer that is not there touches no node", async () => {
+  step("a Talos upgrade whose installer image is missing fails without changing any node", async () => {
     file = { ...file, talos: { version: MISSING } };
     const applied = await applyFresh();
     expect(complaints(applied)).toContainEqual(
@@ -111,7 +111,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     talos.push(["an installer that is not there", "-", `${applied.seconds}s`, "no node touched"]);
   });
 
-  step("nor does a version that skips a minor", async () => {
+  step("a Talos upgrade that skips a minor version is refused without changing any node", async () => {
     file = { ...file, talos: { version: TOO_NEW } };
     const applied = await applyFresh();
     expect(complaints(applied)).toContainEqual(expect.stringMatching(/Write the newest v1\.\d+ first/));
@@ -119,7 +119,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     talos.push(["a version that skips a minor", "-", `${applied.seconds}s`, "no node touched"]);
   });
 
-  step("another version and another schematic, killed at eight moments", async () => {
+  step("a Talos upgrade that is killed at eight points completes with one reboot per node", async () => {
     offerInstaller(SCHEMATIC, NEXT);
     file = { ...file, talos: { version: NEXT }, image: { ...file.image, ...imageOf(SCHEMATIC) } };
     const watch = await BootWatch.start(run.project);
@@ -130,7 +130,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     talos.push(["all of it", "-", "-", "each node has booted once; never two control planes away"]);
   });
 
-  step("a Talos that runs no pods stops at the first node, which is rolled back", async () => {
+  step("an upgrade to a broken Talos stops at the first node, and talosctl rollback recovers it", async () => {
     offerInstaller(SCHEMATIC, BAD, "broken-installer");
     const good = file;
     file = {
@@ -155,13 +155,13 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     talos.push(["rolled back, and the change taken back", "-", `${back.seconds}s`, "all healthy"]);
   });
 
-  step("another Kubernetes, killed at four moments", async () => {
+  step("a Kubernetes upgrade that is killed at four points still completes", async () => {
     file = { ...file, kubernetes: { version: NEXT_KUBERNETES } };
     await killAtEach(KUBERNETES_MOMENTS, kubernetes);
     await expectHealthy(NEXT, NEXT_KUBERNETES);
   });
 
-  step("a destroy, and the report", async () => {
+  step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     const head = ["moment", "killed", "apply took", "what happened"];
     report(

@@ -58,7 +58,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
     store?.close();
   });
 
-  step("a cluster has two volumes with data", async () => {
+  step("a cluster comes up with two PersistentVolumes that contain data", async () => {
     for (const part of ["cloud-provider", "velero"]) await promisify(execFile)(LAB, [part]);
     file = {
       ...run.file,
@@ -75,7 +75,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
     expect(new Set(written).size).toBe(REPLICAS.length);
   });
 
-  step("Velero is installed, and a backup leaves nothing in Cinder", async () => {
+  step("a Velero backup completes, and leaves no temporary volume or snapshot in Cinder", async () => {
     store = await openTlsStore(run.project.commands, run.project.directory);
     const credential = await ec2Credential(run.project.cloud);
     bucket = new Bucket(`${run.project.name}-velero`, credential);
@@ -92,7 +92,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
     });
   });
 
-  step("the namespace and its volumes are deleted, and restored", async () => {
+  step("Velero restores a deleted namespace with the data of its volumes", async () => {
     await run.first.client().kubectl("delete", "namespace", NAMESPACE, "--wait=false");
     await waitUntil("the volumes to be gone", 300, async () => {
       return (await volumes(run.project.cloud)).length === 0 || undefined;
@@ -102,7 +102,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
     expect(await checksums()).toEqual(written);
   });
 
-  step("the cluster and its volumes are destroyed, and a new cluster gets the namespace", async () => {
+  step("Velero restores a namespace and its data into a new cluster after a destroy", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     expect(await inventory(run.project.cloud)).toEqual(before);
     await applyWell(run.project, run.first);
@@ -114,7 +114,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
     expect(await checksums()).toEqual(written);
   });
 
-  step("a destroy, and the report", async () => {
+  step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     report(
       "velero",

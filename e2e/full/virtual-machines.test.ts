@@ -59,11 +59,11 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
   const field = async (kind: string, id: string, name: string) =>
     (await talosctl("get", kind, id, "-o", `jsonpath={.spec.${name}}`)).trim();
 
-  timed("the lab makes disks and installers", async () => {
+  timed("the lab builds bootable Talos disks and installers", async () => {
     for (const schematic of [FIRST, SECOND]) await offerVirtualImage(run.images, schematic, run.file.talos.version);
   });
 
-  describe("a control plane", () => {
+  describe("a control plane in a virtual machine", () => {
     const expectDisks = async () => {
       for (const id of ["STATE", "EPHEMERAL"])
         expect(await field("volumestatus", id, "encryptionProvider")).toBe("luks2");
@@ -75,7 +75,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
     };
 
     // Its API server is too slow in emulation, and shows nothing that a container does not.
-    timed("an apply creates it, and bootstraps its etcd", async () => {
+    timed("an apply creates a control plane VM and bootstraps etcd", async () => {
       const { image, talos, controlPlane, timeouts } = run.file;
       await run.first.prepare({
         ...run.file,
@@ -90,14 +90,14 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       address = neutron.addressOf((await neutron.ports(run.project.cloud)).get(CONTROL_PLANE));
     });
 
-    check("it runs on the platform openstack, with the server's name", async () => {
+    check("Talos in a VM detects the openstack platform, and uses the server's name as its hostname", async () => {
       expect(await field("platformmetadata", "platformmetadata", "platform")).toBe("openstack");
       expect(await field("hostname", "hostname", "hostname")).toBe(CONTROL_PLANE);
     });
 
-    check("its root disk is encrypted, and etcd and the data have their volumes", expectDisks);
+    check("a control plane VM has an encrypted root disk, and mounts its etcd and data volumes", expectDisks);
 
-    timed("after a reboot it has the same disks, and etcd its data", async () => {
+    timed("a control plane VM keeps its disks and its etcd data across a reboot", async () => {
       const members = () => waitUntil("etcd to answer", EMULATED_SECONDS, () => talosctl("etcd", "members"));
       const before = await members();
       await new Console(await serverOf(CONTROL_PLANE)).saysAfter(() => talosctl("reboot", "--wait=false"), ...BOOT);
@@ -108,7 +108,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
     step("a destroy leaves nothing", destroy);
   });
 
-  describe("a worker, beside a control plane in a container", () => {
+  describe("a worker in a virtual machine, with a control plane in a container", () => {
     const fileWith = (schematic: Schematic, replace: Record<string, number> = {}): ClusterFile => ({
       ...run.file,
       loadBalancer: { kind: "none" },
@@ -128,7 +128,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       expect(await talosctl("read", "/var/mnt/data/file")).toBe("kept\n");
     };
 
-    timed("an apply creates both, and a pod writes to the worker's volume", async () => {
+    timed("an apply creates a worker VM, and a pod writes to its data volume", async () => {
       await run.first.prepare(fileWith(FIRST));
       await applyWell(run.project, run.first);
       address = neutron.addressOf((await neutron.ports(run.project.cloud)).get(WORKER));
@@ -141,7 +141,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       await expectNode(FIRST);
     });
 
-    timed("Talos' installer upgrades it to another schematic", async () => {
+    timed("the Talos installer upgrades a worker VM in place to another schematic", async () => {
       const server = await serverOf(WORKER);
       await run.first.synth(fileWith(SECOND));
       await new Console(server).saysAfter(() => applyWell(run.project, run.first), ...BOOT);
@@ -149,7 +149,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       await expectNode(SECOND);
     });
 
-    timed("a reset sends it back to its first machine config", async () => {
+    timed("a worker VM boots again with a new identity after talosctl reset", async () => {
       const wipe = ["--graceful=false", "--reboot", "--wait=false", "--system-labels-to-wipe=STATE,EPHEMERAL"];
       const identity = () => field("identities.cluster.talos.dev", "local", "nodeId");
       const before = await identity();
@@ -157,12 +157,12 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       expect(await identity()).not.toBe(before);
     });
 
-    timed("a rollout takes it over again", async () => {
+    timed("a rollout brings a worker VM that was reset back to the desired state", async () => {
       await applyWell(run.project, run.first, ["-replace=null_resource.rollout"]);
       await expectNode(SECOND);
     });
 
-    timed("it gets a new server, and keeps its data", async () => {
+    timed("a replaced worker VM keeps the data on its volume", async () => {
       const before = await serverOf(WORKER);
       await run.first.synth(fileWith(SECOND, { [WORKER]: 1 }));
       await applyWell(run.project, run.first);

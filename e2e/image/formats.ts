@@ -17,7 +17,7 @@ const CASES: readonly (readonly [Format, boolean])[] = [
 export function formatSteps({ step }: Story, run: Run): void {
   for (const [format, store] of CASES) {
     step(
-      `Glance has the bytes that a ${format} of ${store ? "a store" : "the factory itself"} was packed from`,
+      `a ${format} image from ${store ? "a store" : "the factory itself"} reaches Glance intact`,
       async () => {
         run.images.store = store;
         await run.first.synth({ ...run.file, image: { ...run.file.image, format } });

@@ -17,7 +17,7 @@ interface Line {
 /** What the audit policy of patches/controlplane.yaml promises. */
 export function auditChecks({ check }: Story, promised: () => Promised, project: () => LabProject): void {
   check(
-    "the audit log says who did what once, never the content, and nothing of the load balancer's probes",
+    "the audit log records each request once, without its content, and omits health probes",
     async () => {
       const { client } = promised();
       const content = randomUUID();

@@ -10,7 +10,7 @@ export function confinementChecks({ check }: Story, promised: () => Promised, pr
   const read = (pod: string, path: string) => promised().client.kubectl("exec", pod, "--", "cat", path);
   const firstWorker = async () => (await neutron.nodeAddresses(project().cloud, WORKERS))[WORKERS[0] ?? ""] ?? "";
 
-  check("root of a pod with hostUsers: false is nobody on the node", async () => {
+  check("root in a pod with hostUsers: false is an unprivileged user on the node", async () => {
     const map = async (pod: string) => (await read(pod, "/proc/self/uid_map")).trim().split(/\s+/).map(Number);
     expect(await map("client")).toEqual([0, 0, 4294967295]);
     const [inside, outside = 0, size] = await map("mapped");
@@ -23,7 +23,7 @@ export function confinementChecks({ check }: Story, promised: () => Promised, pr
     expect(said.trim().split("\n").at(-1)).toBe("11255");
   });
 
-  check("the kernel logs what a pod does under profiles/audit.json, and forbids nothing of it", async () => {
+  check("the seccomp profile profiles/audit.json logs a pod's system calls without blocking them", async () => {
     expect(await read("logged", "/proc/self/status")).toMatch(/^Seccomp:\t2$/m);
     const node = await firstWorker();
     // SECCOMP_RET_LOG: the call was logged, and went on.

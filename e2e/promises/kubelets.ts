@@ -20,12 +20,12 @@ export function kubeletChecks({ check }: Story, promised: () => Promised): void 
     expect([...new Set(signed)].sort()).toEqual(NODES.map((name) => `system:node:${name}`).sort());
   });
 
-  check("kubectl logs and exec reach pods of another node", async () => {
+  check("kubectl logs and kubectl exec work for pods on workers", async () => {
     expect(await promised().client.kubectl("logs", "client")).toBe("ready\n");
     expect(await promised().client.kubectl("exec", "web", "--", "hostname")).toBe("web\n");
   });
 
-  check("kubectl top shows every node, by metrics-server that verifies the kubelets", async () => {
+  check("kubectl top shows CPU and memory usage for every node", async () => {
     const { client } = promised();
     const lines = await waitUntil("figures of every node", 120, async () => {
       const table = (await client.kubectl("top", "nodes", "--no-headers")).trim().split("\n");

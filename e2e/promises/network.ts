@@ -17,13 +17,13 @@ export function networkChecks({ check }: Story, promised: () => Promised, projec
     inPod("sh", "-c", `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | busybox timeout 5 busybox nc ${host} ${port}`);
   const nodes = () => neutron.nodeAddresses(project().cloud, WORKERS);
 
-  check("a pod reaches a Service whose pod is on another node: by its name, and by its own node's port", async () => {
+  check("a pod reaches a Service on another node, by its DNS name and by the local node port", async () => {
     expect(await get("web.default.svc.cluster.local", 80)).toContain("it works");
     const own = (await nodes())[WORKERS[1] ?? ""] ?? "";
     expect(await get(own, NODE_PORT)).toContain("it works");
   });
 
-  check("a NetworkPolicy that lets nobody in does so on the other node too, until it goes", async () => {
+  check("a deny-all NetworkPolicy blocks traffic from another node until it is deleted", async () => {
     const { client, directory } = promised();
     const policy = join(directory, "policy.json");
     const spec = { podSelector: { matchLabels: { app: "web" } }, policyTypes: ["Ingress"] };
@@ -44,7 +44,7 @@ export function networkChecks({ check }: Story, promised: () => Promised, projec
     await waitUntil("the Service to answer again", 30, async () => (await answers()) || undefined);
   });
 
-  check("a node port that no access list names is open on the node itself, and closed to all others", async () => {
+  check("a node port that is in no access list is open on the node, and closed from outside", async () => {
     const ids = await servers(project().cloud);
     const router = await neutron.routerId(project().cloud);
     const loadBalancer = [...ids].find(([name]) => name.endsWith("-lb"))?.[1].id ?? "";
@@ -55,7 +55,7 @@ export function networkChecks({ check }: Story, promised: () => Promised, projec
     }
   });
 
-  check("pods resolve names of the cluster, and by the node's resolver those of the world outside", async () => {
+  check("pods resolve cluster names, and external names through the node's resolver", async () => {
     const service = await promised().client.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
     expect(await inPod("nslookup", "web.default.svc.cluster.local")).toContain(`Address: ${service}`);
     // Nodes have the cluster's name with the address inside the network, and since 1.14 Talos tells pods, too.

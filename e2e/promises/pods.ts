@@ -20,7 +20,7 @@ export const NODE_PORT = 30077;
 /** Starts the pods of pods.yaml, which the checks need. */
 export function startPods({ step }: Story, promised: () => Promised): void {
   step(
-    "pods start: on two workers, in a user namespace, under the logging profile, beside the control plane",
+    "test pods start on workers and a control plane, also with a user namespace or a seccomp profile",
     async () => {
       const { client, directory } = promised();
       const file = join(directory, "pods.yaml");

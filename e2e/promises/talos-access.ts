@@ -14,7 +14,7 @@ export function talosAccessChecks({ check }: Story, promised: () => Promised, pr
       ...["get", "serviceaccounts.talos.dev", name, "-n", namespace, "-o", "jsonpath={.status.failureReason}"],
     );
 
-  check("a Talos ServiceAccount of kube-system gets a credential that reads, and changes nothing", async () => {
+  check("a Talos ServiceAccount in kube-system gets a read-only credential", async () => {
     const { client, directory } = promised();
     const secret = await waitUntil("the credential", 60, () =>
       client.kubectl("get", "secret", "reader", "-n", "kube-system", "-o", "jsonpath={.data.config}"),
@@ -29,13 +29,13 @@ export function talosAccessChecks({ check }: Story, promised: () => Promised, pr
     await expect(asReader("read", "/etc/hosts")).rejects.toThrow(/PermissionDenied/);
   });
 
-  check("another role or another namespace gets none", async () => {
+  check("a Talos ServiceAccount with another role or in another namespace is refused", async () => {
     await waitUntil("the refusals", 60, async () => (await failure("default", "reader")) || undefined);
     expect(await failure("default", "reader")).toContain("Namespace is not allowed");
     expect(await failure("kube-system", "admin")).toContain("Roles not allowed");
   });
 
-  check("pods beside the control plane reach the Talos API, pods on workers do not", async () => {
+  check("pods on control planes reach the Talos API, and pods on workers do not", async () => {
     const reaches = (...pod: string[]) =>
       promised().client.kubectl("exec", ...pod, "--", "sh", "-c", "nc -w 3 talos.default 50000 </dev/null");
     await reaches("talos-client", "-n", "kube-system");

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# After the merge: applies exactly the plan that plan.sh has kept for these files. OpenTofu refuses it when the state has moved.
-# Needs SOPS_AGE_KEY, and credentials that may change the cloud; SSH_PRIVATE_KEY where the load balancer is HAProxy.
+# Runs after the merge: applies the plan that plan.sh saved for exactly these files. OpenTofu refuses it if the state has changed.
+# Needs SOPS_AGE_KEY and cloud credentials with write access; also SSH_PRIVATE_KEY if the load balancer is HAProxy.
 # shellcheck source=lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 name=$(plan_name)
@@ -9,7 +9,7 @@ prepare
 npm run --silent bucket -- get "$name" >"$stack/$name" ||
   fail "nobody has planned these very files, or the plan was refused: have plan.sh plan this commit, read the review, and run this again"
 decrypt "$stack/$name" "$stack/plan"
-# Who could write to the bucket could have written another one.
+# Review it again: anyone with write access to the bucket could have replaced the plan.
 review plan || fail "the review does not let this plan pass" "$?"
 
 bring_secrets

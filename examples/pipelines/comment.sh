@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Puts review.md below the change request, as one comment that each run writes anew, with the commit that it is about.
+# Posts review.md and its commit as a comment on the pull or merge request. Each run updates the same comment.
 set -euo pipefail
 cd "$(git rev-parse --show-toplevel)"
 
@@ -7,7 +7,7 @@ if [ -n "${GITHUB_ACTIONS:-}" ]; then
   token=$GH_TOKEN change=PATCH
   issues=$GITHUB_API_URL/repos/$GITHUB_REPOSITORY/issues
   comments=$issues/$PULL_REQUEST/comments comment=$issues/comments
-  # GITHUB_SHA is a merge with the main branch, which nobody has seen.
+  # GITHUB_SHA is a temporary merge commit, so use the head of the pull request.
   commit=$(node -p 'require(process.env.GITHUB_EVENT_PATH).pull_request.head.sha')
 else
   token=$GITLAB_TOKEN change=PUT
@@ -16,20 +16,20 @@ else
   commit=${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-$CI_COMMIT_SHA}
 fi
 
-# The token is in no command line.
+# Passes the token on standard input, to keep it off the command line.
 api() { # ARGUMENTS...
   printf 'header = "Authorization: Bearer %s"\n' "$token" |
     curl --config - --fail --silent --show-error --max-time 30 --header 'Content-Type: application/json' "$@"
 }
 
-# One for each cluster.
+# Identifies the comment; there is one per cluster.
 mark="<!-- talos-openstack: ${CLUSTER_FILE:-cluster.yaml} -->"
 [ -s review.md ] || printf '**There is no plan for this change**: the log of the job says why.\n' >review.md
 # GitHub refuses a comment of more than 65,536 characters.
 { printf '%s\nCommit %s\n\n' "$mark" "$commit" && head -c 60000 review.md; } |
   node -p 'JSON.stringify({ body: fs.readFileSync(0, "utf8") })' >comment.json
 
-# Forges list a hundred at once, and an empty page after the last one.
+# GitHub and GitLab return 100 comments per page, and an empty page after the last one.
 id='' page=1
 while [ -z "$id" ]; do
   listed=$(api "$comments?per_page=100&page=$page")

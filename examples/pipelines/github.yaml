@@ -1,4 +1,4 @@
-# A cluster from Git, on GitHub: copy this file to .github/workflows/cluster.yaml. docs/pipelines.md says what it needs.
+# Cluster pipeline for GitHub Actions: copy this file to .github/workflows/cluster.yaml. See docs/pipelines.md for the setup.
 name: cluster
 on:
   pull_request:
@@ -6,7 +6,7 @@ on:
     branches: [main]
   schedule:
     - cron: 17 3 * * *
-  # Plans main as it is, when a merge found no plan.
+  # Plans main manually, if the apply after a merge found no saved plan.
   workflow_dispatch:
 
 permissions:
@@ -18,9 +18,9 @@ env:
 jobs:
   plan:
     if: github.event_name == 'pull_request' || github.event_name == 'workflow_dispatch'
-    # PLAN_RUNNER and APPLY_RUNNER must be variables of the repository: those of an environment are not known here yet.
+    # PLAN_RUNNER and APPLY_RUNNER must be repository variables: environment-level ones are not available here yet.
     runs-on: ${{ vars.PLAN_RUNNER || 'ubuntu-24.04' }}
-    # One at a time for each pull request, and the newest last: GitHub cancels older ones that wait.
+    # One run at a time per pull request, the newest last: GitHub cancels older queued runs.
     concurrency: plan-${{ github.ref }}
     timeout-minutes: 30
     environment: plan
@@ -28,7 +28,7 @@ jobs:
       contents: read
       pull-requests: write
     steps:
-      # If the job were skipped, its check would pass.
+      # Fail for forks explicitly: a skipped job would count as a passed check.
       - id: fork
         if: github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name != github.repository
         run: |
@@ -41,7 +41,7 @@ jobs:
         with:
           node-version: 22
       - run: $SCRIPTS/tools.sh "$RUNNER_TEMP/bin" && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
-      # By exec, since the runner signals only the first process of a step when the job is canceled.
+      # Use exec: when the job is canceled, the runner signals only the first process of a step.
       - run: exec $SCRIPTS/plan.sh
         env:
           AGE_RECIPIENT: ${{ vars.AGE_RECIPIENT }}
@@ -66,9 +66,9 @@ jobs:
 
   apply:
     if: github.event_name == 'push'
-    # Its address must be in `access` of the cluster file, also that of the job nightly.
+    # The runner's address must be in `access` of the cluster file. The same applies to the nightly job.
     runs-on: ${{ vars.APPLY_RUNNER || 'ubuntu-24.04' }}
-    # One at a time.
+    # One apply at a time.
     concurrency: cluster
     timeout-minutes: 180
     environment: apply
@@ -93,7 +93,7 @@ jobs:
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
           SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
           TF_ENCRYPTION: ${{ secrets.TF_ENCRYPTION }}
-      # A runner of yours keeps the clone, which has the keys of the cluster now. Waits until a canceled OpenTofu has ended.
+      # Waits for a canceled OpenTofu to exit, then removes the cluster's keys: a self-hosted runner keeps the checkout.
       - if: always()
         run: $SCRIPTS/wait.sh && git clean -ffdxq
 

@@ -1,5 +1,5 @@
-# A cluster from Git, in GitLab: copy this file to .gitlab-ci.yml. docs/pipelines.md says what it needs. Credentials are
-# variables of the project, each limited to the environments that need it.
+# Cluster pipeline for GitLab CI: copy this file to .gitlab-ci.yml. See docs/pipelines.md for the setup. Credentials are
+# project variables, each scoped to the environments that need it.
 workflow:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
@@ -17,15 +17,15 @@ default:
 plan:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-    # Plans the default branch as it is, when a merge found no plan.
+    # Plans the default branch manually, if the apply after a merge found no saved plan.
     - if: $CI_PIPELINE_SOURCE == "web"
   timeout: 30m
-  # One at a time for each branch, and the newest last: GitLab cancels older ones that wait.
+  # One run at a time per branch, the newest last: GitLab cancels older queued runs.
   resource_group: plan-$CI_COMMIT_REF_SLUG
   environment:
     name: plan
     action: access
-  # Fails too if the comment cannot be written, which then shows an older plan.
+  # The job also fails if the comment cannot be updated, since it would still show an older plan.
   script:
     - status=0; $SCRIPTS/plan.sh || status=$?
     - test -z "$CI_MERGE_REQUEST_IID" || $SCRIPTS/comment.sh
@@ -35,14 +35,14 @@ apply:
   rules:
     - if: $CI_PIPELINE_SOURCE == "push"
   timeout: 3h
-  # One at a time.
+  # One apply at a time.
   resource_group: cluster
-  # The runner's address must be in `access` of the cluster file, also that of the job nightly: choose one by `tags`.
+  # The runner's address must be in `access` of the cluster file, for the nightly job too: select a runner with `tags`.
   environment:
     name: apply
   script:
     - $SCRIPTS/apply.sh
-  # The runner may keep the clone, which has the keys of the cluster now. Waits until a canceled OpenTofu has ended.
+  # Waits for a canceled OpenTofu to exit, then removes the cluster's keys: the runner may keep the checkout.
   after_script:
     - $SCRIPTS/wait.sh
     - git clean -ffdxq
@@ -58,7 +58,7 @@ nightly:
     - $SCRIPTS/nightly.sh
   after_script:
     - git clean -ffdxq --exclude=report.md
-  # It names nodes and addresses.
+  # Access is restricted, since the report contains node names and addresses.
   artifacts:
     when: always
     access: developer

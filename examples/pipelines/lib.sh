@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the steps of a pipeline share: each runs in a clone of its own, after `npm ci`. docs/pipelines.md has the variables.
+# Shared functions of the pipeline scripts. Each job runs in its own clone, after `npm ci`. docs/pipelines.md lists the variables.
 set -euo pipefail
 umask 077
 cd "$(git rev-parse --show-toplevel)"
@@ -10,21 +10,21 @@ fail() { # MESSAGE [EXIT_STATUS]
   exit "${2:-1}"
 }
 
-# Synthesizes the cluster file, and connects the stack with its state. Sets `stack`, where OpenTofu runs.
+# Synthesizes the cluster file and runs `tofu init`. Sets `stack` to the directory in which OpenTofu runs.
 prepare() {
   local stacks lock=()
   npm run --silent synth
   stacks=("${CDKTF_OUTDIR:-cdktf.out}"/stacks/*/)
   [ "${#stacks[@]}" -eq 1 ] || fail "there are ${#stacks[@]} stacks in this clone: a pipeline starts from a fresh one"
   stack=${stacks[0]%/}
-  # With a lock file in git, no provider comes that nobody has seen.
+  # With a committed lock file, install only the provider versions that it pins.
   [ ! -e "$stack/.terraform.lock.hcl" ] || lock=(-lockfile=readonly)
   tofu -chdir="$stack" init -no-color ${lock[@]+"${lock[@]}"}
 }
 
-# Runs OpenTofu in the stack. When a job is canceled, the forge signals this script, which passes it on: a killed OpenTofu leaves the
-# state locked. It must get only one signal, since after a second one it does not store the state; so `set -m` gives it a process group
-# of its own. wait.sh finds it by a lock on the clone, or by its ID where there is no flock, even if this script was killed.
+# Runs OpenTofu in the stack. When a job is canceled, the runner signals this script, which forwards it: a killed OpenTofu leaves the
+# state locked. It must get only one signal, since after a second one it does not save the state; so `set -m` gives it its own process
+# group. wait.sh finds it by a lock on the clone, or by its PID if flock is missing, even if this script was killed.
 run_tofu() { # ARGUMENTS...
   local process status=0
   set -m
@@ -32,33 +32,33 @@ run_tofu() { # ARGUMENTS...
   process=$!
   trap 'trap "" INT TERM; kill "$process"' INT TERM
   set +m
-  # A signal ends the first wait only.
+  # A signal interrupts only the first wait.
   wait "$process" || wait "$process" || status=$?
   trap - INT TERM
   rm -f "$stack/tofu.pid"
   return "$status"
 }
 
-# The name of a plan is the hash of all files in Git: a merge that changes any of them finds no plan.
+# A plan is named after the hash of the Git tree, so a merge that changes any file finds no saved plan.
 plan_name() {
   git diff --quiet HEAD || fail "files of this clone are not as they were committed"
   printf 'plan-%s.age' "$(git rev-parse 'HEAD^{tree}')"
 }
 
-# The key comes by standard input, so that no file and no command line holds it.
+# Passes the key on standard input, to keep it out of files and off the command line.
 decrypt() { # ENCRYPTED FILE
   [ -n "${SOPS_AGE_KEY:-}" ] || fail "SOPS_AGE_KEY is not set: it decrypts the plan and secrets.yaml"
   printf '%s\n' "$SOPS_AGE_KEY" | age --decrypt --identity - --output "$2" "$1"
 }
 
-# Reviews a plan, and writes what a person should read of it to standard output; fails on one that is refused.
-review() { # PLAN, as the stack sees it
-  # Who calls this looks at the exit status, and then bash does not end at an error by itself. Standard output has warnings too.
+# Reviews a plan and prints the result as Markdown; fails if the plan is refused.
+review() { # PLAN, relative to the stack
+  # Callers test the exit status, which disables `set -e` here. Write the JSON to a file, since standard output also has warnings.
   tofu -chdir="$stack" show -json-into=plan.json "$1" >/dev/null || return
   npm run --silent review -- "$stack/plan.json" --markdown
 }
 
-# Decrypts what the apply reads and git may not see: each file X.sops of the repository into X. secrets.yaml may lie beside the
+# Decrypts the secrets that the apply reads: each file X.sops in the repository to X. secrets.yaml may be stored next to the
 # state instead.
 bring_secrets() {
   local file directory
@@ -74,8 +74,8 @@ bring_secrets() {
   decrypt "$stack/secrets.yaml.age" "$directory/secrets.yaml"
 }
 
-# Stores the state that an apply could not store: it is nowhere else, and would go with this machine. OpenTofu pushes no encrypted
-# file, so a stack beside this one reads it first.
+# Pushes a state that the apply failed to save: its only copy is on this runner. OpenTofu cannot push an encrypted
+# file, so a temporary stack decrypts it first.
 rescue_state() {
   local beside=$stack/errored try
   mkdir "$beside"
@@ -90,7 +90,7 @@ rescue_state() {
   return 1
 }
 
-# As Markdown shows it as it is, whatever it holds.
+# Formats standard input as a Markdown code block, which shows any content verbatim.
 quoted() {
   printf '\n'
   sed 's/^/    /'

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Each night: what differs from the cluster file, in the cloud and on the nodes; certificates that end, backups that failed.
-# Changes nothing. Writes report.md; ends with 0 if all is well, 1 if that cannot be told, 2 if somebody should look.
-# Needs SOPS_AGE_KEY, and credentials that may read.
+# Nightly check for drift from the cluster file (in the cloud and on the nodes), expiring certificates and failed backups.
+# Changes nothing. Writes report.md; exits with 0 if there is no problem, 1 if a check could not run, 2 if something needs attention.
+# Needs SOPS_AGE_KEY and cloud credentials with read access.
 # shellcheck source=lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 printf 'This report did not come to its end: see the log.\n' >report.md
@@ -10,7 +10,7 @@ bring_secrets
 
 seen=0
 npm run --silent status >"$stack/status" || seen=$?
-# Unlike the status, it asks the cloud about every resource.
+# Unlike `npm run status`, a plan refreshes every resource from the cloud.
 drift=0
 tofu -chdir="$stack" plan -no-color -lock=false -detailed-exitcode >"$stack/drift" 2>&1 || drift=$?
 

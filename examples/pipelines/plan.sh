@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# A change request: checks the cluster file, asks the cloud, plans, has the plan reviewed, and keeps it for apply.sh, encrypted.
-# review.md is what people should read, also when this fails. Needs AGE_RECIPIENT, and credentials that may read.
+# For a pull or merge request: validates the cluster file, runs preflight, plans, reviews, and saves the encrypted plan for apply.sh.
+# Writes review.md for reviewers, even on failure. Needs AGE_RECIPIENT and cloud credentials with read access.
 # shellcheck source=lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-# What goes wrong before there is a review is what people should read.
+# If the script fails before the review, its errors go into review.md instead.
 errors=$(mktemp)
 exec 3>&2 2>"$errors"
 finish() {
@@ -22,7 +22,7 @@ name=$(plan_name)
 prepare
 tofu -chdir="$stack" validate -no-color
 
-# It advises: a cluster that runs may miss something that this change does not need.
+# Preflight is advisory: a running cluster may fail a check that does not matter for this change.
 asked=0
 npm run --silent preflight >"$stack/preflight" || asked=$?
 cat "$stack/preflight"

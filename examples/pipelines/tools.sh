@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs what the steps run on a fresh Debian or Ubuntu with Node: the packages of this repository, and programs in DIRECTORY, each
-# compared with the checksum that its makers publish. Usage: tools.sh DIRECTORY
+# Installs the pipeline's dependencies on a fresh Debian or Ubuntu with Node: this repository's npm packages, and binaries in DIRECTORY,
+# each verified against its published checksum. Usage: tools.sh DIRECTORY
 set -euo pipefail
 TOFU=1.12.6
 TALOS=v1.14.1
@@ -24,7 +24,7 @@ get() { # URL
   curl --fail --silent --show-error --location --retry 3 --max-time 300 "$1"
 }
 
-# The sums stand beside the file's name, or alone.
+# A checksum file has either lines of checksum and file name, or a single checksum.
 fetch() { # URL SUMS_URL FILE
   local sum
   get "$1" >"$3"

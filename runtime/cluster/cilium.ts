@@ -129,7 +129,7 @@ async function areReplaced({ kubernetes }: Cluster): Promise<Yes> {
   const { metadata, spec, status } = found.value;
   const { observedGeneration = 0, desiredNumberScheduled: wanted, updatedNumberScheduled = 0 } = status;
   if (observedGeneration < metadata.generation) return unknown("Kubernetes has not seen the new agents of Cilium");
-  // With OnDelete, the values ask that agents stay until somebody deletes them.
+  // With OnDelete, the values ask that agents stay until they are deleted by hand.
   const updated = spec?.updateStrategy?.type === "OnDelete" ? wanted : updatedNumberScheduled;
   const done = Math.min(updated, wanted - (status.numberUnavailable ?? 0));
   if (done >= wanted) return YES;

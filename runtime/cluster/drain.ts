@@ -87,7 +87,7 @@ function whatStays(output: string): string {
 
 /**
  * Cordons and drains a node, and takes it out of the load balancers of Services. If pods remain, uncordons it and fails. It does not
- * wait for the pods of a node that stays not Ready: they serve nobody, and no kubelet would confirm that they have ended.
+ * wait for the pods of a node that stays not Ready: they serve no traffic, and no kubelet would confirm that they have ended.
  */
 export async function drain(cluster: Cluster, node: ClusterNode, seconds: number, lock?: Holder): Promise<void> {
   const { name } = node;

@@ -21,7 +21,7 @@ export const customObjects = <T extends KubernetesObject>(
   });
 
 /**
- * Refuses a first installation that would change an existing object. One that says the same is harmless, and is what an apply that was
+ * Refuses a first installation that would change an existing object. An identical one is harmless, and is what an apply that was
  * killed, or a deleted namespace, leaves. Definitions of resources are meant to be updated, and cannot be deleted without their objects.
  */
 export async function refuseOverwriting({ kubernetes }: Cluster, objects: readonly TypedObject[]): Promise<void> {

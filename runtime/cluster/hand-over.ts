@@ -31,7 +31,7 @@ export async function handOver(
     ...(OWNER in annotations ? [{ op: "remove", path: `/metadata/annotations/${OWNER.replace("/", "~1")}` }] : []),
   ];
   if (changes.length === 0) return known(true);
-  // Somebody may change the object in between.
+  // Another client may change the object in between.
   const patch = JSON.stringify([{ op: "test", path: "/metadata/resourceVersion", value: resourceVersion }, ...changes]);
   const patched = await kubernetes.do(["patch", ...where, "--type", "json", "--patch", patch]);
   return patched.known ? known(true) : patched;

@@ -74,7 +74,7 @@ export async function volumesOnRootDisk(
     if (path === undefined || path.startsWith("/dev/")) {
       outlives = known((dataVolumes ?? []).length > 0 && !IN_DIRECTORY.test(spec.csi?.driver ?? ""));
     } else if (mount !== undefined && (dataVolumes?.includes(mount) ?? true)) {
-      // The file may have got the volume just now, or it may never have been mounted. Only for a dead node is its word enough.
+      // The file may have got the volume just now, or it may never have been mounted. Only for a dead node is the file trusted.
       outlives = await isOnOtherDisk(cluster, node, mount);
       if (!outlives.known && dataVolumes !== undefined && isNo(await areReady(cluster, [node]))) outlives = known(true);
     }

@@ -14,7 +14,7 @@ import { type ClusterNode, isControlPlane } from "./nodes";
 const RENEWAL = 10;
 const EXPIRY = 40;
 
-/** Longest wait in seconds for a living holder that keeps one node. Its own waits end sooner. */
+/** Longest wait in seconds for an active holder that keeps one node. Its own waits end sooner. */
 const HOLDER_TIMEOUT = 86_400;
 
 /** Time limit in seconds for a change of the Lease. */
@@ -31,7 +31,7 @@ export interface Condition {
   readonly refusal: (reason: string) => string;
 }
 
-/** Terms on which a node is locked. */
+/** Options for locking a node. */
 export interface Terms {
   /** Number of other nodes that may be locked, or left unhealthy, at the same time. */
   readonly besides?: number;
@@ -40,7 +40,7 @@ export interface Terms {
   readonly conditions?: readonly Condition[];
 }
 
-/** Why a node cannot be locked yet. Without a refusal, a living holder is in the way. */
+/** Why a node cannot be locked yet. Without a refusal, an active holder blocks it. */
 interface Obstacle {
   readonly reason: string;
   readonly refusal?: (reason: string) => string;

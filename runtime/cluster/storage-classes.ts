@@ -35,7 +35,7 @@ const isDefault = ({ metadata: { annotations = {} } }: KubernetesObject): boolea
  */
 export async function applyClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {
   const { kubernetes } = cluster;
-  // Minutes may have passed since the first look.
+  // Minutes may have passed since the first check.
   await refuseForeignClasses(cluster, classes);
   const present = await storageClasses(cluster);
   const wantedFor = ({ metadata: { name } }: StorageClass) =>
@@ -65,7 +65,7 @@ const storageClasses = ({ kubernetes }: Cluster) =>
 const fixed = (one: StorageClass) => [one.parameters, one.reclaimPolicy, one.allowedTopologies];
 const isSame = (a: StorageClass, b: StorageClass): boolean => isDeepStrictEqual(fixed(a), fixed(b));
 
-/** Names of the StorageClasses that the cluster has as they are wanted. */
+/** Names of the StorageClasses that the cluster already has as desired. */
 export async function installedClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<readonly string[]> {
   const isWanted = (one: StorageClass) =>
     classes.some((own) => own.kind === "StorageClass" && own.metadata.name === one.metadata.name && isSame(one, own));
@@ -75,7 +75,7 @@ export async function installedClasses(cluster: Cluster, classes: readonly Stora
 /** Marks the class of snapshots that name none; with two for one driver, such snapshots fail. */
 const DEFAULT_OF_SNAPSHOTS = "snapshot.storage.kubernetes.io/is-default-class";
 
-/** Refuses to overwrite a class of somebody else, or to add a second default class of snapshots. */
+/** Refuses to overwrite a class that it does not own, or to add a second default class of snapshots. */
 export async function refuseForeignClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {
   const takenAmong = (kind: string, present: readonly StorageClass[]) =>
     present.find(
@@ -106,7 +106,7 @@ export async function refuseForeignClasses(cluster: Cluster, classes: readonly S
   );
 }
 
-/** Refuses to move new claims to another storage than those of today. */
+/** Refuses to move new claims to another storage than the current default. */
 export async function refuseSecondDefault(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {
   const own = classes.find((one) => one.kind === "StorageClass" && isDefault(one))?.metadata.name;
   if (own === undefined) return;

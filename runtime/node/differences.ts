@@ -10,7 +10,7 @@ export type Mapping = Readonly<Record<string, unknown>>;
 const AT_INSTALLATION = "machine.install.image";
 
 /**
- * Keys in which a node's machine config differs from the wanted one, sorted; never values, which may be secret.
+ * Keys in which a node's machine config differs from the desired one, sorted; never values, which may be secret.
  *
  * A list counts as one value. Keys of documents other than the main one have the document's kind, and its name if it
  * has one, as a prefix.

@@ -36,7 +36,7 @@ export async function checkUpgrader(node: string): Promise<void> {
   );
 }
 
-/** True if a node already has the wanted release. */
+/** True if a node already has the desired release. */
 export const isWanted = (wanted: WantedRelease, runs: Release): boolean =>
   [runs.version, ""].includes(wanted.version) && [runs.schematic, ""].includes(wanted.schematic);
 

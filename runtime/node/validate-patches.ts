@@ -19,7 +19,7 @@ export interface Refusal {
 /**
  * Renders and validates the config of each sample, with secrets that are thrown away.
  *
- * @throws Failure if talosctl gives no verdict.
+ * @throws Failure if talosctl times out or crashes.
  */
 export async function refusalsOf(samples: Samples): Promise<readonly Refusal[]> {
   const directory = scratchIn(tmpdir(), "talos-patches");
@@ -32,7 +32,7 @@ export async function refusalsOf(samples: Samples): Promise<readonly Refusal[]> 
     );
     const found = new Map<string, Refusal>();
     for (const sample of samples.nodes) {
-      // Nodes share patches, so the first one with a mistake stands for the others.
+      // Nodes share patches, so the first one with an error stands for the others.
       for (const [place, reason] of await mistakesOf(samples, sample, secrets, directory)) {
         if (!found.has(`${place}${reason}`)) found.set(`${place}${reason}`, refusal(place, sample.node, reason));
       }
@@ -79,7 +79,7 @@ async function mistakesOf(samples: Samples, sample: Sample, secrets: string, dir
   for (;;) {
     const written = parts.filter(({ place }) => place !== undefined);
     const verdicts = new Map<number, Verdict>();
-    /** Verdict with only the first patches of the cluster file. */
+    /** Validates with only the first patches of the cluster file. */
     const verdictWith = async (count: number): Promise<Verdict> => {
       const used = parts.filter((part) => written.indexOf(part) < count);
       const verdict = verdicts.get(count) ?? (await verdictOn(input, used, directory));
@@ -103,7 +103,7 @@ async function mistakesOf(samples: Samples, sample: Sample, secrets: string, dir
         part?.secretFile === undefined ? first : "the reason may quote a secret, and is not shown",
       ]);
       if (part === undefined) return mistakes;
-      // talosctl stops at the first patch that it cannot merge; without it, the others get their turn.
+      // talosctl stops at the first patch that it cannot merge; without it, the others are checked.
       if (!isRendered) parts = parts.filter((other) => other !== part);
     }
     if (isRendered) return mistakes;

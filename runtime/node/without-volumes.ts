@@ -9,7 +9,7 @@ interface Unmounting extends WantedNode {
   readonly unmounts: readonly string[];
 }
 
-/** Wanted state of a node that only unmounts volumes. No config is rendered for it, so those settings are empty. */
+/** Desired state of a node that only unmounts volumes. No config is rendered for it, so those settings are empty. */
 export const withoutVolumes = ({ name, machineType }: ClusterNode, unmounts: readonly string[]): Unmounting => ({
   node: name,
   machineType,

@@ -39,7 +39,7 @@ export interface Rights {
 const pathOf = (cloud: OpenStack): string => `/v3/users/${cloud.user.id}/application_credentials`;
 
 /**
- * Begin of the names of a cluster's credentials. A user has one list for all projects and regions, and names are unique in it.
+ * Prefix of the names of a cluster's credentials. A user has one list for all projects and regions, and names are unique in it.
  */
 const beginOf = (cloud: OpenStack, cluster: string, consumer: Consumer): string =>
   `${cluster}/${consumer}-${cloud.region ?? cloud.regionsOf("compute")[0] ?? "any"}-`;

@@ -200,7 +200,7 @@ async function followed(
   return isPublic || (status >= 307 && isSafe) ? followed(to.href, isPublic, ask, left - 1) : answer;
 }
 
-/** Repeats a request that the cloud has put off, within the time limit. */
+/** Repeats a request that the cloud has throttled, within the time limit. */
 async function patiently(ask: () => Promise<Answer>, seconds: number): Promise<Answer> {
   const end = Date.now() + seconds * 1000;
   for (;;) {

@@ -75,7 +75,7 @@ export async function livingClusters(cloud: OpenStack, cluster: string): Promise
     .filter((one) => one.ports.length > 0);
 }
 
-/** Footprint of the cluster that has a port, and whether this program has made a living namesake of it. */
+/** Footprint of the cluster that has a port, and whether this program has created a live cluster with the same name. */
 export async function clusterWith(cloud: OpenStack, cluster: string, port: string) {
   const all = await livingClusters(cloud, cluster);
   const own = all.find((one) => one.ports.some(({ id }) => id === port));

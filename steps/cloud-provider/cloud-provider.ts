@@ -231,7 +231,7 @@ const findSecret = async ({ kubernetes }: Cluster, consumer: Consumer): Promise<
 const storedIn = (secret: WithData | undefined): CredentialKey | undefined =>
   keyIn(Buffer.from(secret?.data?.["cloud.conf"] ?? "", "base64").toString());
 
-/** The credential in the Secret if it is the wanted one, passes the tests and is not an administrator's, otherwise a new one. */
+/** The credential in the Secret if it is up to date, passes the tests and is not an administrator's, otherwise a new one. */
 async function credentialFor(place: Place, consumer: Consumer, secret: WithData | undefined): Promise<CredentialKey> {
   const { input, cloud, port } = place;
   const stored = storedIn(secret);
@@ -271,7 +271,7 @@ async function deleteOthers(
   replaced: CredentialKey | undefined,
 ): Promise<void> {
   const all = await applicationCredentials(cloud, input.cluster, [consumer]).catch((error: unknown) => {
-    // Where nobody may list them, no apply has made one.
+    // If listing them is forbidden, no apply has created one.
     if (error instanceof Refusal && error.status === 403) return [];
     throw new Failure(
       `application credentials that ${consumer} no longer uses may still be valid, since they cannot be listed: ${messageOf(error)}. Apply again`,

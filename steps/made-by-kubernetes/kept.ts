@@ -18,7 +18,7 @@ import { examine, type Footprint, isLeaving, mayPredate } from "../../runtime/op
 import { messageOf } from "../../runtime/result";
 import { isAttached } from "./volume-removal";
 
-/** Names everything with the cluster's name that a destroy leaves. What nobody is seen to use comes with the command that deletes it. */
+/** Names everything with the cluster's name that a destroy leaves. Unused resources come with the command that deletes them. */
 export async function listKept(cloud: OpenStack, cluster: string, footprint: Footprint): Promise<void> {
   const lists = {
     "load balancers": keptBalancers,

@@ -81,10 +81,10 @@ interface Server {
   readonly created: string;
 }
 
-/** Remembers what repeated looks at volumes have shown. */
+/** Remembers what repeated polls of volumes have shown. */
 class AttachmentWatch {
   readonly #cloud: OpenStack;
-  /** Creation of the living server that had a volume, by the volume's ID. */
+  /** Creation time of the existing server that had a volume, by the volume's ID. */
   readonly #used = new Map<string, number | undefined>();
   readonly #detachedSince = new Map<string, number>();
   #firstLook: number | undefined;
@@ -114,7 +114,7 @@ class AttachmentWatch {
     }
   }
 
-  /** True if a living server had it at any look. */
+  /** True if an existing server had it at any poll. */
   public isUsed({ id }: Stored): boolean {
     return this.#used.has(id);
   }

@@ -101,7 +101,7 @@ async function asApplied(
   const value = reassigned(managedFields, { manager: "talos", operation: "Apply" });
   const patch = JSON.stringify([
     { op: "replace", path: "/metadata/managedFields", value },
-    // Kubernetes answers with a conflict if somebody has changed the object in between.
+    // Kubernetes answers with a conflict if another client has changed the object in between.
     { op: "replace", path: "/metadata/resourceVersion", value: resourceVersion },
   ]);
   return await kubernetes.refusal(["patch", ...where, "--type", "json", "--patch", patch]);

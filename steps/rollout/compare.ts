@@ -95,7 +95,7 @@ export async function missingOf(rollout: Rollout, node: ClusterNode, wanted: Wan
   return { config: await checkedChange(rollout, node, now, config, atBoot) };
 }
 
-/** Installer of the wanted Talos. Fails if the node cannot be upgraded to it. */
+/** Installer of the desired Talos. Fails if the node cannot be upgraded to it. */
 async function checkedInstaller(
   cluster: Cluster,
   { name }: ClusterNode,

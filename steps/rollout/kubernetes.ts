@@ -51,7 +51,7 @@ async function checkEdits({ cluster, seconds }: Rollout, node: ClusterNode): Pro
 
 /**
  * Fails if talosctl is older than the control planes. From 1.14 on, they start their components from a resource that older clients
- * do not watch, so an upgrade by these may wait in vain for the new pods.
+ * do not watch, so an upgrade by these may time out waiting for the new pods.
  *
  * https://github.com/siderolabs/talos/blob/v1.14.1/pkg/cluster/kubernetes/talos_managed.go
  */
@@ -108,7 +108,7 @@ export async function upgradeKubernetes(rollout: Rollout, version: string, image
   const { kubernetes, controlPlanes, nodes } = cluster;
   const [node] = controlPlanes;
   if (node === undefined) return;
-  // Again, since the nodes have taken their time.
+  // Checked again, since changing the nodes may have taken long.
   const lowest = await checkKubernetes(rollout, version);
   if (lowest === undefined) {
     say(`every node runs Kubernetes ${version} already`);

@@ -22,7 +22,7 @@ export class Pool {
   readonly #names: ReadonlySet<string>;
   readonly #seenEvents = new Set<string | undefined>();
   #recent: readonly string[] = [];
-  /** Nodes that were not Ready at the last look; at first, all may be. */
+  /** Nodes that were not Ready at the last check; at first, all may be. */
   #suspects: readonly string[];
 
   public constructor(cluster: Cluster, name: string, maxUnavailable: number) {
@@ -57,7 +57,7 @@ export class Pool {
       names.filter((name) => this.#names.has(name)),
     );
     if (!down.known) return down;
-    // Other lanes may have found more meanwhile.
+    // Parallel changes may have found more meanwhile.
     this.#suspects = [...this.#suspects.filter((name) => !names.includes(name)), ...down.value];
     for (const { metadata } of events?.value ?? []) this.#seenEvents.add(metadata.resourceVersion);
     return down;

@@ -177,7 +177,7 @@ async function findNodes(rollout: Rollout, all: readonly Work[]): Promise<Found>
   if (found.known) return found.value;
   const repaired: string[] = [];
   for (const { node, wanted } of all.filter((work) => isControlPlane(work.node))) {
-    // Silence alone may be that of the way to the API.
+    // An unreachable API may only mean a network problem.
     if (!isForced(node) && !(controlPlanes.length === 1 && isNo(await runsApiServer(cluster, node)))) continue;
     await rememberManifests(rollout);
     await repairControlPlane(rollout, node, wanted);

@@ -228,7 +228,7 @@ class Writer {
   }
 }
 
-/** Whether a symbol is declared in `constructs`, and for everybody. */
+/** Whether a symbol is declared in `constructs`, and is public. */
 const isOwn = ({ declarations = [] }: ts.Symbol): boolean =>
   declarations.some(
     (one) =>

@@ -13,13 +13,13 @@ function run(cwd: string, program: string, ...args: readonly string[]): void {
   if (status !== 0) throw new Error(`${program} ${args[0] ?? ""} failed: ${error?.message ?? "see above"}`);
 }
 
-/** Runs a program of a package that is installed the first time. */
+/** Runs a package's program; installs the package on first use. */
 function runTool(place: string, program: string, ...args: readonly string[]): void {
   if (!existsSync(join(place, "node_modules"))) run(place, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
   run(place, process.execPath, join(place, "node_modules", program), ...args);
 }
 
-/** For people: a page for each subject. */
+/** Writes the reference, one page per topic. */
 function writeReference(): void {
   rmSync(REFERENCE, { recursive: true, force: true });
   mkdirSync(REFERENCE);

@@ -8,7 +8,7 @@ export const ROOT = join(__dirname, "..", "..");
 /** How programs are started: as npm run synth does, or as cdktf programs in TypeScript usually are. */
 const STARTS = { shipped: [join("bin", "run.mjs")], tsx: ["--import", "tsx"] } as const;
 
-/** A program and what it took. */
+/** A program and its timings. */
 export interface Program {
   readonly name: string;
   readonly command: readonly string[];
@@ -16,7 +16,7 @@ export interface Program {
   readonly json: string;
   /** Time until it ended, in milliseconds, of each run. */
   readonly wall: number[];
-  /** Time of all processors together, in milliseconds, of each run. */
+  /** CPU time, in milliseconds, of each run. */
   readonly cpu: number[];
 }
 
@@ -32,12 +32,12 @@ export function program(
   return { name, command: [...STARTS[start], script], environment, json, wall: [], cpu: [] };
 }
 
-/** Lets a process tell on its fourth channel how much of the processors it has had. */
+/** Makes a process report its CPU usage on file descriptor 3. */
 const TELL_CPU = `data:text/javascript,${encodeURIComponent(
   'import { writeSync } from "node:fs"; process.on("exit", () => writeSync(3, JSON.stringify(process.cpuUsage())));',
 )}`;
 
-/** Runs a program once, and notes what it took. */
+/** Runs a program once, and records its timings. */
 export function run({ name, command, environment, wall, cpu }: Program): void {
   const start = performance.now();
   const { status, stderr, output } = spawnSync(process.execPath, ["--import", TELL_CPU, ...command], {
@@ -53,9 +53,9 @@ export function run({ name, command, environment, wall, cpu }: Program): void {
 }
 
 const sorted = (values: readonly number[]) => [...values].sort((a, b) => a - b);
-/** The run that was disturbed least. */
+/** The fastest run, which has the least noise. */
 export const least = (values: readonly number[]) => sorted(values)[0] ?? NaN;
-/** The run in the middle. */
+/** The median run. */
 export const median = (values: readonly number[]) => sorted(values)[Math.floor(values.length / 2)] ?? NaN;
 /** Size of the JSON. */
 export const kilobytes = ({ json }: Program) => statSync(json).size / 1000;

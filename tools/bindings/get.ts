@@ -20,9 +20,9 @@ function generate(scratch: string): string {
   const schema = join(SCHEMAS_DIRECTORY, `${BOUND_PROVIDER.name}@${BOUND_PROVIDER.version}.json`);
   // Without the file the generator would ask the binary.
   if (!existsSync(schema)) throw new Error(`${schema} is missing; make it with tools/bindings/trim.ts`);
-  // With its dependencies it is a third of what everybody would have to install.
+  // Installed on demand: with its dependencies it would be a third of every installation.
   if (!existsSync(join(GENERATOR, "node_modules"))) run("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
-  // Files that the generator takes for its cache; the second name is that of its fork, see tools/fork.
+  // File names that the generator uses as its cache; the second name is that of its fork, see tools/fork.
   const cache = join(scratch, "schemas");
   for (const suffix of [".json", "@unknown-cli.json"]) {
     cpSync(schema, join(cache, `${BOUND_PROVIDER.name}@${BOUND_PROVIDER.version}${suffix}`));

@@ -1,5 +1,5 @@
 /**
- * Every resource and data source of the OpenStack provider that the program uses; a test fails on one that nobody imports.
+ * Every resource and data source of the OpenStack provider that the program uses; a test fails on an unused one.
  *
  * The provider has 170 types; bindings of all of them are 4.6 MB of TypeScript. To add one: add its name here, run
  * `tools/bindings/trim.ts` on the full schemas (its comment has the command), then `npm run get`.

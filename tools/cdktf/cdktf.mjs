@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // `npx cdktf synth` in this repository: runs the cdktf CLI of the version in package.json, which npx fetches and keeps in its
-// cache. In everybody's install it would be half of all packages, for what `npm run synth` does without it.
+// cache. As a dependency it would be half of all installed packages, and `npm run synth` does not need it.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -13,8 +13,8 @@ mkdirSync(log, { recursive: true });
 const { status, error } = spawnSync("npx", ["--yes", `cdktf-cli@${version}`, ...process.argv.slice(2)], {
   stdio: "inherit",
   env: {
-    // The CLI calls home for newer versions, and draws spinners into files. Its log repeats what the program says of a
-    // mistake, which it prints as an error too, and advises to install Terraform: that goes to a file.
+    // The CLI checks for updates, and writes spinners to redirected output. Its log repeats the program's error
+    // messages, which it also prints, and advises installing Terraform, so the log goes to a file.
     CHECKPOINT_DISABLE: "1",
     DISABLE_VERSION_CHECK: "1",
     TERRAFORM_BINARY_NAME: "tofu",

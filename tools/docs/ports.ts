@@ -15,7 +15,7 @@ const OWN = { access: ACCESS, cni: "none", loadBalancer: "security-group" } as c
 /** Further ports for Cilium's values. */
 const ciliumWith = (values: unknown): FirewallInputs => ({ ...OWN, cni: "cilium", services: ciliumServices(values) });
 
-/** Every variant of the rules, and what the file must say for those that no variant before it has. */
+/** Every variant of the rules, with the setting that enables the rules that it adds. */
 const VARIANTS: readonly (readonly [when: string, inputs: FirewallInputs])[] = [
   ["`cni.kind: cilium`", { ...OWN, cni: "cilium" }],
   ["`cni.kind: flannel`", { ...OWN, cni: "flannel" }],
@@ -41,7 +41,7 @@ const VARIANTS: readonly (readonly [when: string, inputs: FirewallInputs])[] = [
   ["`loadBalancer.ingress`", { ...OWN, ingress: { httpNodePort: 30080, httpsNodePort: 30443 } }],
 ];
 
-/** The table of open ports in `docs/network.md`, from the very rules that Neutron gets. */
+/** The table of open ports in `docs/network.md`, from the same rules that Neutron gets. */
 export function portsTable(): string {
   const always = new Set(lines(VARIANTS[0]).filter((line) => VARIANTS.every((v) => lines(v).includes(line))));
   const rows = new Map([...always].map((line) => [line, "always"]));

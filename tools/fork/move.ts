@@ -7,7 +7,7 @@ import { FORK, type Manifest, movedManifest, nullManifest, PEERS, renamed } from
 
 const ROOT = join(__dirname, "..", "..");
 const INSTALL = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"] as const;
-/** Files with names of packages. Generated files are made anew, and the move itself is about both names. */
+/** Files with names of packages. Generated files are regenerated, and the migration code needs both names. */
 const RENAMED = [
   "*.ts",
   "*.mjs",
@@ -21,7 +21,7 @@ const RENAMED = [
   ":!tools/fork/rename.ts",
 ];
 
-/** Runs a command; an error says what it printed. */
+/** Runs a command; a failure throws with its output. */
 function run(cwd: string, ...[program, ...args]: readonly [string, ...string[]]): string {
   const { status, stdout, stderr, error } = spawnSync(program, args, { cwd, encoding: "utf8", maxBuffer: 2 ** 28 });
   if (status !== 0) throw new Error(`${program} ${args.join(" ")} failed: ${error?.message ?? ""}\n${stdout}${stderr}`);
@@ -43,7 +43,7 @@ function rename(copy: string): void {
     rewrite(join(copy, folder, "package.json"), (text) => toJson(change(JSON.parse(text) as Manifest)));
   };
   manifest(".", movedManifest);
-  // "npm run get" writes it anew, but needs an installation first.
+  // "npm run get" regenerates it, but needs an installation first.
   manifest(".gen/providers/openstack", (bindings) => ({ ...bindings, peerDependencies: PEERS }));
   manifest("tools/cdktf", (cli) => ({ ...cli, version: FORK.cdktn }));
   manifest("tools/bindings/generator", (generator) => ({

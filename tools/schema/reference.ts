@@ -88,7 +88,7 @@ function rows(schema: JsonSchema, path = ""): readonly Row[] {
   return typeof additionalProperties === "object" ? rows(additionalProperties, `${path}<name>.`) : [];
 }
 
-/** Text of a table cell as it is, whatever Markdown makes of its signs. */
+/** Escapes Markdown characters in a table cell. */
 const escape = (text: string): string => text.replace(/[|<*_]/g, "\\$&");
 
 const code = (text: string): string => `\`${text}\``;

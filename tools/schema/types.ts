@@ -9,7 +9,7 @@ import type { Json } from "./json";
 /**
  * The content of `constructs/config/cluster-file.ts`: what people may write, as types that editors explain.
  *
- * TypeScript could infer the same from the schema, but without a word on any key, and with messages of a thousand letters.
+ * TypeScript could infer the same from the schema, but without doc comments, and with very long error messages.
  */
 export function clusterTypes(): string {
   const { properties = {}, required = [] } = inlinedSchema();

@@ -28,11 +28,11 @@ const WITH_PORT = state({
   instances: [{ attributes: { id: "port", all_fixed_ips: ["10.0.0.7"] } }],
 });
 
-/** Keeps what is pushed. */
+/** A tofu stub that saves the pushed state to a file. */
 const TOFU =
   'case "$*" in *"state pull -no-color") cat state ;; *"state push -no-color -") cat >pushed ;; *" plan "*) [ ! -e drift ] || cat drift ;; esac';
 
-/** When things of the stub were made. */
+/** Creation time of the stub's resources. */
 const created_at = "2026-01-01T00:00:00Z";
 
 const server = (id: string, status = "ACTIVE") => ({
@@ -59,7 +59,7 @@ beforeEach(async () => {
     project_name: "prod",
     domain_name: "Default",
   };
-  // Of this region the stub has nothing: that of the stack's provider counts.
+  // The stub has nothing in this region: the region of the stack's provider must win.
   shell.write("clouds.yaml", JSON.stringify({ clouds: { blue: { auth, region_name: "south" } } }));
   shell.write("state", WITH_PORT);
   haveServers(server("server"));
@@ -78,7 +78,7 @@ const haveGroups = (...groups: readonly object[]) => {
 
 const adopt = (...args: string[]) => runCommand(shell.directory, "bin/adopt.ts", args, { PATH: shell.path("bin") });
 
-test("resources that the state has lost are added to it, and the previous state is saved", async () => {
+test("adopt adds resources that the state has lost, and saves the previous state", async () => {
   expect(await runProgram(shell, "bin/adopt.ts")).toEqual({
     status: 0,
     stderr: "",
@@ -106,7 +106,7 @@ const backups = () =>
     .filter((file) => file.startsWith("before-adopt"))
     .map((file) => join(STACK, file));
 
-test("a second run leaves the first one's earlier state alone", async () => {
+test("a second adopt does not overwrite the state backup of the first", async () => {
   await adopt();
   await adopt();
   expect(backups()).toHaveLength(2);
@@ -131,7 +131,7 @@ The state is unchanged.
   expect(shell.read("pushed")).toContain('"id":"g1"');
 });
 
-test("resources with tags of another owner are listed, and stay unchanged", async () => {
+test("adopt lists resources with another owner's tags, and does not adopt them", async () => {
   const groups = { openstack_networking_secgroup_v2: { nodes: { name: "demo-nodes", tags: ["cluster=demo"] } } };
   shell.write(`${STACK}/cdk.tf.json`, JSON.stringify({ ...CDK_TF_JSON, resource: groups }));
   haveGroups({ id: "g1", name: "demo-nodes", project_id: "p1", tags: ["team=payments"] });
@@ -165,7 +165,7 @@ test.each([
 
 const drift = (message: object) => `OpenTofu v1.12.6\n${JSON.stringify({ "@level": "info", ...message })}\n`;
 
-test("what replaces something that is gone takes its place in the state", async () => {
+test("adopt replaces a deleted server in the state with its successor", async () => {
   const old = {
     mode: "managed",
     type: SERVER,
@@ -185,15 +185,15 @@ test("what replaces something that is gone takes its place in the state", async 
   ]);
 });
 
-// OpenTofu fails on a list whose names only a plan of new resources knows, and that is when somebody is told to run this.
-test("what is listed by the names of new resources is not asked for what is gone", async () => {
+// OpenTofu fails on a list whose names only a plan of new resources knows, which is when users are advised to run adopt.
+test("adopt's refresh excludes data sources whose for_each depends on new resources", async () => {
   const data = { ports: { orphans: { for_each: "${toset(local.new)}" }, others: { name: "a" } } };
   shell.write(`${STACK}/cdk.tf.json`, JSON.stringify({ ...CDK_TF_JSON, data }));
   expect((await adopt()).status).toBe(0);
   expect(shell.calls.find((call) => call.includes(" -refresh-only "))).toMatch(/ -exclude=data\.ports\.orphans$/);
 });
 
-test("a lost state is recreated", async () => {
+test("adopt recreates a lost state from the resources in OpenStack", async () => {
   shell.write("state", "");
   const fixed_ips = [{ ip_address: "10.0.0.7", subnet_id: "s" }];
   const port = { id: "port", name: "demo-node-0", network_id: "net", fixed_ips, tags: ["cluster=demo"] };
@@ -207,7 +207,7 @@ test("a lost state is recreated", async () => {
   });
 });
 
-test("secrets that are missing too are asked for, where nodes have some and no state says so", async () => {
+test("adopt asks to restore a missing secrets.yaml if it finds a node that the state lacks", async () => {
   const node = "demo-control-plane-0";
   shell.write(`${STACK}/cdk.tf.json`, JSON.stringify(CDK_TF_JSON).replaceAll("demo-node-0", node));
   haveServers({ ...server("server"), name: node });
@@ -217,7 +217,7 @@ test("secrets that are missing too are asked for, where nodes have some and no s
   expect((await adopt()).stdout).not.toContain(restore);
 });
 
-test("cloud and region of the stack's provider are those of the lists; one list for each kind", async () => {
+test("adopt uses the cloud and region of the stack's provider, and lists each resource type once", async () => {
   await adopt();
   expect(cloud.requests).toEqual([
     "POST /identity/v3/auth/tokens",
@@ -226,7 +226,7 @@ test("cloud and region of the stack's provider are those of the lists; one list 
   ]);
 });
 
-test("resources that exist twice are listed with the commands that delete them", async () => {
+test("adopt lists duplicate resources with the commands that delete them", async () => {
   const twin = { id: "p0", name: "demo-node-0", project_id: "p1", tags: ["cluster=demo"], created_at };
   cloud.answers.set("/network/v2.0/ports", { ports: [{ id: "port", name: "demo-node-0" }, twin] });
   const { status, stdout } = await adopt();
@@ -241,7 +241,7 @@ test("resources that exist twice are listed with the commands that delete them",
   ]);
 });
 
-test("resources that a plan would refuse to create beside a duplicate are named, with exit status 1", async () => {
+test("adopt exits with 1 and names a resource that a plan would refuse to create beside a duplicate", async () => {
   shell.write("state", state());
   const twin = { id: "p0", name: "demo-node-0", project_id: "p1", network_id: "another", tags: ["cluster=demo"] };
   cloud.answers.set("/network/v2.0/ports", { ports: [twin] });
@@ -252,7 +252,7 @@ test("resources that a plan would refuse to create beside a duplicate are named,
   });
 });
 
-test("a port that was complete when its apply failed is not replaced", async () => {
+test("adopt untaints a port that was complete when its apply failed", async () => {
   const { resources, ...rest } = JSON.parse(WITH_PORT) as { resources: { instances: object[] }[] };
   const broken = resources.map((one) => ({
     ...one,
@@ -265,7 +265,7 @@ test("a port that was complete when its apply failed is not replaced", async () 
   expect(JSON.parse(shell.read("pushed"))).toEqual({ ...(JSON.parse(WITH_PORT) as object), serial: 8 });
 });
 
-test("nothing missing: OpenStack is not asked, nothing is stored", async () => {
+test("adopt does not query OpenStack if the state lacks nothing", async () => {
   shell.write(`${STACK}/cdk.tf.json`, JSON.stringify({ ...CDK_TF_JSON, resource: {} }));
   expect(await adopt()).toEqual({
     status: 0,
@@ -280,7 +280,7 @@ describe("decisions for the operator: exit status 1, and the state is unchanged"
     expect(shell.exists("pushed")).toBe(false);
   });
 
-  test("two of one name", async () => {
+  test("adopt exits with 1 and lists both servers if two have the same name", async () => {
     haveServers(server("one"), server("two"));
     expect(await adopt()).toEqual({
       status: 1,
@@ -293,7 +293,7 @@ The state is unchanged.
     });
   });
 
-  test("a server in ERROR, and one that is being rebuilt", async () => {
+  test("adopt exits with 1 and lists servers that are in ERROR or being rebuilt", async () => {
     haveServers(server("one", "ERROR"), server("two", "REBUILD"));
     expect(await adopt()).toEqual({
       status: 1,
@@ -309,14 +309,14 @@ The state is unchanged.
   });
 });
 
-describe("fails with one sentence", () => {
+describe("one-line errors", () => {
   const lastLine = async () => {
     const { status, stderr } = await adopt();
     expect(status).toBe(1);
     return stderr;
   };
 
-  test("without a synthesized stack", async () => {
+  test("adopt fails without a synthesized stack, and says to run synth", async () => {
     shell.write(`${STACK}/cdk.tf.json`, "{}");
     shell.runText(`rm ${STACK}/cdk.tf.json`, {});
     expect(await lastLine()).toBe(
@@ -324,17 +324,17 @@ describe("fails with one sentence", () => {
     );
   });
 
-  test("without tofu", async () => {
+  test("adopt fails if tofu is not installed", async () => {
     shell.runText("rm bin/tofu", {});
     expect(await lastLine()).toMatch(/^error: tofu is not installed on this machine/);
   });
 
-  test("when the login is refused", async () => {
+  test("adopt fails if Keystone refuses the login", async () => {
     cloud.answers.set("/identity/v3/auth/tokens", 401);
     expect(await lastLine()).toMatch(/^error: no token from http.*: 401 as the test wants it: check OS_CLOUD.*\n$/);
   });
 
-  test("when the cloud has no service for records", async () => {
+  test("adopt fails if the stack has a DNS record and the cloud has no DNS service", async () => {
     const record = { name: "demo.example.org.", type: "A", zone_id: "zone" };
     const provider = { openstack: [{ cloud: "blue" }] };
     const resource = { openstack_dns_recordset_v2: { record } };
@@ -342,14 +342,14 @@ describe("fails with one sentence", () => {
     expect(await lastLine()).toBe("error: the cloud has no dns service in its catalogue of region south\n");
   });
 
-  test("when OpenTofu cannot compare state and cloud", async () => {
+  test("adopt fails with OpenTofu's diagnostic if the refresh fails", async () => {
     const diagnostic = { severity: "error", summary: "Invalid power_state for instance a: BUILD" };
     shell.write("drift", drift({ type: "diagnostic", diagnostic }));
     shell.stub("tofu", `${TOFU}; case "$*" in *" plan "*) exit 1 ;; esac`);
     expect(await lastLine()).toMatch(/^error: tofu .* failed: Invalid power_state for instance a: BUILD\n$/);
   });
 
-  test("when the state is locked", async () => {
+  test("adopt fails with OpenTofu's error if the state is locked", async () => {
     shell.stub(
       "tofu",
       'case "$*" in *pull*) cat state ;; *plan*) ;; *) echo "Error acquiring the state lock" >&2; exit 1 ;; esac',

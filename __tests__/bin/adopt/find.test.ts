@@ -3,9 +3,9 @@ import { stateWith } from "../../../bin/lib/adopt/new-state";
 import type { Cloud, Row } from "../../../bin/lib/openstack/resources/cloud";
 import type { JsonObject, Stack, State } from "../../../bin/lib/tofu/stack";
 
-/** What every type that has tags is given. */
+/** Tags of every resource type that supports them. */
 const tags = ["cluster=demo", "team-a"];
-/** What every list shows of what is the cluster's. */
+/** Fields that the cluster's resources have in every list. */
 const ours = { project_id: "ours", tags: ["team-a", "cluster=demo"] };
 
 /** The address of a port, as constructs write it. */
@@ -137,7 +137,7 @@ const SERVER_GROUPS = "compute/os-server-groups";
 const VOLUMES = "volumev3/volumes/detail";
 const octavia = (list: string) => `load-balancer/v2.0/lbaas/${list}?project_id=ours`;
 
-/** A cloud that has all that the stack wants, and things of others besides. */
+/** A cloud with every resource of the stack, plus resources of other owners. */
 const LISTS: Readonly<Record<string, readonly Row[]>> = {
   [IMAGES]: [IMAGE, { id: "foreign-image", name: "demo-talos", status: "active", owner: "theirs" }],
   [NETWORKS]: [
@@ -226,7 +226,7 @@ const IDS = {
   "openstack_compute_volume_attach_v2.attachment": "server/volume",
 };
 
-/** A cloud whose lists are written down here; asked for another one, it fails. */
+/** A cloud that serves the lists above, and fails on any other. */
 const cloudOf =
   (changes: Readonly<Record<string, readonly Row[]>> = {}) =>
   (): Promise<Cloud> =>
@@ -238,13 +238,13 @@ const cloudOf =
       },
     });
 
-test("a hidden image is found, although Glance lists it only on request", async () => {
+test("adopt finds a hidden image, although Glance lists it only on request", async () => {
   const stack = { resource: { openstack_images_image_v2: { image: { name: "demo-talos", hidden: true, tags } } } };
   const { adopted } = await find(stack, undefined, cloudOf({ [IMAGES]: [], [`${IMAGES}&os_hidden=true`]: [IMAGE] }));
   expect(adopted.map(({ id }) => id)).toEqual(["image"]);
 });
 
-test("an existing subnet is looked up in its network, as the provider does, so a namesake elsewhere does no harm", async () => {
+test("adopt looks up an existing subnet by name within its network, as the provider does", async () => {
   const network_id = "${data.openstack_networking_network_v2.given.id}";
   const subnet_id = "${data.openstack_networking_subnet_v2.given.id}";
   const stack = {
@@ -264,7 +264,7 @@ test("an existing subnet is looked up in its network, as the provider does, so a
   expect(adopted.map(({ attributes }) => attributes)).toMatchObject([{ id: "port", fixed_ip: [{ subnet_id: "v4" }] }]);
 });
 
-/** A state that has all but some. */
+/** A state with every resource except these. */
 async function stateWithout(...addresses: readonly (keyof typeof IDS)[]): Promise<State> {
   const { adopted: all } = await find(STACK, undefined, cloudOf());
   const kept = all.filter(({ wanted }) => !addresses.some((address) => address === wanted.address));
@@ -274,23 +274,23 @@ async function stateWithout(...addresses: readonly (keyof typeof IDS)[]): Promis
 const idsOf = (found: Awaited<ReturnType<typeof find>>) =>
   Object.fromEntries(found.adopted.map(({ wanted, id }) => [wanted.address, id]));
 
-test("a lost state: everything is found, each thing by its name and by what it belongs to", async () => {
+test("adopt finds every resource of a lost state by its name and its parent", async () => {
   const found = await find(STACK, undefined, cloudOf());
   expect(idsOf(found)).toEqual(IDS);
   expect(found).toMatchObject({ ambiguous: [], unfinished: [], failed: [], absent: [] });
 });
 
-test("nothing missing: the cloud is not asked at all", async () => {
+test("the search for lost resources does not query the cloud if the state is complete", async () => {
   const nobody = () => Promise.reject(new Error("asked"));
   expect((await find(STACK, await stateWithout(), nobody)).adopted).toEqual([]);
 });
 
-test.each(Object.entries(IDS))("%s alone is missing, and found", async (address, id) => {
+test.each(Object.entries(IDS))("adopt finds %s if it is the only resource missing from the state", async (address, id) => {
   const found = await find(STACK, await stateWithout(address as keyof typeof IDS), cloudOf());
   expect(idsOf(found)).toEqual({ [address]: id });
 });
 
-test("what the state has is never adopted twice", async () => {
+test("a resource that is already in the state is not adopted under a second address", async () => {
   const other = { openstack_networking_network_v2: { second: { name: "demo" } } };
   const stack = { ...STACK, resource: { ...STACK.resource, ...other } };
   const { adopted, absent } = await find(stack, await stateWithout(), cloudOf());
@@ -298,14 +298,14 @@ test("what the state has is never adopted twice", async () => {
   expect(absent.map(({ address }) => address)).toEqual(["openstack_networking_network_v2.second"]);
 });
 
-test("in an empty cloud everything is left to the next apply", async () => {
+test("adopt leaves every resource to the next apply if the cloud is empty", async () => {
   const empty = Object.fromEntries(Object.keys(LISTS).map((list) => [list, []]));
   const found = await find(STACK, undefined, cloudOf(empty));
   expect(found.absent).toHaveLength(Object.keys(IDS).length);
   expect(found.adopted).toEqual([]);
 });
 
-test("a floating IP without a port is known by its description", async () => {
+test("adopt identifies a floating IP without a port by its description", async () => {
   const ips = (LISTS[FLOATING_IPS] ?? []).filter(({ port_id: port }) => port === null);
   const found = await find(
     STACK,
@@ -315,7 +315,7 @@ test("a floating IP without a port is known by its description", async () => {
   expect(idsOf(found)).toEqual({ "openstack_networking_floatingip_v2.ip": "free-ip" });
 });
 
-test("a floating IP that the project had before is known by its address, on the cluster's port", async () => {
+test("adopt identifies the association of an existing floating IP by its address and port", async () => {
   const own = { floating_ip: "198.51.100.7", port_id: "${openstack_networking_port_v2.port.id}" };
   const stack = { ...STACK, resource: { ...STACK.resource, openstack_networking_floatingip_associate_v2: { own } } };
   expect(idsOf(await find(stack, await stateWithout(), cloudOf()))).toEqual({
@@ -323,27 +323,27 @@ test("a floating IP that the project had before is known by its address, on the 
   });
 });
 
-describe("of two things of one name", () => {
-  test("the one with known members is adopted", async () => {
+describe("two resources with the same name", () => {
+  test("adopt picks the server group with known members if two have the same name", async () => {
     const lists = { [SERVER_GROUPS]: [{ ...GROUP, id: "empty", members: [] }, GROUP] };
     const found = await find(STACK, await stateWithout("openstack_compute_servergroup_v2.group"), cloudOf(lists));
     expect(idsOf(found)).toEqual({ "openstack_compute_servergroup_v2.group": "group" });
   });
 
-  test("the one that the state refers to is adopted", async () => {
+  test("adopt picks the security group that the state refers to if two have the same name", async () => {
     const lists = { [GROUPS]: ["copy", "nodes"].map((id) => ({ ...ours, id, name: "demo-nodes" })) };
     const found = await find(STACK, await stateWithout("openstack_networking_secgroup_v2.nodes"), cloudOf(lists));
     expect(idsOf(found)).toEqual({ "openstack_networking_secgroup_v2.nodes": "nodes" });
   });
 
-  test("the one in use is adopted when all else is lost, and the other reported", async () => {
+  test("adopt picks the port in use if two have the same name, and reports the other", async () => {
     const unused = { ...PORT, id: "unused", device_owner: "", fixed_ips: [] };
     const found = await find(STACK, undefined, cloudOf({ [PORTS]: [unused, PORT] }));
     expect(idsOf(found)).toEqual(IDS);
     expect(found.superfluous.map(({ id }) => id)).toEqual(["unused"]);
   });
 
-  test("none is adopted when nothing tells them apart", async () => {
+  test("adopt picks neither of two images with the same name if nothing distinguishes them", async () => {
     const lists = { [IMAGES]: ["a", "b"].map((id) => ({ ...IMAGE, id })) };
     const { adopted, ambiguous } = await find(
       STACK,
@@ -355,10 +355,10 @@ describe("of two things of one name", () => {
   });
 });
 
-describe("what has only the name of something that is missing", () => {
+describe("a resource that matches only by name", () => {
   const network = { id: "net", name: "demo", project_id: "ours", subnets: [] };
 
-  test("is left alone when its tags are somebody else's, with all that belongs to it", async () => {
+  test("a network with another owner's tags is not adopted, nor is its subnet", async () => {
     const found = await find(STACK, undefined, cloudOf({ [NETWORKS]: [{ ...network, tags: ["team=payments"] }] }));
     expect(found.theirs.map(({ id }) => id)).toEqual(["net"]);
     expect(idsOf(found)).not.toHaveProperty(["openstack_networking_network_v2.net"]);
@@ -367,17 +367,17 @@ describe("what has only the name of something that is missing", () => {
     );
   });
 
-  test("and is left alone when its tag is another cluster's", async () => {
+  test("a network with another cluster's tag counts as another owner's", async () => {
     const found = await find(STACK, undefined, cloudOf({ [NETWORKS]: [{ ...network, tags: ["cluster=demo2"] }] }));
     expect(found.theirs.map(({ id }) => id)).toEqual(["net"]);
   });
 
   test.each([
     ["a network without tags", NETWORKS, { ...network, tags: [] }, "net"],
-    ["a router of a cloud without tags", ROUTERS, { id: "router", name: "demo", project_id: "ours" }, "router"],
+    ["a router in a cloud without tags", ROUTERS, { id: "router", name: "demo", project_id: "ours" }, "router"],
     ["a group without members", SERVER_GROUPS, { ...GROUP, members: [] }, "group"],
     [
-      "a record of another address",
+      "a record with another address",
       RECORDS,
       { id: "record", name: "demo.example.org.", type: "A", records: ["203.0.113.9"] },
       "record",
@@ -388,7 +388,7 @@ describe("what has only the name of something that is missing", () => {
       { id: "volume", name: "demo-node-0-data", status: "available", attachments: [] },
       "volume",
     ],
-  ] as const)("is adopted only when people say so: %s", async (_, list, row, id) => {
+  ] as const)("a resource that matches only by name is adopted only if its ID is given: %s", async (_, list, row, id) => {
     const cloud = cloudOf({ [list]: [row], [INTERFACES]: [] });
     const found = await find(STACK, undefined, cloud);
     expect(found.unproven.map(({ cloudId }) => cloudId)).toContain(id);
@@ -398,13 +398,13 @@ describe("what has only the name of something that is missing", () => {
     expect(after.adopted.map(({ cloudId }) => cloudId)).toContain(id);
   });
 
-  test("is the cluster's where the state knows it, or what it belongs to", async () => {
+  test("an untagged subnet is adopted if its network is in the state", async () => {
     const untagged = { [SUBNETS]: [{ id: "subnet", name: "demo", network_id: "net", project_id: "ours", tags: [] }] };
     const found = await find(STACK, await stateWithout("openstack_networking_subnet_v2.subnet"), cloudOf(untagged));
     expect(idsOf(found)).toEqual({ "openstack_networking_subnet_v2.subnet": "subnet" });
   });
 
-  test("counts for nothing beside one that is the cluster's", async () => {
+  test("an unattached volume with the name of the cluster's attached one is reported as superfluous", async () => {
     const both = { [VOLUMES]: [{ id: "copy", name: "demo-node-0-data", status: "available" }, VOLUME] };
     const found = await find(STACK, undefined, cloudOf(both));
     expect([idsOf(found), found.unproven]).toEqual([IDS, []]);
@@ -422,11 +422,11 @@ test.each(["ACTIVE", "BUILD", "MIGRATING", "PAUSED", "SHELVED", "SHELVED_OFFLOAD
   },
 );
 
-describe("what is not complete is not adopted", () => {
+describe("incomplete resources are not adopted", () => {
   test.each([
     ["a server in ERROR", "failed", "openstack_compute_instance_v2.server", { status: "ERROR", addresses: {} }],
     ["a server in BUILD", "unfinished", "openstack_compute_instance_v2.server", { status: "BUILD", addresses: {} }],
-  ] as const)("%s is %s", async (_, progress, address, changes) => {
+  ] as const)("%s is not adopted, and is reported as %s", async (_, progress, address, changes) => {
     const lists = { [SERVERS]: [{ ...SERVER, ...changes }] };
     const found = await find(STACK, await stateWithout(address), cloudOf(lists));
     expect(found.adopted).toEqual([]);
@@ -436,7 +436,7 @@ describe("what is not complete is not adopted", () => {
   test.each([
     ["queued", "failed"],
     ["saving", "failed"],
-  ] as const)("an image whose upload is %s is %s", async (status, progress) => {
+  ] as const)("adopt reports an image whose upload is %s as %s", async (status, progress) => {
     const row = { id: "image", name: "demo-talos", status, owner: "ours" };
     const found = await find(
       STACK,
@@ -449,7 +449,7 @@ describe("what is not complete is not adopted", () => {
   test.each([
     ["creating", "unfinished"],
     ["error", "failed"],
-  ] as const)("a volume that is %s is %s", async (status, progress) => {
+  ] as const)("adopt reports a volume with the status %s as %s", async (status, progress) => {
     const row = { id: "volume", name: "demo-node-0-data", status };
     const state = await stateWithout("openstack_blockstorage_volume_v3.volume");
     const found = await find(STACK, state, cloudOf({ [VOLUMES]: [row] }));
@@ -467,12 +467,12 @@ describe("the new state", () => {
   });
   const server = () => after.resources.find(({ type }) => type === "openstack_compute_instance_v2");
 
-  test("is the next one of the same line, with all that it had", () => {
+  test("the state after adopt has the next serial, the same lineage and all earlier resources", () => {
     expect(after).toMatchObject({ version: 4, serial: before.serial + 1, lineage: before.lineage });
     expect(after.resources).toEqual([...before.resources, server()]);
   });
 
-  test("has what the stack wants as far as it is known, the ID and what it depends on", () => {
+  test("an adopted resource gets its ID, its dependencies and the known attributes from the stack", () => {
     expect(server()).toEqual({
       mode: "managed",
       type: "openstack_compute_instance_v2",
@@ -488,7 +488,7 @@ describe("the new state", () => {
     });
   });
 
-  test("says what an import would forget, and nothing that is OpenTofu's own", () => {
+  test("adopted resources keep attributes that an import would lose, and omit meta-arguments", () => {
     const attributes = (type: string) =>
       before.resources.find((resource) => resource.type === type)?.instances[0]?.attributes;
     expect(attributes("openstack_images_image_v2")).toEqual({

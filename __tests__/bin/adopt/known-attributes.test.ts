@@ -12,7 +12,7 @@ function portAddress(of = ipv4Of): { expression: string; address: string } {
   return { expression, address: `openstack_networking_port_v2.${nameOf(json, "openstack_networking_port_v2")}` };
 }
 
-test("knows the address that the constructs take of a port, the IPv4 one wherever it is in the list", () => {
+test("KnownAttributes resolves a port's IPv4 address wherever it is in the list", () => {
   const { expression, address } = portAddress();
   const known = new KnownAttributes(undefined);
   expect(known.resolve(expression)).toBeUndefined();
@@ -20,7 +20,7 @@ test("knows the address that the constructs take of a port, the IPv4 one whereve
   expect(known.resolve(`${expression}/32`)).toBe("10.0.0.9/32");
 });
 
-test("knows the IPv6 address of a port, the global one of several", () => {
+test("KnownAttributes resolves a port's IPv6 address, and prefers the global one", () => {
   const { expression, address } = portAddress(ipv6Of);
   const known = new KnownAttributes(undefined);
   known.add(address, "openstack_networking_port_v2", { id: "port", all_fixed_ips: ["10.0.0.9"] });

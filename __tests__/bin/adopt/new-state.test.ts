@@ -8,7 +8,7 @@ import { readSchema, SCHEMAS_DIRECTORY } from "../../../tools/bindings/schema";
 describe.each(readdirSync(SCHEMAS_DIRECTORY))("in schemas/%s", (file) => {
   const [types] = Object.values(readSchema(join(SCHEMAS_DIRECTORY, file)).provider_schemas);
 
-  test.each(Object.keys(KINDS))("%s has the version that adopt writes into the state", (type) => {
+  test.each(Object.keys(KINDS))("%s has the schema version that adopt writes into the state", (type) => {
     expect(types?.resource_schemas[type]?.version).toBe(SCHEMA_VERSION);
   });
 });

@@ -22,7 +22,7 @@ const ready = (state: { lockFile?: boolean } = {}) =>
   );
 const names = () => [...store.buckets.keys()];
 
-test("a bucket that is not there is made, with versions, a rule for old ones, and a lock", async () => {
+test("a missing state bucket is created with versioning and a lifecycle rule, and its locking is tested", async () => {
   expect(await ready()).toEqual({
     done: [
       "made bucket states",
@@ -35,20 +35,20 @@ test("a bucket that is not there is made, with versions, a rule for old ones, an
   expect(store.buckets.get("states")?.lifecycle).toContain("<Prefix>demo/terraform.tfstate</Prefix>");
 });
 
-test("nothing is left of the test", async () => {
+test("the bucket setup leaves no test buckets or objects behind", async () => {
   await ready();
   expect([names(), store.buckets.get("states")?.objects.size]).toEqual([["states"], 0]);
 });
 
-test("a second run changes nothing", async () => {
+test("a second bucket setup changes nothing", async () => {
   await ready();
   const rules = store.buckets.get("states")?.lifecycle;
   expect((await ready()).done).toEqual(["s3://states: versioned, and locks"]);
   expect(store.buckets.get("states")?.lifecycle).toBe(rules);
 });
 
-// As Ceph RGW 16.2 is: the lock is worth more.
-test("versions stay off where the store would not lock then", async () => {
+// Ceph RGW 16.2 behaves like this; locking matters more than versioning.
+test("versioning stays off if the store cannot lock in a versioned bucket", async () => {
   store.manners.locksVersions = false;
   expect(await ready()).toEqual({
     done: [
@@ -62,19 +62,19 @@ test("versions stay off where the store would not lock then", async () => {
   expect(names()).toEqual(["states"]);
 });
 
-test("without a lock in the file, versions are turned on all the same", async () => {
+test("with lockFile: false, versioning is turned on even if the store cannot lock with it", async () => {
   store.manners.locksVersions = false;
   expect((await ready({ lockFile: false })).done).toContain("turned versions on");
 });
 
-test("rules that the bucket has already stay", async () => {
+test("the bucket setup keeps existing lifecycle rules", async () => {
   const rule = "<Rule><ID>logs</ID><Status>Enabled</Status></Rule>";
   store.make("states").lifecycle = `<LifecycleConfiguration>${rule}</LifecycleConfiguration>`;
   await ready();
   expect(store.buckets.get("states")?.lifecycle).toMatch(new RegExp(`>${rule}<Rule><ID>versions-`));
 });
 
-test("fails if the credentials may not create buckets, with the reason of the store", async () => {
+test("the bucket setup reports the store's error if the credentials may not create buckets", async () => {
   store.manners.makesBuckets = false;
   expect(await ready()).toMatchObject({
     done: [],
@@ -90,19 +90,19 @@ describe("files beside the state", () => {
     store.make("states");
   });
 
-  test("come back as they were stored", async () => {
+  test("an encrypted file stored beside the state is read back unchanged", async () => {
     expect(await putEncrypted(state(), "plan-1.age", ENCRYPTED)).toBe("s3://states/demo/terraform.tfstate.plan-1.age");
     expect(await getEncrypted(state(), "plan-1.age")).toBe(ENCRYPTED);
   });
 
-  test("fails on one that is not encrypted, and stores nothing", async () => {
+  test("putEncrypted refuses an unencrypted file, and stores nothing", async () => {
     await expect(putEncrypted(state(), "secrets.yaml", "cluster: {}\n")).rejects.toThrow(
       "secrets.yaml is not encrypted",
     );
     expect(store.buckets.get("states")?.objects.size).toBe(0);
   });
 
-  test("fails on one that is not there, and on a name that leads elsewhere", async () => {
+  test("getEncrypted fails on a missing file and on a name with ../", async () => {
     await expect(getEncrypted(state(), "plan-2.age")).rejects.toThrow("plan-2.age does not exist");
     await expect(getEncrypted(state(), "../other")).rejects.toThrow('"../other" is not a valid name');
   });

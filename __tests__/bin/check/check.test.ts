@@ -24,7 +24,7 @@ afterEach(() => {
 
 const callsWith = (words: string) => cluster.operator.calls.filter((call) => call.includes(words));
 
-test("a cluster in which everything works, and from which everything is removed", async () => {
+test("check passes on a working cluster, and removes everything it created", async () => {
   const check = await cluster.check();
   expect(check).toMatchObject({ format: 1, cluster: "demo", status: "well" });
   expect(screen(check)).toMatchInlineSnapshot(`
@@ -49,7 +49,7 @@ test("a cluster in which everything works, and from which everything is removed"
   ]);
 });
 
-test("pods are such as Pod Security allows at its level restricted, and run on every node", async () => {
+test("check's pods meet the restricted Pod Security level, and its DaemonSet tolerates every taint", async () => {
   await cluster.check();
   const pods = cluster.created.filter(({ kind }) => ["DaemonSet", "Pod"].includes(kind));
   for (const pod of pods) {
@@ -66,16 +66,16 @@ test("pods are such as Pod Security allows at its level restricted, and run on e
   expect(JSON.stringify(pods[0])).toContain('"tolerations":[{"operator":"Exists"}]');
 });
 
-/** Answers of kubectl 1.36 and of busybox 1.35 and 1.37, and what is said of them. */
+/** Output of kubectl 1.36 and of busybox 1.35 and 1.37, and how check reports it. */
 test.each<[about: string, words: string, answer: string | ReturnType<typeof refusal>, said: RegExp]>([
   [
-    "an API that does not answer",
+    "an unreachable API",
     "get nodes",
     refusal("The connection to the server demo.example.org:6443 was refused - did you specify the right host or port?"),
     /^attention +Kubernetes API +The connection to the server .* was refused/m,
   ],
   [
-    "an API that creates nothing",
+    "an API that refuses to create objects",
     "apply --server-side",
     refusal('Error from server (InternalError): Internal error occurred: failed calling webhook "x.example.org"'),
     /^attention +Kubernetes API +Error from server .* failed calling webhook/m,
@@ -95,7 +95,7 @@ test.each<[about: string, words: string, answer: string | ReturnType<typeof refu
     /no pod runs on w-0: Back-off pulling image "busybox": ErrImagePull\n +-> let the nodes reach the registry/,
   ],
   [
-    "a node without room",
+    "a node without room for a pod",
     "get pods",
     podsWith({
       conditions: [{ type: "PodScheduled", status: "False", message: "0/3 nodes are available: 1 Too many pods." }],
@@ -111,21 +111,21 @@ test.each<[about: string, words: string, answer: string | ReturnType<typeof refu
     /^attention +kubectl logs +pods on w-0 do not show their logs: .*tls: internal error\n +-> .*kubectl get csr/m,
   ],
   [
-    "a kubelet that does not answer",
+    "an unreachable kubelet",
     "exec check-1",
     refusal(
       'error: Internal error occurred: error sending request: Post "https://10.0.0.21:10250/exec/x/check-1/check?command=busybox&command=sh&error=1&output=1": dial tcp 10.0.0.21:10250: connect: connection refused',
     ),
     /^attention +kubectl exec +pods on w-0 do not run commands: .*\/check": dial tcp .* refused[^]*^unknown +5 checks +only 2 of 3 pods/m,
   ],
-])("%s is reported, and everything is removed", async (_about, words, answer, said) => {
+])("check reports %s, and removes everything it created", async (_about, words, answer, said) => {
   cluster.answers.push([words, answer]);
   expect(screen(await cluster.check())).toMatch(said);
   expect(cluster.isRemoved).toBe(cluster.created.length > 0);
 });
 
 test.each(["get nodes", "apply --server-side", "get storageclasses"])(
-  "one lost answer to kubectl %s does not fail the check",
+  "one lost response to kubectl %s does not fail the check",
   async (words) => {
     cluster.answers.push([words, refusal("error: unexpected error when reading response body. Please retry.")]);
     void clock.sleep(1).then(() => cluster.answers.pop());
@@ -134,7 +134,7 @@ test.each(["get nodes", "apply --server-side", "get storageclasses"])(
   },
 );
 
-test("a new kubelet gets the time until its certificate is approved", async () => {
+test("check waits until a new kubelet's certificate is approved", async () => {
   const refused = refusal(
     "error: unable to upgrade connection: error dialing backend: remote error: tls: internal error",
   );
@@ -166,14 +166,14 @@ test.each([
     /outside DNS +pods on .* do not resolve demo.k8s.example.org: .*NXDOMAIN/,
   ],
   ["egress", "nc: timed out", /way out +pods on .* do not connect to ghcr.io:443: nc: timed out/],
-])("a pod whose question %s is answered with %j", async (question, answer, said) => {
+])("check reports a problem if a pod's %s probe returns %j", async (question, answer, said) => {
   cluster.probe[question] = answer;
   const check = await cluster.check();
   expect(check.status).toBe("attention");
   expect(screen(check)).toMatch(said);
 });
 
-test("a cluster of one node has no network between pods to check", async () => {
+test("check skips the pod network test in a single-node cluster", async () => {
   const one = (answer: string) =>
     JSON.stringify({ items: (JSON.parse(answer) as { items: unknown[] }).items.slice(0, 1) });
   cluster.answers.push(["get nodes", one(NOT_READY)], ["get pods", one(podsWith({}))]);
@@ -184,7 +184,7 @@ test("a cluster of one node has no network between pods to check", async () => {
   ]);
 });
 
-test("a Service that reaches the nodes later is no problem", async () => {
+test("check passes if a Service becomes reachable after a few seconds", async () => {
   cluster.probe["service"] = "wget: can't connect to remote host (10.96.3.4): Connection refused";
   cluster.operator.before = (call) => {
     if (call.includes("exec") && cluster.operator.seconds > 2) cluster.probe["service"] = "NAMESPACE";
@@ -196,17 +196,17 @@ describe("volumes", () => {
   test.each([
     ["without a StorageClass", { items: [] }, /^note +volumes +there is no StorageClass/m],
     [
-      "without a default",
+      "without a default StorageClass",
       { items: [{ metadata: { name: "ssd" } }] },
       /^note +volumes +no StorageClass is the default one; .* ssd:/m,
     ],
-  ])("%s are no failure", async (_about, classes, said) => {
+  ])("check passes with a note about volumes in a cluster %s", async (_about, classes, said) => {
     cluster.answers.push(["get storageclasses", JSON.stringify(classes)]);
     const check = await cluster.check();
     expect([check.status, screen(check)]).toEqual(["well", expect.stringMatching(said)]);
   });
 
-  test("that are not created: the reason is that of the claim", async () => {
+  test("check reports the claim's warning event if a volume is not created", async () => {
     const status = {
       phase: "Pending",
       conditions: [{ type: "PodScheduled", status: "False", message: "unbound claims" }],
@@ -221,7 +221,7 @@ describe("volumes", () => {
     );
   });
 
-  test("that another node does not get", async () => {
+  test("check reports a volume that cannot be attached to a second node", async () => {
     const pod = { metadata: { name: "read" }, spec: { nodeName: "w-1" }, status: { phase: "Pending" } };
     cluster.answers.push(["get pod read", JSON.stringify(pod)]);
     cluster.answers.push(["events --for pod/read", "Warning Multi-Attach error for volume\n"]);
@@ -230,7 +230,7 @@ describe("volumes", () => {
     );
   });
 
-  test("that their class keeps are deleted all the same", async () => {
+  test("check deletes its own volume even if the reclaim policy is Retain", async () => {
     const volume = (name: string, namespace: string) => ({
       metadata: { name },
       spec: { persistentVolumeReclaimPolicy: "Retain", claimRef: { namespace } },
@@ -248,7 +248,7 @@ describe("volumes", () => {
 describe("load balancers", () => {
   const open: Partial<ClusterFile> = { access: { ...good.access, nodePorts: ["10.0.0.0/24"] } };
 
-  test("that nothing in the cluster gives are no failure", async () => {
+  test("check passes with a note if nothing in the cluster provides load balancers", async () => {
     cluster.answers.push(["get service public", service({ loadBalancer: {} })]);
     const check = await cluster.check();
     expect([check.status, screen(check)]).toEqual([
@@ -264,13 +264,13 @@ describe("load balancers", () => {
       /^attention +load balancers +a Service gets no address: .*Quota exceeded/m,
     ],
     ["Normal Ensuring load balancer", /^unknown +load balancers +a Service has no address yet; --timeout/m],
-  ])("whose controller has said %j", async (event, said) => {
+  ])("check reports a Service without an address according to its event %j", async (event, said) => {
     cluster.answers.push(["get service public", service({ loadBalancer: {} })]);
     cluster.answers.push(["events --for service/public", `${event}\n`]);
     expect(screen(await cluster.check())).toMatch(said);
   });
 
-  test("that do not answer need attention only if the cluster file lets callers in", async () => {
+  test("an unreachable load balancer needs attention only if the cluster file admits clients", async () => {
     jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
     expect(screen(await cluster.check())).toMatch(
       /^note +load balancers +192.0.2.20 .* the cluster file lets nobody in/m,
@@ -278,14 +278,14 @@ describe("load balancers", () => {
     expect(screen(await cluster.check(open))).toMatch(/^attention +load balancers +192.0.2.20 .*: connect ETIMEDOUT/m);
   });
 
-  test("without a free address are no failure, since Services have them all", async () => {
+  test("check only adds a note if other Services use up all load balancer addresses", async () => {
     const conditions = [{ type: "cilium.io/IPAMRequestSatisfied", status: "False", reason: "out_of_ips" }];
     cluster.answers.push(["get service public", service({ loadBalancer: {}, conditions })]);
     expect(screen(await cluster.check())).toMatch(/^note +load balancers +Services have every address/m);
     expect(cluster.operator.seconds).toBeLessThan(60);
   });
 
-  test("are called by their floating IP where workers have the addresses", async () => {
+  test("check calls a Cilium load balancer at its floating IP", async () => {
     const annotations = { "talos-openstack/floating-ip": "203.0.113.5" };
     const pool = { metadata: { name: "demo-service-a", annotations }, spec: { blocks: [{ cidr: "192.0.2.20/32" }] } };
     cluster.answers.push(["get ciliumloadbalancerippools", JSON.stringify({ items: [pool] })]);
@@ -298,7 +298,7 @@ describe("load balancers", () => {
     expect(screen(await cluster.check(file))).toMatch(/^attention +load balancers +203.0.113.5 .*access.ingress/ms);
   });
 
-  test("whose address another server has", async () => {
+  test("check reports if another server responds at the load balancer's address", async () => {
     jest.mocked(send).mockResolvedValue({ status: 404, headers: {}, text: "not found" });
     expect(screen(await cluster.check(open))).toMatch(/another server answers, with HTTP 404/);
   });
@@ -306,7 +306,7 @@ describe("load balancers", () => {
 
 describe("outside the cluster", () => {
   test.each<[about: string, changes: Partial<ClusterFile>, options: readonly string[], targets: readonly string[]]>([
-    ["the API's name and the registry", {}, [], ["demo.k8s.example.org", "ghcr.io", "443"]],
+    ["the API's name and the registry by default", {}, [], ["demo.k8s.example.org", "ghcr.io", "443"]],
     [
       "the registry, if the API has no name",
       { domain: undefined, dns: { kind: "none" } },
@@ -314,13 +314,13 @@ describe("outside the cluster", () => {
       ["ghcr.io", "ghcr.io", "443"],
     ],
     [
-      "a mirror",
+      "a registry mirror if there is one",
       { registries: { "*": { mirrors: ["http://mirror.example.org:5000"] } } },
       [],
       ["demo.k8s.example.org", "mirror.example.org", "5000"],
     ],
     [
-      "a proxy",
+      "a proxy if there is one",
       {
         network: { name: "nodes", cidr: "10.0.0.0/24" },
         talos: { proxy: { http: "http://proxy.example.org" } },
@@ -328,13 +328,13 @@ describe("outside the cluster", () => {
       [],
       ["demo.k8s.example.org", "proxy.example.org", "80"],
     ],
-    ["what the options name", {}, ["x.example.org", "10.0.0.9:53"], ["x.example.org", "10.0.0.9", "53"]],
-    ["nothing", {}, ["none", "none"], ["", "", ""]],
-  ])("pods look for %s", (_about, changes, [outside, egress], [name, host, port]) => {
+    ["the hosts given by --outside and --egress", {}, ["x.example.org", "10.0.0.9:53"], ["x.example.org", "10.0.0.9", "53"]],
+    ["nothing if both options are none", {}, ["none", "none"], ["", "", ""]],
+  ])("check's external DNS and egress probes target %s", (_about, changes, [outside, egress], [name, host, port]) => {
     expect(targetsOf(config(changes), outside, egress)).toEqual({ name, host, port });
   });
 
-  test("nothing is checked if the options say so, and that is no failure", async () => {
+  test("check skips external DNS and egress, and passes, if both options are none", async () => {
     const check = await cluster.check({}, "none", "none");
     expect([check.status, screen(check)]).toEqual([
       "well",
@@ -344,7 +344,7 @@ describe("outside the cluster", () => {
 });
 
 describe("removal", () => {
-  test("also takes what a killed check has left, but not what runs at the same time", async () => {
+  test("check removes the namespace of a killed check, but not that of a concurrent one", async () => {
     const items = [namespaceAt("killed", "11:00"), namespaceAt("other", "11:59"), namespaceAt("NAMESPACE", "12:00")];
     cluster.answers.push(["get namespaces", JSON.stringify({ items })]);
     await cluster.check();
@@ -352,7 +352,7 @@ describe("removal", () => {
     expect(callsWith("delete namespace other")).toEqual([]);
   });
 
-  test("that does not end is reported, with what Kubernetes says of it", async () => {
+  test("check reports a namespace stuck in deletion, with the reason from Kubernetes", async () => {
     const conditions = [
       { type: "NamespaceDeletionDiscoveryFailure", status: "True", message: "stale GroupVersion discovery" },
     ];
@@ -362,7 +362,7 @@ describe("removal", () => {
     );
   });
 
-  test("comes before the end by a signal, once", async () => {
+  test("check cleans up once on repeated SIGINT, then exits with 130", async () => {
     const exit = jest.spyOn(process, "exit").mockImplementation(() => undefined as never);
     const remove = jest.fn(() => Promise.resolve());
     const ignoreSignals = beforeSignals(remove);

@@ -20,13 +20,13 @@ afterEach(() => {
 
 const check = (...args: readonly string[]) => runProgram(shell, "bin/check.ts", args, { CONTROL_PLANES: "10.0.0.10" });
 
-test("npm run check says by its exit status and as JSON that the API does not answer", async () => {
+test("npm run check reports an unreachable API by exit status 2 and in its JSON", async () => {
   shell.stub("kubectl", 'echo "Unable to connect to the server: EOF" >&2; exit 1');
   const { status, stdout } = await check("--json");
   expect([status, JSON.parse(stdout)]).toMatchObject([2, { format: 1, status: "attention" }]);
 });
 
-test("npm run check removes its namespace when it is ended", async () => {
+test("npm run check removes its namespace on SIGTERM", async () => {
   // The check waits for a pod on this node.
   const status = { conditions: [{ type: "Ready", status: "True" }] };
   const nodes = JSON.stringify({ items: [{ metadata: { name: "w-0" }, status }] });
@@ -44,7 +44,7 @@ test.each([
   ["--egress", "ghcr.io"],
   ["--image", "busy box"],
   ["--timeout", "5"],
-])("npm run check %s=%s is wrong usage", async (option, value) => {
+])("npm run check %s=%s is a usage error", async (option, value) => {
   const { status, stderr } = await check(`${option}=${value}`);
   expect([status, stderr]).toEqual([2, expect.stringContaining(`error: ${option} must be `)]);
 });

@@ -33,34 +33,34 @@ describe("a Service without an address", () => {
   test.each([
     ["kubectl -n cloud-controller logs", OCTAVIA],
     ["kubectl -n kube-system logs -l io.cilium/app=operator", CILIUM],
-  ])("needs attention if the cluster file promises one, with the advice %s", async (log, file) => {
+  ])("a Service without an address needs attention if load balancers are configured; advice: %s", async (log, file) => {
     const text = await said(file);
     expect(text).toMatch(/^attention +load balancers +a Service gets no address: no controller has begun/m);
     expect(text).toContain(log);
   });
 
-  test("gets the whole time if the cluster file promises one", async () => {
+  test("check keeps waiting for a Service's address if the cluster file configures load balancers", async () => {
     void clock.sleep(100).then(() => cluster.answers.pop());
     expect((await cluster.check(OCTAVIA)).status).toBe("well");
   });
 
-  test("is a note if the cluster file reserves none", async () => {
+  test("a Service without an address is only a note if the cluster file reserves no addresses", async () => {
     const file = { cloudProvider: { loadBalancers: { kind: "cilium", addresses: 0 } } } as const;
     expect(await said(file)).toMatch(/^note +load balancers/m);
   });
 
-  test("is no note while its events cannot be read", async () => {
+  test("a Service without an address needs attention if its events cannot be read", async () => {
     cluster.answers.push(["events --for service", refusal("connection refused")]);
     expect(await said()).toMatch(/^attention +load balancers .*connection refused/m);
   });
 });
 
-test("a floating IP of an amphora has to answer, since the nodes admit it without another key", async () => {
+test("an unreachable floating IP of an amphora needs attention, even without an access rule", async () => {
   jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
   expect(await said(OCTAVIA)).toMatch(/^attention +load balancers +192.0.2.20 does not answer/m);
 });
 
-describe("a Service that does not answer this machine", () => {
+describe("a Service that is unreachable from this machine", () => {
   const rule = (port: number, protocol: "tcp" | "udp" = "tcp") => ({
     access: { ...good.access, rules: [{ to: "nodes" as const, protocol, port, from: ["198.51.100.0/24"] }] },
   });
@@ -75,7 +75,7 @@ describe("a Service that does not answer this machine", () => {
     jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
   });
 
-  test("is not blamed on the firewall if that admits the amphorae", async () => {
+  test("an unreachable Service is not blamed on the firewall if the firewall admits the amphorae", async () => {
     expect(await said(OCTAVIA)).toMatch(/-> the firewall admits 10.0.0.0\/24; .*loadbalancer status show/);
   });
 
@@ -83,26 +83,26 @@ describe("a Service that does not answer this machine", () => {
     ["attention", "its node port", { ...OVN, ...rule(31000) }],
     ["note", "another port", { ...OVN, ...rule(9000) }],
     ["note", "its node port by UDP", { ...OVN, ...rule(31000, "udp") }],
-    ["attention", "port 80, for a controller of the operator", rule(80)],
-    ["note", "another port, for a controller of the operator", rule(9000)],
-  ])("gets the status %s if a rule opens %s", async (status, _, file) => {
+    ["attention", "port 80, with your own controller", rule(80)],
+    ["note", "another port, with your own controller", rule(9000)],
+  ])("an unreachable Service gets the status %s if a rule opens %s", async (status, _, file) => {
     has({ ip: "192.0.2.20" });
     expect(await said(file)).toMatch(new RegExp(`^${status} +load balancers`, "m"));
   });
 
-  test("is called by a pod if it has no floating IP, and hides its address from the nodes", async () => {
+  test("a Service without a floating IP is called from a pod, and hides its address from the nodes", async () => {
     has({ hostname: "check.invalid" }, { "loadbalancer.openstack.org/load-balancer-address": "10.0.0.77" });
     expect(await said(INTERNAL)).toMatch(/^well +load balancers +10.0.0.77 answers a pod/m);
     expect(JSON.stringify(cluster.created)).toContain('"loadbalancer.openstack.org/hostname":"check.invalid"');
   });
 
-  test("needs attention if it has no floating IP, and answers no pod either", async () => {
+  test("a Service without a floating IP needs attention if a pod cannot reach it", async () => {
     cluster.answers.push(["exec daemonset/check", ""]);
     expect(await said(INTERNAL)).toMatch(/^attention +load balancers +192.0.2.20 does not answer a pod: no answer/m);
   });
 });
 
-test("no address is called while the floating IPs of Services cannot be listed", async () => {
+test("the load balancer check is unknown if the floating IPs of Services cannot be listed", async () => {
   cluster.answers.push(["get ciliumloadbalancerippools", refusal("connection refused")]);
   expect(await said(CILIUM)).toMatch(/^unknown +load balancers +connection refused/m);
 });
@@ -117,19 +117,19 @@ describe("StorageClasses of the cluster file", () => {
   test.each([
     ["is missing", []],
     ["is not the default one", ["cinder"]],
-  ])("need attention if one %s", async (text, names) => {
+  ])("the volume check needs attention if a StorageClass of the cluster file %s", async (text, names) => {
     has(...names);
     expect(await said({ cloudProvider: { volumes: {} } })).toMatch(new RegExp(`^attention +volumes .* ${text}`, "m"));
   });
 
-  test("are used although none of them is the default one", async () => {
+  test("check uses the cluster file's StorageClasses even if none is the default", async () => {
     has("fast", "slow");
     const file = { cloudProvider: { volumes: { classes: { fast: {}, slow: {} } } } };
     expect(await said(file)).toMatch(/^well +volumes +fast: written/m);
     expect(JSON.stringify(cluster.created)).toContain('"storageClassName":"fast"');
   });
 
-  test("are all tried, so one whose pods stay pending needs attention", async () => {
+  test("check tries every StorageClass of the cluster file, and reports one whose pod stays pending", async () => {
     has("fast", "slow");
     cluster.answers.push(["get pod write-1", JSON.stringify({ metadata: { name: "write-1" }, spec: {}, status: {} })]);
     const file = { cloudProvider: { volumes: { classes: { fast: {}, slow: {} } } } };
@@ -138,8 +138,8 @@ describe("StorageClasses of the cluster file", () => {
   });
 
   test.each<[string, ClusterFile["cloudProvider"], boolean]>([
-    ["are tried by pods that tolerate the taints of pools", { volumes: {} }, true],
-    ["are the only ones for that, since another driver may not run on tainted nodes", {}, false],
+    ["check's volume pods tolerate the taints of pools if the cluster file installs Cinder CSI", { volumes: {} }, true],
+    ["check's volume pods do not tolerate the taints of pools with another CSI driver", {}, false],
   ])("%s", async (_, cloudProvider, tolerates) => {
     const metadata = { name: "cinder", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
     cluster.answers.push(["get storageclasses", JSON.stringify({ items: [{ metadata }] })]);
@@ -150,7 +150,7 @@ describe("StorageClasses of the cluster file", () => {
     expect(found).toHaveLength(tolerates ? 2 : 0);
   });
 
-  test("that give no volume have the log of Cinder CSI as the advice", async () => {
+  test("check points to the Cinder CSI log if a StorageClass of the cluster file provides no volume", async () => {
     cluster.answers.push(["get pod write", JSON.stringify({ metadata: { name: "write" }, spec: {}, status: {} })]);
     expect(await said({ cloudProvider: { volumes: {} } })).toContain("kubectl -n cinder-csi logs -l app=controller");
   });
@@ -161,7 +161,7 @@ test("a node of the cluster file that Kubernetes does not know needs attention",
   expect(await said()).toMatch(/^attention +nodes +Kubernetes does not know w-2 /m);
 });
 
-test("metrics have to work if the cluster file installs their server", async () => {
+test("check requires working metrics if the cluster file installs metrics-server", async () => {
   cluster.options = { metrics: true };
   expect(await said()).toMatch(/^well +metrics/m);
   cluster.answers.push(["top nodes", refusal("error: Metrics API not available")]);

@@ -31,7 +31,7 @@ const marked = (question: string, text: string) => text.replace(/^/gm, `${questi
 /** A cluster behind `kubectl` in which everything works. Tests change its answers, and see what was created and removed. */
 export class UsedCluster {
   public readonly operator = new Operator();
-  /** Answers that take the place of others: the first whose words are in the call. NAMESPACE stands for that of the check. */
+  /** Overrides: the first one whose text is in the call wins. NAMESPACE stands for the check's namespace. */
   public readonly answers: [words: string, answer: string | Partial<Ended>][] = [];
   /** What pods answer to each question of the probe. */
   public readonly probe: Record<string, string> = {
@@ -114,7 +114,7 @@ export const namespaceAt = (name: string, time: string) => ({
   metadata: { name, creationTimestamp: `2026-01-01T${time}:00Z` },
 });
 
-/** The answer for pods of which that on w-0 is like this. */
+/** The list of pods, in which the pod on w-0 has this status. */
 export const podsWith = (status: object): string =>
   json({ items: NODES.map((node, i) => (node === "w-0" ? { ...podOn(node, i), status } : podOn(node, i))) });
 

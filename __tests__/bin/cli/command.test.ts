@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { ROOT } from "../../support/root";
 
-/** What a command says whose work ends with the error of an expression. */
+/** Exit status and output of a command that throws this expression. */
 function said(error: string, environment: Readonly<Record<string, string>> = {}) {
   const program = `
     const { command } = require("./bin/lib/cli/command");
@@ -14,7 +14,7 @@ function said(error: string, environment: Readonly<Record<string, string>> = {})
   return [status, stdout, stderr];
 }
 
-test("a bug in the program is one sentence that says what to do, without a stack trace", () => {
+test("a command reports an internal error in one line with advice, without a stack trace", () => {
   expect(said('new TypeError("cannot read what is not there\\nmore")')).toEqual([
     1,
     "",
@@ -22,10 +22,10 @@ test("a bug in the program is one sentence that says what to do, without a stack
   ]);
 });
 
-test("TRACE=1 prints the stack trace", () => {
+test("TRACE=1 prints the stack trace of an internal error", () => {
   expect(said('new TypeError("broken")', { TRACE: "1" })).toEqual([1, "", expect.stringMatching(/\n +at .*command/)]);
 });
 
-test("what a command throws for its user is said as it is", () => {
+test("a command prints the message of an ordinary error unchanged", () => {
   expect(said('new Error("no such cluster")')).toEqual([1, "", "error: no such cluster\n"]);
 });

@@ -7,7 +7,7 @@ import { Shell } from "../../support/shell";
 const TEXT = stringify(good);
 const provider = { path: ["providers", "openstack"], value: "~> 3.4" };
 
-test("says which lines went and came", () => {
+test("an edit of the cluster file lists the removed and added lines", () => {
   const { text, difference, refused } = edited(TEXT, "cluster.yaml", [
     { path: ["controlPlane", "flavor"], value: "m1.huge" },
     provider,
@@ -24,13 +24,13 @@ test("says which lines went and came", () => {
   expect([text, refused]).toEqual([`${TEXT.replace("m1.large", "m1.huge")}providers:\n  openstack: ~> 3.4\n`, []]);
 });
 
-test("leaves out what makes no valid file, and does the rest", () => {
+test("an edit skips a change that would make the cluster file invalid, and applies the rest", () => {
   const { text, refused } = edited(TEXT, "cluster.yaml", [{ path: ["controlPlane", "count"], value: 2 }, provider]);
   expect(refused).toEqual([expect.stringMatching(/^controlPlane\.count: .*odd/)]);
   expect(text).toBe(`${TEXT}providers:\n  openstack: ~> 3.4\n`);
 });
 
-test("leaves out what would change something else too", () => {
+test("an edit skips a change that would also alter another key through a YAML alias", () => {
   const text = TEXT.replace("flavor: m1.small", "flavor: &flavor m1.small").replace("m1.large", "*flavor");
   const change = { path: ["loadBalancer", "flavor"], value: "m1.tiny" };
   expect(edited(text, "cluster.yaml", [change])).toMatchObject({
@@ -48,7 +48,7 @@ describe("the file is replaced atomically", () => {
     shell.remove();
   });
 
-  test("a link to it stays one, and its permissions stay", () => {
+  test("replaceFile keeps a symbolic link and the file's permissions", () => {
     shell.write("real/cluster.yaml", "a: 1\n", 0o664);
     const mode = shell.mode("real/cluster.yaml");
     symlinkSync("real/cluster.yaml", shell.path("cluster.yaml"));
@@ -57,7 +57,7 @@ describe("the file is replaced atomically", () => {
     expect(shell.runText("ls real; readlink cluster.yaml", {}).stdout).toBe("cluster.yaml\nreal/cluster.yaml\n");
   });
 
-  test("or stays as it was", () => {
+  test("replaceFile fails on an unwritable file, and says that it is unchanged", () => {
     expect(() => {
       replaceFile("/proc/version", "a: 2\n");
     }).toThrow(/^\/proc\/version cannot be written, and is as it was: /);

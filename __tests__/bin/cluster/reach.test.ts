@@ -23,7 +23,7 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-test("the control planes are those that the state has", async () => {
+test("commands read the control planes' addresses from the state", async () => {
   expect(await findControlPlanes(config)).toEqual([
     { name: "control-plane-0", machineType: "controlplane", pool: "any", address: "10.0.0.10" },
     { name: "control-plane-1", machineType: "controlplane", pool: "any", address: "10.0.0.11" },
@@ -34,7 +34,7 @@ test("the control planes are those that the state has", async () => {
   ]);
 });
 
-test("CONTROL_PLANES takes the place of the state", async () => {
+test("CONTROL_PLANES overrides the addresses in the state", async () => {
   jest.replaceProperty(process, "env", { CONTROL_PLANES: "192.0.2.1, 192.0.2.2" });
   expect(await findControlPlanes(config)).toEqual([
     { name: "control-plane-0", machineType: "controlplane", pool: "any", address: "192.0.2.1" },
@@ -43,11 +43,11 @@ test("CONTROL_PLANES takes the place of the state", async () => {
   expect(calls).toEqual([]);
 });
 
-test("a rotation knows every node that the state has", async () => {
+test("the node list for a rotation has every node in the state", async () => {
   expect((await findNodes(config)).map(({ name }) => name)).toEqual(Object.keys(ADDRESSES));
 });
 
-test("credentials are made from the cluster's secrets, and written where an apply writes them", async () => {
+test("commands use the same paths for secrets, talosconfig and kubeconfig as an apply", async () => {
   const nodes = await findNodes(config);
   expect(await reachOf(config, nodes)).toMatchObject({
     ...{ cluster: "demo", endpoint: config.fqdn, nodes },
@@ -57,7 +57,7 @@ test("credentials are made from the cluster's secrets, and written where an appl
   });
 });
 
-test("fails where the state cannot be read: why, and both ways on", async () => {
+test("listing control planes fails if the state is unreadable, with the reason and both remedies", async () => {
   jest.mocked(programs).run.mockResolvedValue({ status: 1, stdout: "", stderr: "Error: no backend\n" });
   await expect(findControlPlanes(config)).rejects.toThrow(
     `the output nodes of the stack cannot be read: tofu -chdir=cdktf.out/stacks/demo output -no-color -json nodes failed: Error: no backend

@@ -29,7 +29,7 @@ describe("npm run backup", () => {
   });
   const run = (file?: string, seconds = 60) => cluster.operator.run(() => takeSnapshot(cluster.input, file, seconds));
 
-  test("writes a snapshot of the first healthy control plane, for its owner only", async () => {
+  test("backup writes a snapshot from the first healthy control plane, with mode 600", async () => {
     cluster.node("cp-0").services.etcd = ILL;
     const { said, failure } = await run(FILE);
     expect([failure, said]).toEqual([
@@ -42,13 +42,13 @@ describe("npm run backup", () => {
   test.each([
     [60, 600],
     [7200, 7200],
-  ])("lets a snapshot take as long as timeouts.nodesReady: %ds, at least ten minutes", async (seconds, limit) => {
+  ])("a snapshot's timeout is timeouts.nodesReady (%ds), but at least ten minutes", async (seconds, limit) => {
     await run(FILE, seconds);
     const calls = jest.mocked(programs.run).mock.calls.map(([call]) => call);
     expect(calls.find(({ args }) => args.includes("snapshot"))?.seconds).toBe(limit);
   });
 
-  test("keeps no snapshot that is only a part", async () => {
+  test("backup fails on an incomplete snapshot, and does not keep it", async () => {
     content = content.subarray(0, 900);
     expect((await run(FILE)).failure).toMatch(
       /^there is no snapshot of etcd after 60s: \S+ is not a snapshot of etcd, or an incomplete one \(900/,
@@ -56,7 +56,7 @@ describe("npm run backup", () => {
     expect(cluster.operator.exists(FILE)).toBe(false);
   });
 
-  test("without a file wants the cluster's own backup, and says what to do where there is none", async () => {
+  test("backup without a file argument fails with advice if the cluster has no backup CronJob", async () => {
     expect((await run()).failure).toBe(
       "the cluster takes no backups yet: it has no CronJob etcd-backup. Apply the cluster file, or name a file: npm run backup -- FILE",
     );
@@ -97,23 +97,23 @@ describe("a snapshot from the store", () => {
       fetched = await fetchSnapshot({ ...STORE, ...changes }, name, operator.directory);
     });
 
-  test("is the newest one if the operator says latest", async () => {
+  test("the snapshot name latest fetches the newest snapshot from the store", async () => {
     expect((await run("latest")).said).toBe("fetching etcd-3.snapshot\nfetched and checked etcd-3.snapshot\n");
     expect(readFileSync(fetched).equals(Buffer.from(content))).toBe(true);
   });
 
-  test("that is damaged is refused", async () => {
+  test("a damaged snapshot from the store is refused", async () => {
     content = "nothing";
     expect((await run("etcd-1.snapshot")).failure).toMatch(/^etcd-1\.snapshot is not a complete snapshot: /);
   });
 
-  test("that is not there is answered with the newest that are", async () => {
+  test("fetching a missing snapshot fails, and lists the newest ones", async () => {
     expect((await run("today")).failure).toMatch(
       /newest snapshots are etcd-3\.snapshot,etcd-2\.snapshot\.encrypted,etcd-1\.snapshot$/,
     );
   });
 
-  test("that is encrypted wants the password's file, and no command line has the password", async () => {
+  test("an encrypted snapshot needs the key file, and the key appears on no command line", async () => {
     const name = "etcd-2.snapshot.encrypted";
     expect((await run(name)).failure).toMatch(/is encrypted; name the file .* backup\.etcd\.encryptionKeyFile$/);
     expect(await run(name, { encryptionKey: "backup.key" })).toMatchObject({ failure: undefined });
@@ -122,7 +122,7 @@ describe("a snapshot from the store", () => {
     expect(operator.calls.join("\n")).not.toContain("horse");
   });
 
-  test("that was encrypted with another key, or is damaged, wants that key or another snapshot", async () => {
+  test("a snapshot that cannot be decrypted fails with the advice to use another key or snapshot", async () => {
     complaint = BAD_PASSWORD;
     const { failure } = await run("etcd-2.snapshot.encrypted", { encryptionKey: "backup.key" });
     expect(failure).toBe(
@@ -130,19 +130,19 @@ describe("a snapshot from the store", () => {
     );
   });
 
-  test("says why the store cannot be listed", async () => {
+  test("fetching a snapshot fails with rclone's error if the store cannot be listed", async () => {
     list = refusal("NOTICE: access denied");
     expect((await run("latest")).failure).toBe("s3://backups/demo/etcd cannot be listed: NOTICE: access denied");
   });
 
-  test("says which file is not here", async () => {
+  test("fetching a snapshot fails with the file's name if the credentials file is missing", async () => {
     expect((await run("latest", { credentials: "gone.ini" })).failure).toMatch(
       /^gone\.ini cannot be read on this machine; /,
     );
   });
 
   // They may be of another store.
-  test("is asked for with the keys of the cluster file, whatever the operator has in the environment", async () => {
+  test("a snapshot is fetched with the cluster file's credentials, not those in the environment", async () => {
     operator.export({ AWS_ACCESS_KEY_ID: "another", AWS_ENDPOINT_URL: "https://example.com", RCLONE_S3_PROFILE: "x" });
     await run("latest");
     for (const { environment } of calls) {

@@ -2,7 +2,7 @@ import { summary } from "../../../bin/lib/cluster/summary";
 import { parseFile } from "../../../constructs/load";
 import { good } from "../../config/good";
 
-test("a line for each thing that decides what the cluster is", () => {
+test("the cluster summary has one line for each main property of the cluster", () => {
   expect(summary(parseFile(good))).toMatchInlineSnapshot(`
     "  cluster        demo
       API            https://demo.k8s.example.org:6443
@@ -18,7 +18,7 @@ test("a line for each thing that decides what the cluster is", () => {
   `);
 });
 
-test("what is there only if it is asked for", () => {
+test("the cluster summary shows root volumes, zones, the CIDR and an S3 state if they are set", () => {
   const text = summary(
     parseFile({
       ...good,

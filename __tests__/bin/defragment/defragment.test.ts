@@ -17,7 +17,7 @@ const run = () => cluster.operator.run(() => defragmentEtcd(cluster.input, 300))
 const defragmented = () => cluster.operator.calls.flatMap((call) => /--nodes (\S+) etcd defrag$/.exec(call)?.[1] ?? []);
 const disarmed = () => cluster.operator.calls.filter((call) => call.endsWith("etcd alarm disarm")).length;
 
-test("the followers come first and the leader last, with the sizes before and after", async () => {
+test("defragment takes the followers first and the leader last, and logs sizes before and after", async () => {
   const { said, failure } = await run();
   expect([failure, defragmented()]).toEqual([undefined, ["10.0.0.11", "10.0.0.12", "10.0.0.10"]]);
   expect(said).toContain(
@@ -26,7 +26,7 @@ test("the followers come first and the leader last, with the sizes before and af
   expect([changedNodes(cluster), disarmed()]).toEqual([[], 0]);
 });
 
-test("the leader is last also if it has changed in the meantime", async () => {
+test("defragment takes the leader last even if the leader changes during the run", async () => {
   cluster.operator.before = (call) => {
     if (call.endsWith("10.0.0.11 etcd defrag")) cluster.leader = "10.0.0.12";
   };
@@ -34,54 +34,54 @@ test("the leader is last also if it has changed in the meantime", async () => {
   expect(defragmented()).toEqual(["10.0.0.11", "10.0.0.10", "10.0.0.12"]);
 });
 
-test("a member without unused space is left alone", async () => {
+test("defragment skips an etcd member with little unused space", async () => {
   cluster.databases["10.0.0.11"] = { size: "300 MB", inUse: "290 MB" };
   const { said } = await run();
   expect(defragmented()).toEqual(["10.0.0.12", "10.0.0.10"]);
   expect(said).toContain("cp-1: the database has 300 MB, 290 MB of it in use; there is nothing to win\n");
 });
 
-describe("nothing is touched", () => {
+describe("refusals", () => {
   const refused = async (reason: string | RegExp) => {
     const { failure } = await run();
     expect([failure, defragmented()]).toEqual([expect.stringMatching(reason), []]);
   };
 
-  test("while a member is unhealthy", async () => {
+  test("defragment refuses to run while an etcd member is unhealthy", async () => {
     cluster.node("cp-2").services["etcd"] = ILL;
     await refused(/^no further member is defragmented: 2 of 3 are healthy voters; .*run this again$/);
   });
 
-  test("while a member does not answer, as one that is being defragmented", async () => {
+  test("defragment refuses to run while an etcd member is unreachable", async () => {
     cluster.answers.push(["10.0.0.12 etcd status", refusal("context deadline exceeded")]);
     await refused(/etcd on cp-2 does not answer: context deadline exceeded/);
   });
 
-  test("while etcd has a member that is no control plane of the state", async () => {
+  test("defragment refuses to run if an etcd member is not a control plane in the state", async () => {
     cluster.members = [...cluster.members, ["10.0.0.13"]];
     await refused(/the member id-10\.0\.0\.13 of etcd \(https:\/\/10\.0\.0\.13:2380\) is no control plane/);
   });
 
-  test("while an API server is down", async () => {
+  test("defragment refuses to run while an API server is down", async () => {
     cluster.node("cp-2").isBusy = true;
     cluster.node("cp-2").settings += 1;
     await refused(/on cp-2 has not started with its new settings yet/);
   });
 
-  test("while the cluster takes a backup", async () => {
+  test("defragment refuses to run during a backup", async () => {
     cluster.objects.push({ kind: "Job", metadata: { name: "etcd-backup-1" }, status: { active: 1 } });
     await refused(/the backup etcd-backup-1 is running/);
   });
 
   // A node that is being drained is still healthy.
-  test("while an apply changes a node, which keeps its lock", async () => {
+  test("defragment refuses to run while an apply changes a node, and leaves that apply's lock", async () => {
     const nodes = [{ node: "w-0", apply: "another-apply", hasFailed: false }];
     putLease(cluster, { "talos-openstack/nodes": JSON.stringify(nodes) });
     await refused(/^cp-1 is not defragmented: an apply is changing w-0, or was killed during the change/);
     expect(changedNodes(cluster)).toEqual([["w-0", false]]);
   });
 
-  test("if another one takes the lock over", async () => {
+  test("defragment stops if an apply takes over its lock", async () => {
     const nodes = [{ node: "cp-1", apply: "another", hasFailed: false, isMaintenance: true }];
     let isTaken = false;
     cluster.operator.before = () => {
@@ -92,20 +92,20 @@ describe("nothing is touched", () => {
     await refused(/^cp-1 is not touched: another apply took the lock over/);
   });
 
-  test("if data of etcd is corrupt, whose alarm would end too", async () => {
+  test("defragment refuses to run if etcd has the CORRUPT alarm, and does not disarm it", async () => {
     cluster.alarm = "NOSPACE CORRUPT";
     await refused(/^nothing is defragmented: etcd has the alarm CORRUPT/);
     expect(disarmed()).toBe(0);
   });
 });
 
-test("a worker that an apply has left unhealthy does not matter, and is not forgotten", async () => {
+test("defragment ignores a worker that an apply left unhealthy, and keeps its entry in the lock", async () => {
   leaveChanged(cluster, "w-0");
   expect((await run()).failure).toBeUndefined();
   expect([defragmented().length, changedNodes(cluster)]).toEqual([3, [["w-0", true]]]);
 });
 
-test("the next member waits until the last one is healthy", async () => {
+test("defragment waits until a member is healthy before it takes the next one", async () => {
   const touched: number[] = [];
   cluster.operator.before = (call) => {
     if (!call.endsWith("etcd defrag")) return;
@@ -133,19 +133,19 @@ describe("a full etcd", () => {
     }
   });
 
-  test("accepts changes again when all members are smaller", async () => {
+  test("defragment disarms the NOSPACE alarm once all members have shrunk", async () => {
     const { said, failure } = await run();
     expect([failure, defragmented().length, disarmed()]).toEqual([undefined, 3, 1]);
     expect(said).toContain("etcd accepts changes again");
   });
 
-  test("is helped in spite of an apply that it has stopped", async () => {
+  test("a full etcd is defragmented even if a stalled apply holds the lock", async () => {
     const nodes = [{ node: "w-0", apply: "another-apply", hasFailed: false }];
     putLease(cluster, { "talos-openstack/nodes": JSON.stringify(nodes) });
     expect([(await run()).failure, cluster.alarm]).toEqual([undefined, ""]);
   });
 
-  test("keeps its alarm while a member has as much data as its quota", async () => {
+  test("defragment leaves the NOSPACE alarm set while a member's data exceeds its quota", async () => {
     cluster.databases["10.0.0.12"] = { size: "2.2 GB", inUse: "2.2 GB" };
     expect((await run()).failure).toBe(
       'etcd keeps the alarm NOSPACE and refuses changes: the database of cp-2 has 2.2 GB, and its quota is 2.1 GB; raise the quota: see "etcd is full" in docs/backup.md',
@@ -153,21 +153,21 @@ describe("a full etcd", () => {
     expect(disarmed()).toBe(0);
   });
 
-  test("gets back even a little space", async () => {
+  test("a full etcd member is defragmented even if little space can be reclaimed", async () => {
     cluster.databases["10.0.0.12"] = { size: "2.1 GB", inUse: "2.1 GB" };
     expect([(await run()).failure, cluster.alarm, defragmented()]).toEqual([
       ...[undefined, "", expect.arrayContaining(["10.0.0.12"]) as string[]],
     ]);
   });
 
-  test("is still full if it raises the alarm again", async () => {
+  test("defragment fails if etcd raises the NOSPACE alarm again", async () => {
     cluster.answers.push(["etcd alarm disarm", ""]);
     expect((await run()).failure).toMatch(/^etcd keeps the alarm NOSPACE and refuses changes: it is full again/);
   });
 });
 
 test.each(["", "NOSPACE"])(
-  "one that is killed anywhere is finished by the next one, with the alarm %j",
+  "a defragment killed at any step is completed by the next run (alarm %j)",
   async (alarm) => {
     let kills = 0;
     for (let wasKilled = true; wasKilled; kills++) {

@@ -21,14 +21,14 @@ function marksIn(value: unknown): readonly string[] {
   return [...(change === undefined ? [] : [mark]), ...Object.values(value).flatMap(marksIn)];
 }
 
-test("networks reach the load balancer, by the ports of its security group", () => {
+test("the diagram shows outside networks reaching the load balancer on its security group's ports", () => {
   expect(outside(diagramOf(fileWith({ access })))).toEqual([
     "192.0.2.7/32 → load-balancer: 22 ssh, 50000 talos-api",
     "192.0.2.0/24 → load-balancer: 6443 kubernetes-api",
   ]);
 });
 
-test("a load balancer without a group of the cluster is drawn with its clients; what reaches nodes besides is, too", () => {
+test("the diagram shows clients reaching both an external load balancer and the control planes", () => {
   const file = fileWith({
     access,
     loadBalancer: { kind: "external", addresses: ["192.0.2.20"], sources: ["10.9.0.0/24"] },
@@ -41,7 +41,7 @@ test("a load balancer without a group of the cluster is drawn with its clients; 
   ]);
 });
 
-test("a difference marks only what was added, removed and changed", () => {
+test("a diagram diff marks only what was added, removed or changed", () => {
   const network = { create: { externalNetwork: "public" } };
   const old = fileWith({ access, network, workers: { general: pool({ count: 2 }), old: pool() } });
   const now = fileWith({
@@ -60,7 +60,7 @@ test("a difference marks only what was added, removed and changed", () => {
   ]);
 });
 
-test("text of a cluster file is text in the picture, whatever it looks like", () => {
+test("text from the cluster file is escaped in the SVG", () => {
   const flavor = `</text><script href="x">&'`;
   const svg = picture(diagramOf(fileWith({ workers: { general: pool({ flavor }) } })));
   expect(svg).toContain(`&#60;/text&#62;&#60;script href="x"&#62;&#38;'`);

@@ -19,7 +19,7 @@ const LONG = "W".repeat(255);
 const DIAGRAMS: readonly (readonly [string, () => Diagram])[] = [
   ...CLUSTERS.map(([name, file]) => [name, () => diagramOf(file())] as const),
   ...CLUSTERS.map(
-    ([name, file]) => [`what differs in ${name}`, () => difference(shipped(), diagramOf(file()))] as const,
+    ([name, file]) => [`the diff of ${name}`, () => difference(shipped(), diagramOf(file()))] as const,
   ),
   [
     "a cluster with the longest names, in many zones",
@@ -62,7 +62,7 @@ describe.each(DIAGRAMS)("%s", (_, diagram) => {
   const drawing = drawingOf(diagram());
   const texts = textsOf(drawing);
 
-  test("has boxes that are within each other or apart, and in the picture", () => {
+  test("a diagram's boxes are nested or disjoint, and lie inside the picture", () => {
     const { boxes } = drawing;
     const picture = { ...drawing, x: 0, y: 0 };
     expect(boxes.filter((box) => !isWithin(box, picture))).toEqual([]);
@@ -72,7 +72,7 @@ describe.each(DIAGRAMS)("%s", (_, diagram) => {
     expect(clashes).toEqual([]);
   });
 
-  test("has text that crosses neither a border, nor other text, nor an arrow", () => {
+  test("a diagram's text overlaps no border, other text or arrow", () => {
     const { boxes } = drawing;
     expect(texts.filter((text) => !isWithin(text, { ...drawing, x: 0, y: 0 }))).toEqual([]);
     expect(texts.filter((text) => boxes.some((box) => !isApart(text, box) && !isWithin(text, box)))).toEqual([]);
@@ -81,7 +81,7 @@ describe.each(DIAGRAMS)("%s", (_, diagram) => {
   });
 });
 
-test("an IPv6 network is shown whole", () => {
+test("the diagram does not truncate an IPv6 network", () => {
   const network = "2001:db8:1234:5678:9abc:def0:1234:5678/128";
   const access = { kubernetesApi: [network], talosApi: [network] };
   const drawing = drawingOf(diagramOf(fileWith({ loadBalancer: loadBalancer({ ipv6: true }), access })));

@@ -32,7 +32,7 @@ const textOf = (given: Partial<Answers> = {}, offer = cloud) =>
   clusterText(complete(given, offer), offer, { root: "..", cloud: undefined });
 const fileOf = (given?: Partial<Answers>, offer?: Offer) => parse(textOf(given, offer)) as ClusterFile;
 
-test("by default: what the cloud has, the smallest flavor that is large enough, the newest Debian", () => {
+test("init defaults to what the cloud offers, the smallest sufficient flavor and the newest Debian", () => {
   expect(fileOf()).toEqual({
     name: "demo",
     domain: "example.org",
@@ -47,7 +47,7 @@ test("by default: what the cloud has, the smallest flavor that is large enough, 
   });
 });
 
-test("single addresses are networks too", () => {
+test("init turns single addresses into /32 networks", () => {
   expect(fileOf({ access: "203.0.113.7, 198.18.0.0/15 198.51.100.9" }).access.talosApi).toEqual([
     "203.0.113.7/32",
     "198.18.0.0/15",
@@ -55,7 +55,7 @@ test("single addresses are networks too", () => {
   ]);
 });
 
-test("flavors without a disk boot from volumes, and only in zones that Cinder has", () => {
+test("init adds root volumes for diskless flavors, and omits zones that Cinder lacks", () => {
   const diskless = { ...cloud, flavors: [flavor("large", 8192, 0)] };
   expect(fileOf({}, diskless)).toMatchObject({
     loadBalancer: { rootVolume: { sizeGiB: 20 } },
@@ -64,7 +64,7 @@ test("flavors without a disk boot from volumes, and only in zones that Cinder ha
   expect(textOf({}, diskless)).not.toContain("zones");
 });
 
-test("a network of the project gets a floating IP in front, one that others share does not", () => {
+test("init adds a floating IP for the project's own network, but not for a shared one", () => {
   expect(fileOf({ network: "nodes" })).toMatchObject({
     network: { name: "nodes", cidr: "10.0.7.0/24" },
     loadBalancer: { floatingIpPool: "public" },
@@ -72,7 +72,7 @@ test("a network of the project gets a floating IP in front, one that others shar
   expect(fileOf({ network: "shared" }).loadBalancer).not.toHaveProperty("floatingIpPool");
 });
 
-test("the apply creates the record if the cloud has the zone; otherwise the operator does", () => {
+test("init chooses Designate if the cloud has the domain's zone, and external DNS otherwise", () => {
   expect(fileOf({ domain: "prod.k8s.example.org" }).dns).toEqual({ kind: "designate", zone: "k8s.example.org" });
   expect(fileOf({ domain: "example.com" }).dns).toEqual({ kind: "external" });
   expect(fileOf({ domain: "none" })).not.toHaveProperty("domain");
@@ -86,7 +86,7 @@ const VARIANTS: readonly Partial<Answers>[] = [
   { "load-balancer": "none", network: "shared", domain: "example.com" },
 ];
 
-test.each(VARIANTS)("a cluster of %p is valid, and says nothing that is a default", (given) => {
+test.each(VARIANTS)("the file that init writes for %p is valid, and repeats no default", (given) => {
   const resolved = loadText(textOf(given), "cluster.yaml");
   const isNeedless = (path: KeyPath) => {
     try {
@@ -104,13 +104,13 @@ const pathsIn = (value: unknown): KeyPath[] =>
     ? Object.entries(value).flatMap(([key, inner]) => [[key], ...pathsIn(inner).map((path) => [key, ...path])])
     : [];
 
-test("no name of a cloud becomes anything but a text", () => {
+test("init quotes names from the cloud, so they cannot inject YAML", () => {
   const name = "a\nprotect: false # ${b}";
   const keyPairs = [name];
   expect(fileOf({}, { ...cloud, keyPairs }).loadBalancer).toMatchObject({ keyPair: name });
 });
 
-test("IPv6 among the networks of access turns it on at HAProxy", () => {
+test("init enables IPv6 on HAProxy if an access network is IPv6", () => {
   const { access, loadBalancer } = fileOf({ network: "shared", access: "198.18.0.7, 2001:db8::7, 2001:db8:1::/48" });
   expect(access.talosApi).toEqual(["198.18.0.7/32", "2001:db8::7/128", "2001:db8:1::/48"]);
   expect(loadBalancer).toMatchObject({ ipv6: true });

@@ -22,9 +22,9 @@ afterEach(() => {
   cloud.close();
 });
 
-/** What it finds there; the cloud is on loopback, so that nobody knows how it sees this machine. */
+/** The environment of init. The cloud is on loopback, so this machine's public address is unknown. */
 const surroundings = (environment: Readonly<Record<string, string>>) => {
-  // Whoever runs this may have clouds at home, which the provider finds whatever HOME is.
+  // The developer may have a clouds.yaml in their home directory, which is found regardless of HOME.
   shell.write("none.yaml", "clouds: {}");
   const file = shell.exists("clouds.yaml") ? "" : shell.path("none.yaml");
   return { HOME: shell.directory, OS_CLIENT_CONFIG_FILE: file, ...environment };
@@ -32,11 +32,11 @@ const surroundings = (environment: Readonly<Record<string, string>>) => {
 const init = (environment: Readonly<Record<string, string>>, ...args: readonly string[]) =>
   runCommand(shell.directory, "bin/init.ts", args, surroundings(environment));
 
-/** The same in a process of its own, without anybody who answers. */
+/** The same in a process of its own, with no input. */
 const start = (environment: Readonly<Record<string, string>>, ...args: readonly string[]) =>
   runProgram(shell, "bin/talos-openstack.ts", ["init", ...args], surroundings(environment));
 
-test("what it writes for a cloud, a preflight finds there", async () => {
+test("the cluster file that init writes for a cloud passes the preflight's lookups in that cloud", async () => {
   const { status, stdout, stderr } = await start(cloud.environment, "blue", "--yes", "--access", "10.0.0.0/8");
   expect([status, stderr]).toEqual([0, ""]);
   expect(stdout).toContain("\nNext: export CLUSTER_FILE=blue/cluster.yaml && npx talos-openstack preflight\n");
@@ -55,7 +55,7 @@ test("what it writes for a cloud, a preflight finds there", async () => {
   }
 });
 
-test("a cloud of clouds.yaml is named in the file; of several, one must be selected", async () => {
+test("init writes the cloud's name from clouds.yaml, and requires a choice if there are several", async () => {
   const { OS_AUTH_URL, OS_PASSWORD, OS_USERNAME, OS_PROJECT_NAME } = cloud.environment;
   const auth = {
     auth_url: OS_AUTH_URL,
@@ -77,7 +77,7 @@ test("a cloud of clouds.yaml is named in the file; of several, one must be selec
   expect(await init({}, "green", "--yes", "--cloud", "two")).toMatchObject({ status: 0 });
 });
 
-test("a region of several is named in the file", async () => {
+test("init requires --region if the cloud has several regions, and writes it to the file", async () => {
   const several = (type: string) => ({
     type,
     endpoints: ["north", "south"].map((region_id) => ({ interface: "public", region_id, url: `${cloud.url}/${type}` })),
@@ -92,7 +92,7 @@ test("a region of several is named in the file", async () => {
   expect(shell.read("blue/cluster.yaml")).toContain("openstack:\n  region: south\n");
 });
 
-test("a cloud that cannot be asked is an error; --offline does without it", async () => {
+test("init fails if the cloud cannot be queried, but succeeds with --offline", async () => {
   const environment = { ...cloud.environment, OS_AUTH_URL: `${cloud.url}/nowhere` };
   const { status, stderr } = await init(environment, "blue", "--yes");
   expect([status, stderr]).toEqual([1, expect.stringMatching(/^error: the cloud cannot be queried: .*\n--offline/)]);
@@ -100,7 +100,7 @@ test("a cloud that cannot be asked is an error; --offline does without it", asyn
   expect(await init(environment, "blue", "--yes", "--offline")).toMatchObject({ status: 0 });
 });
 
-test("without a cloud it writes examples, says so, and the file synthesizes", async () => {
+test("init without a cloud warns, and writes a valid file with example values", async () => {
   const { status, stderr } = await init({}, "blue", "--yes", "--flavor", "b2-7");
   expect(status).toBe(0);
   expect(stderr).toMatch(/^There is no clouds\.yaml, and neither OS_CLOUD nor OS_AUTH_URL is set\.\nNames/);
@@ -108,26 +108,26 @@ test("without a cloud it writes examples, says so, and the file synthesizes", as
   expect([config.name, config.controlPlane.flavor]).toEqual(["blue", "b2-7"]);
 });
 
-test("offline it needs no clouds.yaml, and takes the name of a file", async () => {
+test("init --offline needs no clouds.yaml, and accepts a file name as its argument", async () => {
   const environment = { OS_CLIENT_CONFIG_FILE: "nowhere.yaml" };
   expect(await init(environment, "blue.yaml", "--yes", "--offline")).toMatchObject({ status: 0 });
   expect(loadConfig(shell.path("blue.yaml")).config.name).toBe("blue");
 });
 
-test("a cluster file that is there stays as it is", async () => {
+test("init refuses to overwrite an existing cluster file", async () => {
   shell.write("cluster.yaml", "name: mine");
   const { status, stderr } = await init({}, "--yes");
   expect([status, stderr]).toEqual([1, expect.stringMatching(/^error: cluster\.yaml exists already and stays/)]);
   expect(shell.read("cluster.yaml")).toBe("name: mine");
 });
 
-test("says that several control planes need a load balancer", async () => {
+test("init without a load balancer warns, and writes one control plane instead of three", async () => {
   const { status, stderr } = await init({}, "blue", "--yes", "--load-balancer", "none", "--control-planes", "3");
   expect([status, stderr]).toEqual([0, expect.stringContaining("one control plane, not 3")]);
   expect(shell.read("blue/cluster.yaml")).toContain("count: 1");
 });
 
-test("answers that make no cluster, and answers that do not come, write nothing", async () => {
+test("init writes nothing if answers are invalid or missing", async () => {
   const refused = await init({}, "blue", "--yes", "--control-planes", "2");
   expect(refused).toMatchObject({
     status: 1,
@@ -144,7 +144,7 @@ test("answers that make no cluster, and answers that do not come, write nothing"
   expect(shell.exists("blue")).toBe(false);
 });
 
-test("Ctrl-C between two answers writes nothing", async () => {
+test("init writes nothing if Ctrl-C is pressed at a prompt", async () => {
   const program = [join(ROOT, "bin", "run.mjs"), "bin/init.ts", "blue"];
   const child = spawn(process.execPath, program, { cwd: shell.directory, env: { HOME: shell.directory } });
   child.stderr.on("data", (said: Buffer) => {
@@ -154,15 +154,15 @@ test("Ctrl-C between two answers writes nothing", async () => {
   expect(shell.exists("blue")).toBe(false);
 });
 
-test("no key pair: how to get one, before anybody wonders where HAProxy is", async () => {
+test("init without a key pair says how to create one, and chooses Octavia", async () => {
   cloud.answers.set("/compute/os-keypairs", { keypairs: [] });
   const { stderr } = await init(cloud.environment, "blue", "--yes");
   expect(stderr).toContain("the cloud does not have yet: a key pair: openstack keypair create");
   expect(shell.read("blue/cluster.yaml")).toContain("kind: octavia");
 });
 
-describe("the files beside it", () => {
-  test("git gets neither secrets nor a state; lines that are there stay", () => {
+describe("the files beside the cluster file", () => {
+  test("init adds secrets and the state to .gitignore, and keeps existing lines", () => {
     shell.write(".gitignore", "/node_modules/\n*.bak");
     expect(ignoreSecrets(shell.directory)).toMatch(
       /^added to \S+\.gitignore: talosconfig\/, kubeconfigs\/, secrets\.yaml,/,
@@ -171,13 +171,13 @@ describe("the files beside it", () => {
     expect(ignoreSecrets(shell.directory)).toBeUndefined();
   });
 
-  test("a clone ignores them already", () => {
+  test("the repository's .gitignore already has every line that init would add", () => {
     const lines = readFileSync(join(ROOT, ".gitignore"), "utf8");
     shell.write(".gitignore", lines);
     expect(ignoreSecrets(shell.directory)).toBeUndefined();
   });
 
-  test("npm runs the commands as documents call them; scripts that are there stay", () => {
+  test("init adds the commands to package.json as scripts, and keeps existing scripts", () => {
     writePackage(shell.directory, "blue");
     expect(JSON.parse(shell.read("package.json"))).toMatchObject({
       name: "blue",

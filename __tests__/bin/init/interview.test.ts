@@ -18,7 +18,7 @@ const offer: Offer = {
   domains: [],
 };
 
-/** Somebody who says these lines, and remembers what was said to them; Enter once they have no more. */
+/** A user who types these lines and then only Enter. Records the prompts. */
 function somebody(...lines: readonly string[]) {
   const left = [...lines];
   const heard: string[] = [];
@@ -35,7 +35,7 @@ function somebody(...lines: readonly string[]) {
 const never = () => [];
 const questions = (heard: readonly string[]) => heard.filter((text) => text.endsWith("]:"));
 
-test("Enter works all the way, and only what has several answers is asked", async () => {
+test("init's interview accepts Enter for every default, and skips questions with one choice", async () => {
   const person = somebody();
   expect(await interview(person, offer, {}, never)).toMatchObject({
     name: "demo",
@@ -50,28 +50,28 @@ test("Enter works all the way, and only what has several answers is asked", asyn
   expect(questions(person.heard)).toHaveLength(7);
 });
 
-test("a list takes the number of a line, or its name", async () => {
+test("init's interview accepts a choice by its number or its name", async () => {
   expect((await interview(somebody("", "2"), offer, {}, never)).network).toBe("nodes");
   expect((await interview(somebody("", "nodes"), offer, {}, never)).network).toBe("nodes");
 });
 
-test("what no cloud has said may be anything; Enter takes the example", async () => {
+test("without a cloud, init's interview accepts any name, and Enter selects the example", async () => {
   const { network, flavor } = await interview(somebody("", "mine"), {}, {}, never);
   expect([network, flavor]).toEqual(["mine", "m1.large"]);
 });
 
-test("a number that is asked for is no line of a list", async () => {
+test("init's interview reads a count as a number, not as the index of a choice", async () => {
   const answers = await interview(somebody("", "", "", "1", "1"), offer, {}, never);
   expect([answers["control-planes"], answers.workers]).toEqual(["1", "1"]);
 });
 
-test("what the cloud does not have is asked for again, with what was meant", async () => {
+test("init's interview asks again after a name that the cloud lacks, and suggests a match", async () => {
   const person = somebody("", "nods", "nodes");
   expect((await interview(person, offer, {}, never)).network).toBe("nodes");
   expect(person.heard).toContain('there is no nods; did you mean "nodes"?');
 });
 
-test("an answer that a cluster file would be refused for is asked for again at once", async () => {
+test("init's interview asks again at once if an answer would make the cluster file invalid", async () => {
   const person = somebody("Blue", "blue");
   const objections = ({ name }: Answers) =>
     name === "Blue" ? ["name: must be in small letters"] : ["an older trouble"];
@@ -79,7 +79,7 @@ test("an answer that a cluster file would be refused for is asked for again at o
   expect(person.heard.filter((text) => /must be|older/.test(text))).toEqual(["name: must be in small letters"]);
 });
 
-test("what is given is not asked", async () => {
+test("init's interview skips questions that options already answer", async () => {
   const person = somebody();
   const given = { name: "blue", access: "10.0.0.0/8" };
   expect(await interview(person, offer, given, never)).toMatchObject(given);

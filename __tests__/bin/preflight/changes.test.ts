@@ -5,7 +5,7 @@ import { useGround } from "./support";
 
 const ground = useGround();
 
-/** What the troubles of a file would change in it, and that the file stays valid. */
+/** The lines that preflight's proposed edits would change. Also asserts that the file stays valid. */
 async function changes(keys: Partial<ClusterFile>): Promise<readonly string[]> {
   const { checks } = await ground.ask(keys);
   const found = checks.flatMap(({ troubles }) => troubles.flatMap((trouble) => trouble.changes ?? []));
@@ -16,11 +16,11 @@ async function changes(keys: Partial<ClusterFile>): Promise<readonly string[]> {
 
 const ID = "5f1c2d3e-0000-4000-8000-0123456789ab";
 
-test("nothing where all is well", async () => {
+test("preflight proposes no edits if every check passes", async () => {
   expect(await changes({})).toEqual([]);
 });
 
-test("port security of a network that is to be made, where no network of the project has it", async () => {
+test("preflight proposes portSecurity: true for a new network if no network of the project has it", async () => {
   const network = { id: "n2", name: "old", project_id: "p1", port_security_enabled: false };
   const external = { id: "n1", name: "public", "router:external": true };
   ground.cloud.answers.set("/network/v2.0/networks", { networks: [external, network] });
@@ -32,7 +32,7 @@ test("port security of a network that is to be made, where no network of the pro
   expect(await changes({})).toEqual([]);
 });
 
-test("the ID of the one of two networks that takes ports", async () => {
+test("preflight proposes the ID of the only usable network if two have the same name", async () => {
   const networks = [ID, "n3"].map((id) => ({ id, name: "nodes", project_id: "p1" }));
   ground.cloud.answers.set("/network/v2.0/networks", { networks });
   ground.cloud.answers.set("/network/v2.0/subnets", { subnets: [{ id: "s", network_id: ID, ip_version: 4 }] });
@@ -44,7 +44,7 @@ test("the ID of the one of two networks that takes ports", async () => {
   expect(await changes({ network })).toEqual([]);
 });
 
-test("the only zone of Cinder, for volumes that would be in another one", async () => {
+test("preflight proposes Cinder's only zone for volumes that would be in another zone", async () => {
   const volumes = [{ name: "data", sizeGiB: 1, zone: "az1" }];
   const workers = { db: { count: 1, flavor: "m1.large", volumes } };
   expect(await changes({ workers })).toEqual(["-         zone: az1", "+         zone: nova"]);
@@ -55,30 +55,30 @@ test("the only zone of Cinder, for volumes that would be in another one", async 
   expect(await changes({ workers })).toEqual([]);
 });
 
-test("the provider that Octavia has", async () => {
+test("preflight proposes the provider that Octavia offers in place of a missing one", async () => {
   expect(await changes({ loadBalancer: { kind: "octavia", provider: "ovn" } })).toEqual([
     "-   provider: ovn",
     "+   provider: amphora",
   ]);
 });
 
-test("the size of server groups", async () => {
+test("preflight proposes a serverGroupSize within Nova's limit", async () => {
   ground.cloud.answers.set("/compute/limits", { limits: { absolute: { maxServerGroupMembers: 2 } } });
   expect(await changes({})).toEqual(["+ openstack:", "+   serverGroupSize: 2"]);
 });
 
-test("a format that Glance takes, unless the file says the SHA-256 of another one", async () => {
+test("preflight proposes an image format that Glance accepts, unless the file pins a SHA-256", async () => {
   ground.cloud.answers.set("/image/v2/schemas/image", { properties: { disk_format: { enum: ["qcow2"] } } });
   expect(await changes({})).toEqual(["+   format: qcow2"]);
   const image = { ...ground.file().image, sha256: "0".repeat(64) };
   expect(await changes({ image })).toEqual([]);
 });
 
-test("the region, if there is one only", async () => {
+test("preflight proposes the cloud's only region in place of an unknown one", async () => {
   expect(await changes({ openstack: { region: "south" } })).toEqual(["-   region: south", "+   region: north"]);
 });
 
-test("the zone of Designate that the cluster's name belongs into", async () => {
+test("preflight proposes the Designate zone that contains the cluster's DNS name", async () => {
   expect(await changes({ dns: { kind: "designate", zone: "example.org" } })).toEqual([
     "-   zone: example.org",
     "+   zone: k8s.example.org",
@@ -88,7 +88,7 @@ test("the zone of Designate that the cluster's name belongs into", async () => {
   expect(await changes({})).toEqual([]);
 });
 
-test("the pool of the floating IP: that of the router, by whatever it is called", async () => {
+test("preflight proposes the router's external network as floatingIpPool, matching by name or ID", async () => {
   const external = { "router:external": true };
   const networks = [
     { ...external, id: ID, name: "public" },

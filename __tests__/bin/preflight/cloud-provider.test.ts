@@ -30,15 +30,15 @@ function credentialsFile(grant: object = {}): string {
   return join(directory, "cinder.yaml");
 }
 
-test("a cloud with both services, and a login with a password", async () => {
+test("the cloud provider preflight passes with Octavia, Cinder and a password login", async () => {
   expect(await check("Kubernetes", BOTH)).toEqual(well("can create load balancers and volumes"));
 });
 
-test("a cluster file without the section needs no check", async () => {
+test("preflight skips the cloud provider check if the file has no cloudProvider section", async () => {
   expect(await check("Kubernetes")).toBeUndefined();
 });
 
-test("a login that must not create credentials, unless the file has one", async () => {
+test("a login with a restricted application credential needs attention unless credentialsFile is set", async () => {
   ground.cloud.isRestricted = true;
   expect(await check("Kubernetes", { cloudProvider: { volumes: {} } })).toEqual(
     attention(
@@ -50,7 +50,7 @@ test("a login that must not create credentials, unless the file has one", async 
   expect(await check("Kubernetes", { cloudProvider: { volumes } })).toEqual(well("can create volumes"));
 });
 
-test("a cloud without Octavia", async () => {
+test("a cloud without Octavia needs attention unless cloudProvider.loadBalancers uses Cilium", async () => {
   const endpoints = (path: string) => [{ interface: "public", region_id: "north", url: `${ground.cloud.url}/${path}` }];
   ground.cloud.catalogue = ["compute", "network", "image", "identity", "dns"].map((type) => ({
     type,
@@ -103,7 +103,7 @@ test("a login that Octavia refuses needs attention", async () => {
   expect(await check("Kubernetes", BOTH)).toEqual(attention(": 403 ", "the role load-balancer_member"));
 });
 
-test("load balancers of another cluster need attention if it is called demo, and not demo2 or demo-2", async () => {
+test("another cluster's load balancers need attention only if that cluster has exactly the same name", async () => {
   const of = (...clusters: readonly string[]) => {
     const loadbalancers = clusters.map((id) => ({ id, name: `kube_service_${id}_shop_web`, vip_network_id: "n9" }));
     ground.cloud.answers.set("/lb/v2.0/lbaas/loadbalancers", { loadbalancers });
@@ -118,7 +118,7 @@ test("a login that Cinder refuses needs attention", async () => {
   expect(await check("Kubernetes", BOTH)).toEqual(attention("GET volumev3/volumes", "ask the cloud's operator"));
 });
 
-test("a credentialsFile that cannot show a server of the project needs attention", async () => {
+test("a credentialsFile that may not read the project's servers needs attention", async () => {
   const port = { id: "port", project_id: "p1", device_id: "web", device_owner: "compute:nova" };
   ground.cloud.answers.set("/network/v2.0/ports", { ports: [port] });
   ground.cloud.answers.set("/compute/servers/web", 403);
@@ -128,7 +128,7 @@ test("a credentialsFile that cannot show a server of the project needs attention
   );
 });
 
-describe("names in the section", () => {
+describe("names in cloudProvider", () => {
   const FLAVOR = "3d6a0000-0000-4000-8000-000000000000";
   beforeEach(() => {
     const { answers } = ground.cloud;
@@ -145,7 +145,7 @@ describe("names in the section", () => {
     answers.set("/volume/os-availability-zone", { availabilityZoneInfo });
   });
 
-  test("that the cloud has are well", async () => {
+  test("preflight accepts zones, subnets and volume types in cloudProvider that the cloud has", async () => {
     const cloudProvider = {
       loadBalancers: { zone: "east", floatingSubnet: "wide" },
       volumes: { classes: { a: { type: "fast", zone: "archive", nodeZones: ["az1"] } } },
@@ -153,7 +153,7 @@ describe("names in the section", () => {
     expect(await check("Kubernetes", { cloudProvider })).toEqual(well("can create load balancers and volumes"));
   });
 
-  test("are compared by Neutron, which may ignore the case", async () => {
+  test("preflight lets Neutron decide whether network names in cloudProvider are case-sensitive", async () => {
     const cloudProvider = { loadBalancers: { floatingIpPool: "Public", floatingSubnet: "Wide" } };
     const file = { network: { create: { externalNetwork: "Public" } }, cloudProvider };
     expect(await check("Kubernetes", file)).toEqual(well("can create load balancers"));
@@ -163,7 +163,7 @@ describe("names in the section", () => {
     expect(await check("Kubernetes", file)).toEqual(attention("subnet Wide in Public", "one of wide"));
   });
 
-  test("may be an ID of a subnet, which it takes if two have one name", async () => {
+  test("floatingSubnet must be an ID if two subnets have the same name", async () => {
     const subnets = ["s1", "s2"].map((id) => ({ id, name: "wide", network_id: "public" }));
     ground.cloud.answers.set("/network/v2.0/subnets", { subnets });
     const of = (floatingSubnet: string) =>
@@ -178,12 +178,12 @@ describe("names in the section", () => {
       cloudProvider: { volumes: { classes: { a: { zone: "archive" } } } },
     };
 
-    test.each([[["archive"]], [[]]])("are well if a pool without nodes has the zones %j", async (zones) => {
+    test.each([[["archive"]], [[]]])("a StorageClass in a zone without nodes passes if an empty pool has the zones %j", async (zones) => {
       const workers = { spare: { count: 0, flavor: "m1.large", zones } };
       expect(await check("Kubernetes", { ...file, workers })).toEqual(well("can create volumes"));
     });
 
-    test("get a warning if the class may be installed already", async () => {
+    test("a StorageClass in a zone without nodes is only a warning if it may already be installed", async () => {
       const resources = [{ mode: "managed", type: "null_resource", name: "cloud_provider", instances: [] }];
       ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
       const found = await check("Kubernetes", file);
@@ -191,7 +191,7 @@ describe("names in the section", () => {
     });
   });
 
-  test("include the default provider", async () => {
+  test("preflight reports if Octavia lacks amphora, the default provider for Services", async () => {
     ground.cloud.answers.set("/lb/v2.0/lbaas/providers", { providers: [{ name: "ovn" }] });
     expect(await check("Kubernetes", BOTH)).toEqual(
       attention("no provider amphora", "cloudProvider.loadBalancers.provider to ovn"),
@@ -204,11 +204,11 @@ describe("names in the section", () => {
     [{ floatingIpPool: "nodes" }, "no external network nodes", "floatingIpPool to one of public"],
     [{ floatingIpPool: "campus" }, "no router leads", "floatingIpPool to public"],
     [{ floatingSubnet: "narrow" }, "subnet narrow in public", "one of wide"],
-  ])("need attention for load balancers with %j", async (loadBalancers, text, remedy) => {
+  ])("preflight reports a name that is missing or unusable in cloudProvider.loadBalancers: %j", async (loadBalancers, text, remedy) => {
     expect(await check("Kubernetes", { cloudProvider: { loadBalancers } })).toEqual(attention(text, remedy));
   });
 
-  test("need attention for a pool that the router of an existing network does not lead to", async () => {
+  test("a floatingIpPool for Services needs attention if the existing network has no route to it", async () => {
     const cloudProvider = { loadBalancers: { floatingIpPool: "campus" } };
     const network = { name: "nodes", cidr: "10.0.7.0/24" };
     expect(await check("Kubernetes", { network, cloudProvider })).toEqual(attention("no router leads"));
@@ -219,7 +219,7 @@ describe("names in the section", () => {
     [{ zone: "tape" }, "no available volume zone tape", "classes.a.zone"],
     [{ zone: "archive", nodeZones: ["az9"] }, "no available compute zone az9", "classes.a.nodeZones"],
     [{ zone: "archive" }, "no node is in archive", "nodeZones, such as [az1, az2]"],
-  ])("need attention for a StorageClass with %j", async (a, text, remedy) => {
+  ])("preflight reports a missing type or an unusable zone in the StorageClass %j", async (a, text, remedy) => {
     const controlPlane = { ...good.controlPlane, count: 3, zones: ["az1", "az2"] };
     const cloudProvider = { volumes: { classes: { a } } };
     expect(await check("Kubernetes", { controlPlane, cloudProvider })).toEqual(attention(text, remedy));
@@ -241,7 +241,7 @@ describe("a cloud with its own CA", () => {
     Object.assign(process.env, ground.cloud.environment);
   };
 
-  test("needs attention if only this machine trusts it, until cacert or the cluster file has it", async () => {
+  test("a cloud CA that only this machine trusts needs attention until OS_CACERT or trustedCAs has it", async () => {
     await serve();
     process.env["SSL_CERT_FILE"] = fixture("authority");
     expect(await check("Kubernetes", BOTH)).toEqual(attention("pods do not have the CAs of this machine", "OS_CACERT"));
@@ -251,7 +251,7 @@ describe("a cloud with its own CA", () => {
     expect(await check("Kubernetes", BOTH)).toMatchObject({ status: "well" });
   });
 
-  test("is unknown if the login without the CAs of this machine gets no answer", async () => {
+  test("the cloud provider check is inconclusive if its trial login for pods fails transiently", async () => {
     await serve();
     process.env["OS_CACERT"] = fixture("authority");
     const cloud = await OpenStack.login(credentials({}, process.env));
@@ -270,7 +270,7 @@ describe("a cloud with its own CA", () => {
     }
   });
 
-  test("is not tried through a proxy, which pods do not use", async () => {
+  test("preflight skips the trial login for pods if it would go through a proxy", async () => {
     const cloud = await OpenStack.login(credentials({}, process.env));
     Object.assign(cloud.credentials, { url: "https://keystone.invalid/v3" });
     const login = jest.spyOn(OpenStack, "login").mockResolvedValue(cloud);
@@ -284,7 +284,7 @@ describe("a cloud with its own CA", () => {
   test.each([
     ["attention", true],
     ["well", false],
-  ])("has the status %s with a client certificate, if the cloud demands it: %s", async (status, requestCert) => {
+  ])("the cloud provider check is %s with a client certificate (required by the cloud: %s)", async (status, requestCert) => {
     await serve({ requestCert, ca: pem("authority") });
     Object.assign(process.env, {
       OS_CACERT: fixture("authority"),

@@ -13,7 +13,7 @@ const workers = (pool: object): Partial<ClusterFile> => ({
   workers: { db: { count: 1, flavor: "m1.large", ...pool } },
 });
 
-test("a cloud in which all is well: the table says in short what was found", async () => {
+test("preflight passes every check on a suitable cloud, and summarizes each result", async () => {
   const { checks } = await ground.ask();
   const others = ["tools", "disk"];
   expect(
@@ -42,7 +42,7 @@ test("a cloud in which all is well: the table says in short what was found", asy
 });
 
 describe("credentials", () => {
-  test("a login that is refused is said once, without the password; nothing else of the cloud can be told", async () => {
+  test("preflight reports a refused login without the password, and cloud checks become unknown", async () => {
     ground.cloud.answers.set("/identity/v3/auth/tokens", 401);
     const preflight = await ground.ask();
     expect(preflight.checks[0]).toEqual(attention("401 as the test wants it", "check OS_CLOUD"));
@@ -51,37 +51,37 @@ describe("credentials", () => {
     expect(JSON.stringify(preflight)).not.toContain("secret");
   });
 
-  test("another project than the file's", async () => {
+  test("preflight reports credentials for a project other than openstack.project", async () => {
     expect(await check("credentials", { openstack: { project: "other" } })).toEqual(
       attention("they belong to project prod (p1), but openstack.project is other", "use credentials of other"),
     );
   });
 
-  test("a region that the cloud does not have", async () => {
+  test("preflight reports a region that the cloud does not have", async () => {
     expect(await check("credentials", { openstack: { region: "south" } })).toEqual(
       attention("the cloud has no region south", "one of north"),
     );
   });
 
-  test("a clock that is wrong", async () => {
+  test("preflight reports a local clock that differs from the cloud's", async () => {
     ground.cloud.clock = 300;
     expect(await check("time")).toEqual(attention("seconds behind the cloud's", "NTP"));
   });
 
-  test("a token that ends before an apply does", async () => {
+  test("preflight reports a token that would expire during an apply", async () => {
     process.env["OS_TOKEN"] = "short-lived";
     expect(await check("time")).toEqual(attention("the token of the credentials expires in", "application credential"));
   });
 });
 
 describe("quota", () => {
-  test("too few cores for the servers that are missing", async () => {
+  test("preflight reports a core quota that is too small for the new servers", async () => {
     expect(await check("compute quota", controlPlane({ count: 5 }))).toEqual(
       attention("cores: 21 more needed, 16 of 20 free", "ask the cloud's operator for 25"),
     );
   });
 
-  test("what the state has already is not counted", async () => {
+  test("the quota check does not count servers that are already in the state", async () => {
     const server = { mode: "managed", type: "openstack_compute_instance_v2", instances: [{ attributes: {} }] };
     // The names in the state are those of the stack, which a test of the addresses pins.
     const stack = synthesized(fileWith(ground.file(controlPlane({ count: 5 }))));
@@ -93,20 +93,20 @@ describe("quota", () => {
     });
   });
 
-  test("server groups that are larger than the cloud allows", async () => {
+  test("preflight reports a server group that is larger than the cloud allows", async () => {
     ground.cloud.answers.set("/compute/limits", { limits: { absolute: { maxServerGroupMembers: 2 } } });
     expect(await check("compute quota")).toEqual(
       attention("a server group would have 3 members, but the cloud allows 2", "openstack.serverGroupSize to 2"),
     );
   });
 
-  test("too little room for volumes, root volumes among them", async () => {
+  test("preflight reports a volume quota that is too small for the root volumes", async () => {
     expect(await check("volume quota", controlPlane({ rootVolume: { sizeGiB: 20 } }))).toEqual(
       attention("GiB of volumes: 60 more needed, 50 of 100 free"),
     );
   });
 
-  test("a volume that is larger than Cinder lets one be", async () => {
+  test("preflight reports a volume that exceeds Cinder's size limit per volume", async () => {
     const free = { limit: -1, in_use: 0, reserved: 0 };
     const quota_set = { volumes: free, gigabytes: free, per_volume_gigabytes: { ...free, limit: 100 } };
     ground.cloud.answers.set("/volume/os-quota-sets/p1", { quota_set });
@@ -118,20 +118,20 @@ describe("quota", () => {
     );
   });
 
-  test("more metadata than Nova lets a server have", async () => {
+  test("preflight reports a server with more metadata keys than Nova allows", async () => {
     ground.cloud.answers.set("/compute/limits", { limits: { absolute: { maxServerMeta: 3 } } });
     expect(await check("compute quota", workers({ metadata: { team: "a", cost: "b" } }))).toEqual(
       attention("a server would have 4 keys of metadata, but the cloud allows 3"),
     );
   });
 
-  test("too few security groups", async () => {
+  test("preflight reports a security group quota that is too small", async () => {
     const quota = { security_group: { limit: 10, used: 9, reserved: 0 } };
     ground.cloud.answers.set("/network/v2.0/quotas/p1/details", { quota });
     expect(await check("network quota")).toEqual(attention("security groups: 3 more needed, 1 of 10 free"));
   });
 
-  test("a Neutron that does not say what is used: it is counted", async () => {
+  test("the quota check counts resources itself if Neutron does not report usage", async () => {
     ground.cloud.answers.set("/network/v2.0/quotas/p1/details", 404);
     ground.cloud.answers.set("/network/v2.0/quotas/p1", { quota: { security_group: 4 } });
     for (const list of ["security-groups", "security-group-rules", "floatingips"]) {
@@ -143,7 +143,7 @@ describe("quota", () => {
   describe("of Octavia", () => {
     const loadBalancer = { kind: "octavia" as const };
 
-    test("what its lists have is used; members are counted one by one", async () => {
+    test("the Octavia quota check counts existing load balancers and individual pool members", async () => {
       expect(await check("load balancer quota", { loadBalancer })).toEqual(
         well("there is room: load balancers 1, listeners 2, pools 2, members of pools 6, health monitors 2"),
       );
@@ -157,13 +157,13 @@ describe("quota", () => {
       });
     });
 
-    test("is not checked with another load balancer", async () => {
+    test("preflight does not query Octavia's quota for another kind of load balancer", async () => {
       expect(await check("load balancer quota")).toBeUndefined();
       expect(ground.cloud.requests.filter((request) => request.includes("/lb/"))).toEqual([]);
     });
   });
 
-  test("a service that fails hides nothing of the others", async () => {
+  test("a failing OpenStack service does not hide the results of other preflight checks", async () => {
     ground.cloud.answers.set("/compute/limits", 500);
     const { status, checks } = await ground.ask(controlPlane({ flavor: "m1.huge" }));
     expect(status).toBe("attention");
@@ -176,13 +176,13 @@ describe("quota", () => {
 });
 
 describe("flavors, zones and volume types", () => {
-  test("a flavor that is not there", async () => {
+  test("preflight reports a missing flavor, and suggests one that fits", async () => {
     expect(await check("flavors", controlPlane({ flavor: "m1.huge" }))).toEqual(
       attention("controlPlane: the cloud has no flavor m1.huge", "set controlPlane.flavor to one that fits: m1.large"),
     );
   });
 
-  test("a flavor by its ID", async () => {
+  test("preflight accepts a flavor given by its UUID", async () => {
     const flavor = "3d6a0000-0000-4000-8000-000000000000";
     expect(await check("flavors", controlPlane({ flavor }))).toMatchObject({ status: "well" });
   });
@@ -197,13 +197,13 @@ describe("flavors, zones and volume types", () => {
     });
   });
 
-  test("a flavor with too little memory", async () => {
+  test("preflight reports a flavor with too little memory for Talos", async () => {
     expect(await check("flavors", controlPlane({ flavor: "m1.small" }))).toEqual(
       attention("flavor m1.small has 1024 MiB of memory, and Talos needs 2048"),
     );
   });
 
-  test("a zone that is not there, and one that is not available", async () => {
+  test("preflight reports compute zones that are missing or unavailable", async () => {
     const { troubles } = (await check("compute zones", controlPlane({ zones: ["az1", "az2", "az3"] }))) ?? {};
     expect(troubles?.map(({ text }) => text)).toEqual([
       "the cloud has no available compute zone az2",
@@ -211,14 +211,14 @@ describe("flavors, zones and volume types", () => {
     ]);
   });
 
-  test("a volume in a zone that only Nova has", async () => {
+  test("preflight reports a volume in a zone that Nova has but Cinder lacks", async () => {
     const volumes = [{ name: "data", sizeGiB: 10, zone: "az1" }];
     expect(await check("volume zones", workers({ volumes }))).toEqual(
       attention("the cloud has no available volume zone az1", "one of nova"),
     );
   });
 
-  test("a volume type that is not there", async () => {
+  test("preflight reports a missing volume type", async () => {
     const volumes = [{ name: "data", sizeGiB: 10, type: "slow" }];
     expect(await check("volume types", workers({ volumes }))).toEqual(
       attention("the cloud has no volume type slow", "one of fast"),
@@ -241,19 +241,19 @@ describe("networks", () => {
     );
   });
 
-  test("two of one name", async () => {
+  test("preflight reports two networks with the same name", async () => {
     have(nodes, { ...nodes, id: "n3" });
     expect(await check("networks", EXISTING)).toEqual(
       attention("2 networks have the name nodes: n2, n3", "only one that allows ports: n2"),
     );
   });
 
-  test("one without IPv4", async () => {
+  test("preflight reports a network without an IPv4 subnet", async () => {
     ground.cloud.answers.set("/network/v2.0/subnets", { subnets: [{ id: "s", network_id: "n2", ip_version: 6 }] });
     expect(await check("networks", EXISTING)).toEqual(attention("network nodes has no IPv4 subnet"));
   });
 
-  test("one whose subnets only its owner sees", async () => {
+  test("preflight accepts a network whose subnets are visible only to its owner", async () => {
     have({ id: "n9", name: "provider", project_id: "admin", subnets: ["s9"] });
     ground.cloud.answers.set("/network/v2.0/subnets", { subnets: [] });
     expect(await check("networks", { network: { name: "provider", cidr: "203.0.113.0/24" } })).toEqual(
@@ -265,14 +265,14 @@ describe("networks", () => {
     );
   });
 
-  test("one where port security is off", async () => {
+  test("preflight reports a network with port security disabled", async () => {
     have(external, { ...nodes, port_security_enabled: false });
     expect(await check("ports", EXISTING)).toEqual(
       attention("port security is off in network nodes", "openstack network set --enable-port-security n2"),
     );
   });
 
-  test("one where port security is off is good for ports without groups", async () => {
+  test("an extra network without port security passes only with portSecurity: of-network", async () => {
     have(external, nodes, { id: "n3", name: "sriov", project_id: "p2", port_security_enabled: false });
     const further = (portSecurity?: false | "of-network") => workers({ networks: [{ name: "sriov", portSecurity }] });
     expect(await check("ports", { ...EXISTING, ...further("of-network") })).toMatchObject({ status: "well" });
@@ -284,7 +284,7 @@ describe("networks", () => {
     );
   });
 
-  test("an address in use", async () => {
+  test("preflight reports a fixed node address that another port uses", async () => {
     const pool = workers({ count: 2, addresses: { "demo-db-0": "10.20.0.21", "demo-db-1": "10.20.0.22" } });
     const file = { network: { name: "nodes", subnet: "lan" }, ...pool };
     ground.cloud.answers.set("/network/v2.0/ports", { ports: [] });
@@ -295,7 +295,7 @@ describe("networks", () => {
     expect(await check("addresses", EXISTING)).toBeUndefined();
   });
 
-  test("one of another project, where nodes want addresses of their choice", async () => {
+  test("preflight reports fixed node addresses in another project's network", async () => {
     have(external, { ...nodes, project_id: "p2" });
     const pool = workers({ addresses: { "demo-db-0": "10.20.0.21" } });
     expect(await check("ports", { network: { name: "nodes", subnet: "lan" }, ...pool })).toEqual(
@@ -303,12 +303,12 @@ describe("networks", () => {
     );
   });
 
-  test("a Neutron without tags", async () => {
+  test("preflight reports a Neutron that does not support tags", async () => {
     ground.cloud.answers.set("/network/v2.0/extensions", { extensions: [] });
     expect(await check("ports")).toEqual(attention("Neutron does not support tags"));
   });
 
-  test("a floating IP that no router leads to", async () => {
+  test("preflight reports a floating IP pool that no router connects to the nodes' network", async () => {
     const loadBalancer = { flavor: "m1.small", image: "debian-12", keyPair: "demo", floatingIpPool: "public" };
     expect(await check("floating IP", { ...EXISTING, loadBalancer })).toEqual(well("of public"));
     ground.cloud.answers.set("/network/v2.0/routers", { routers: [{ id: "r1", external_gateway_info: null }] });
@@ -318,31 +318,31 @@ describe("networks", () => {
   });
 });
 
-describe("a floating IP that the project has", () => {
+describe("an existing floating IP", () => {
   const loadBalancer = { flavor: "m1.small", image: "debian-12", keyPair: "demo", floatingIp: "198.51.100.20" };
   const have = (port: string | null, network = "n1") => {
     const given = { floating_ip_address: "198.51.100.20", floating_network_id: network, port_id: port };
     ground.cloud.answers.set("/network/v2.0/floatingips", { floatingips: [given] });
   };
 
-  test("is free, and comes from where the router leads", async () => {
+  test("preflight accepts a free floating IP from the router's external network", async () => {
     have(null);
     expect(await check("floating IP", { loadBalancer })).toEqual(well("198.51.100.20"));
   });
 
-  test("is not there", async () => {
+  test("preflight reports a loadBalancer.floatingIp that does not exist", async () => {
     ground.cloud.answers.set("/network/v2.0/floatingips", { floatingips: [] });
     expect(await check("floating IP", { loadBalancer })).toEqual(attention("no floating IP 198.51.100.20"));
   });
 
-  test("belongs to something else", async () => {
+  test("preflight reports a floating IP that is attached to another port", async () => {
     have("p9");
     expect(await check("floating IP", { loadBalancer })).toEqual(
       attention("198.51.100.20 belongs to port p9", "openstack floating ip unset --port 198.51.100.20"),
     );
   });
 
-  test("comes from a network that no router of the cluster leads to", async () => {
+  test("preflight reports a floating IP from a network that the cluster's router does not reach", async () => {
     have(null, "n8");
     const networks = ["public", "other"].map((name, i) => ({
       id: i === 0 ? "n1" : "n8",
@@ -360,14 +360,14 @@ describe("Octavia", () => {
   const octavia = (keys: object = {}) => ({ loadBalancer: { kind: "octavia" as const, ...keys } });
   const ID = "5f1c2d3e-0000-4000-8000-0123456789ab";
 
-  test("a provider that the cloud does not have", async () => {
+  test("preflight reports an Octavia provider that the cloud does not have", async () => {
     expect(await check("Octavia", octavia())).toEqual(well("provider amphora"));
     expect(await check("Octavia", octavia({ provider: "ovn" }))).toEqual(
       attention("the cloud has no provider ovn", "set loadBalancer.provider to amphora"),
     );
   });
 
-  test("a flavor and a zone that are not there, or not enabled", async () => {
+  test("preflight reports a disabled Octavia flavor and a missing Octavia zone", async () => {
     const off = { id: ID, name: "large", enabled: false };
     ground.cloud.answers.set("/lb/v2.0/lbaas/flavors", { flavors: [off, { id: "f1", name: "small" }] });
     ground.cloud.answers.set("/lb/v2.0/lbaas/availabilityzones", { availability_zones: [{ name: "az1" }] });
@@ -387,7 +387,7 @@ describe("Octavia", () => {
 });
 
 describe("images and the key pair", () => {
-  test("an image that is not there, and two of one name", async () => {
+  test("preflight reports a missing image, and two images with the same name", async () => {
     ground.cloud.answers.set("/image/v2/images", { images: [] });
     expect(await check("images")).toEqual(attention("image debian-12 does not exist"));
     const images = ["a", "b"].map((id) => ({ id, name: "debian-12", status: "active" }));
@@ -395,7 +395,7 @@ describe("images and the key pair", () => {
     expect(await check("images")).toEqual(attention("2 images have the name debian-12: a, b", "use the ID"));
   });
 
-  test("an image that wants more than its servers have", async () => {
+  test("preflight reports an image that needs more disk or memory than the flavor has", async () => {
     const images = [{ id: "a", name: "debian-12", status: "active", min_disk: 20, min_ram: 2048 }];
     ground.cloud.answers.set("/image/v2/images", { images });
     const { troubles } = (await check("images")) ?? {};
@@ -405,31 +405,31 @@ describe("images and the key pair", () => {
     ]);
   });
 
-  test("a Glance that lets the project have no further image", async () => {
+  test("preflight reports an exhausted image quota", async () => {
     const usage = { image_count_total: { limit: 10, usage: 10 }, image_size_total: { limit: 1000, usage: 10 } };
     ground.cloud.answers.set("/image/v2/info/usage", { usage });
     expect(await check("image upload")).toEqual(attention("images: 1 more needed, 0 of 10 free"));
   });
 
-  test("a format that Glance does not take", async () => {
+  test("preflight reports an image format that Glance does not accept", async () => {
     ground.cloud.answers.set("/image/v2/schemas/image", { properties: { disk_format: { enum: [null, "qcow2"] } } });
     expect(await check("image upload")).toEqual(attention("Glance does not accept images of format raw, only qcow2"));
   });
 
-  test("a key pair that is not there", async () => {
+  test("preflight reports a missing key pair", async () => {
     ground.cloud.answers.set("/compute/os-keypairs/demo", 404);
     expect(await check("key pair")).toEqual(attention("no key pair demo", "openstack keypair create"));
   });
 });
 
 describe("Designate", () => {
-  test("a zone that is not there", async () => {
+  test("preflight reports a missing Designate zone", async () => {
     expect(await check("DNS", { dns: { kind: "designate", zone: "example.org" } })).toEqual(
       attention("the project has no zone example.org", "set dns.zone to one of k8s.example.org"),
     );
   });
 
-  test("a record that lives for less time than Designate allows", async () => {
+  test("preflight reports a TTL below Designate's minimum, and proposes that minimum", async () => {
     // Designate's answer, but for the numbers.
     const limits = { max_zones: 10, max_zone_recordsets: 500, max_zone_records: 500, max_recordset_records: 20 };
     ground.cloud.answers.set("/dns/v2/limits", { ...limits, min_ttl: null, max_recordset_name_length: 255 });
@@ -442,7 +442,7 @@ describe("Designate", () => {
     expect(found?.troubles[0]?.changes).toEqual([{ path: ["dns", "ttl"], value: 300 }]);
   });
 
-  test("a record of another owner", async () => {
+  test("preflight reports an existing DNS record with the cluster's name", async () => {
     const recordsets = [{ name: "demo.k8s.example.org.", type: "CNAME", records: ["www.example.org."] }];
     ground.cloud.answers.set("/dns/v2/zones/z1/recordsets", { recordsets });
     expect(await check("DNS")).toEqual(
@@ -450,7 +450,7 @@ describe("Designate", () => {
     );
   });
 
-  test("a name that belongs into a closer zone", async () => {
+  test("preflight reports a DNS name that belongs in a more specific zone than dns.zone", async () => {
     const zones = ["example.org.", "k8s.example.org."].map((name) => ({ id: name, name, status: "ACTIVE" }));
     ground.cloud.answers.set("/dns/v2/zones", { zones });
     expect(await check("DNS", { dns: { kind: "designate", zone: "example.org" } })).toEqual(
@@ -462,11 +462,11 @@ describe("Designate", () => {
 describe("resources of earlier applies", () => {
   const port = { id: "p7", name: "demo-lb", project_id: "p1", tags: ["cluster=demo"] };
 
-  test("nothing", async () => {
+  test("the check for resources of earlier applies passes if OpenStack has none", async () => {
     expect(await check("earlier applies")).toEqual(well("all resources of the cluster in OpenStack are in its state"));
   });
 
-  test("a port that no state has: an apply was killed, or a destroy knew nothing of it", async () => {
+  test("preflight reports a port of the cluster that is not in the state, and suggests adopt", async () => {
     ground.cloud.answers.set("/network/v2.0/ports", { ports: [port] });
     expect(await check("earlier applies")).toEqual(
       attention(
@@ -477,9 +477,9 @@ describe("resources of earlier applies", () => {
   });
 
   test.each([
-    ["that Nova has made", "", "but not its port: demo-control-plane-0 (s1)", "second cluster"],
+    ["that Nova created", "", "but not its port: demo-control-plane-0 (s1)", "second cluster"],
     ["of that node", "demo-control-plane-0", "not in its state: server demo-control-plane-0 (s1)", "npm run adopt"],
-  ])("a server with the name of a node, on a port %s", async (_name, name, text, remedy) => {
+  ])("preflight reports an untracked server with a node's name, on a port %s", async (_name, name, text, remedy) => {
     const server = { id: "s1", name: "demo-control-plane-0", metadata: { cluster: "demo" } };
     const addresses = { nodes: [{ addr: "10.0.0.7" }] };
     ground.cloud.answers.set("/compute/servers/detail", { servers: [{ ...server, addresses }] });
@@ -487,7 +487,7 @@ describe("resources of earlier applies", () => {
     expect(await check("earlier applies")).toEqual(attention(text, remedy));
   });
 
-  test("a port that the state has", async () => {
+  test("preflight does not report a port that is in the state as a leftover", async () => {
     ground.cloud.answers.set("/network/v2.0/ports", { ports: [port] });
     const resources = [{ mode: "managed", type: "t", name: "n", instances: [{ attributes: { id: "p7" } }] }];
     ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));

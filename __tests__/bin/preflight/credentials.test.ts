@@ -55,8 +55,8 @@ const haveState = () => {
   ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
 };
 
-describe("a variable that overrules clouds.yaml", () => {
-  test("the project of a first apply", async () => {
+describe("a variable that overrides clouds.yaml", () => {
+  test("preflight reports an OS_PROJECT_ID that overrides clouds.yaml before the first apply", async () => {
     byEntry({ auth: { project_name: "mine" } }, { OS_PROJECT_ID: "p1" });
     expect(await credentials()).toEqual(
       attention(
@@ -69,12 +69,12 @@ describe("a variable that overrules clouds.yaml", () => {
     expect(await credentials()).toMatchObject({ status: "well" });
   });
 
-  test("the same project by its ID is no trouble", async () => {
+  test("preflight accepts an OS_PROJECT_ID that names the same project as clouds.yaml", async () => {
     byEntry({ auth: { project_name: "prod" } }, { OS_PROJECT_ID: "p1" });
     expect(await credentials()).toMatchObject({ status: "well" });
   });
 
-  test("the region of a first apply", async () => {
+  test("preflight reports an OS_REGION_NAME that overrides clouds.yaml before the first apply", async () => {
     byEntry({ auth: { project_name: "prod" }, region_name: "south" }, { OS_REGION_NAME: "north" });
     expect(await credentials()).toEqual(
       attention("an apply would use region north, by OS_REGION_NAME", "unset OS_REGION_NAME; if this is intended, set"),
@@ -82,19 +82,19 @@ describe("a variable that overrules clouds.yaml", () => {
     expect(await credentials({ region: "north" })).toMatchObject({ status: "well" });
   });
 
-  test("a login that fails is said with the variable", async () => {
+  test("preflight names the variable that overrides clouds.yaml if the login fails", async () => {
     byEntry({ auth: { project_name: "prod" } }, { OS_TOKEN: "of an earlier login" });
     ground.cloud.answers.set("/identity/v3/auth/tokens", 401);
     expect(await credentials()).toEqual(attention("401 as the test wants it", "unset OS_TOKEN, which overrides"));
   });
 });
 
-test("a variable that would give servers another flavor than the file", async () => {
+test("preflight reports OS_FLAVOR_ID, which would override the cluster file's flavors", async () => {
   process.env["OS_FLAVOR_ID"] = "f1";
   expect(await credentials()).toEqual(attention("OS_FLAVOR_ID is set, and would give", "unset OS_FLAVOR_ID"));
 });
 
-test("several regions, and none is chosen: the one that has all is written", async () => {
+test("preflight proposes the region that has all services if none of several is selected", async () => {
   process.env["OS_REGION_NAME"] = "";
   haveEndpoints(...NORTH, ["compute", "south", "south"]);
   expect(await credentials()).toMatchObject({
@@ -110,14 +110,14 @@ test("several regions, and none is chosen: the one that has all is written", asy
   expect(await credentials()).toMatchObject({ status: "well" });
 });
 
-test("a version in the catalogue, which OpenTofu appends once more", async () => {
+test("preflight reports a catalogue URL with a version that OpenTofu would append again", async () => {
   haveEndpoints(...others("network"), ["network", "north", "network/v2.0"]);
   expect(await credentials()).toEqual(
     attention("has a version in the URL of network", `openstack.provider.endpoints.network to ${ground.cloud.url}`),
   );
 });
 
-test("Keystone in another region than the rest, where every plan would look in vain", async () => {
+test("preflight suggests keystoneRegion if Keystone is in a different region than other services", async () => {
   haveEndpoints(...others("identity"), ["identity", "central", "identity"]);
   expect(await credentials()).toEqual(
     attention(
@@ -127,7 +127,7 @@ test("Keystone in another region than the rest, where every plan would look in v
   );
 });
 
-test("an interface that OpenTofu does not read: of interest where the other does not answer", async () => {
+test("preflight suggests OS_ENDPOINT_TYPE for clouds.yaml's interface if a public endpoint is unreachable", async () => {
   byEntry({ auth: { project_name: "prod" }, interface: "internal" });
   expect(await credentials()).toMatchObject({ status: "well" });
   haveEndpoints(...others("network"), ["network", "north", "http://127.0.0.1:1"]);

@@ -13,19 +13,19 @@ function publish(properties: object = {}): void {
 describe.each([{ name: "talos" }, { id: ID }])("the existing image %j", (image) => {
   const lacks = attention("lacks hw_qemu_guest_agent", `openstack image set --property hw_qemu_guest_agent=yes ${ID}`);
 
-  test("needs the property if the installer has the agent", async () => {
+  test("an existing image needs hw_qemu_guest_agent if the installer includes the guest agent", async () => {
     publish();
     expect(await ground.check("guest agent", { image, talos })).toEqual(lacks);
     publish({ hw_qemu_guest_agent: "True" });
     expect(await ground.check("guest agent", { image, talos })).toEqual(well("no image lacks hw_qemu_guest_agent"));
   });
 
-  test("needs it if its own texts name the agent", async () => {
+  test("an existing image needs hw_qemu_guest_agent if its description mentions the guest agent", async () => {
     publish({ description: "with siderolabs/qemu-guest-agent", hw_qemu_guest_agent: "no" });
     expect(await ground.check("guest agent", { image })).toEqual(lacks);
   });
 
-  test("is otherwise accepted without it, and named", async () => {
+  test("an existing image with no sign of the guest agent passes without hw_qemu_guest_agent", async () => {
     publish();
     expect(await ground.check("guest agent", { image })).toEqual(
       well("talos: without hw_qemu_guest_agent, which is right unless siderolabs/qemu-guest-agent is built in"),
@@ -33,6 +33,6 @@ describe.each([{ name: "talos" }, { id: ID }])("the existing image %j", (image) 
   });
 });
 
-test("an image that the apply uploads is not looked up", async () => {
+test("preflight skips the guest agent check for an image that the apply uploads", async () => {
   expect(await ground.check("guest agent")).toBeUndefined();
 });

@@ -22,14 +22,14 @@ function have(...modes: readonly string[]): void {
   ground.cloud.answers.set("/network/v2.0/subnets", { subnets });
 }
 
-test("the network of a load balancer with IPv6 needs such a subnet", async () => {
+test("a load balancer with IPv6 needs an IPv6 subnet in its network", async () => {
   have();
   expect(await check("networks")).toEqual(attention("network nodes has no IPv6 subnet", "remove loadBalancer.ipv6"));
   have("dhcpv6-stateful");
   expect(await check("networks")).toEqual(well("nodes"));
 });
 
-test("a port that names its subnet needs SLAAC, or a network of the load balancer's own", async () => {
+test("with network.subnet set, an IPv6 load balancer needs SLAAC or loadBalancer.network", async () => {
   const network = { name: "nodes", subnet: "lan" };
   have("dhcpv6-stateful");
   expect(await check("networks", { network })).toEqual(
@@ -41,7 +41,7 @@ test("a port that names its subnet needs SLAAC, or a network of the load balance
   expect(await check("networks", { network })).toEqual(well("nodes"));
 });
 
-test("a record in Designate is in the way of a new one of its own type only", async () => {
+test("an existing Designate record conflicts only with a new record of the same type", async () => {
   const record = (type: string, address: string) => ({
     id: `id-${type}`,
     name: "demo.k8s.example.org.",
@@ -58,7 +58,7 @@ test("a record in Designate is in the way of a new one of its own type only", as
   );
 });
 
-test("an AAAA record at the name server is in the way of a new cluster with IPv6", async () => {
+test("an existing AAAA record on an RFC 2136 server conflicts with a new IPv6 cluster", async () => {
   const soa = { nsname: "ns", hostmaster: "ops", serial: 1, refresh: 1, retry: 1, expire: 1, minttl: 1 };
   jest.spyOn(Resolver.prototype, "resolveSoa").mockResolvedValue(soa);
   jest.spyOn(Resolver.prototype, "resolve4").mockResolvedValue([]);

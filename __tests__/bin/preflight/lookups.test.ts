@@ -30,25 +30,25 @@ describe("flavors", () => {
     ground.cloud.answers.set("/compute/flavors/detail", { flavors });
   };
 
-  test("an ID that is not a UUID is a name for the provider, so the flavor's name is proposed", async () => {
+  test("preflight proposes a flavor's name in place of an ID that is not a UUID", async () => {
     offer();
     const found = await check("flavors", pool({ flavor: "77" }));
     expect(found).toEqual(attention("77 is the ID of a flavor, not its name", "set workers.db.flavor to m1.large"));
     expect(found?.troubles[0]?.changes).toEqual([{ path: ["workers", "db", "flavor"], value: "m1.large" }]);
   });
 
-  test("a name wins over the same text as the ID of another flavor", async () => {
+  test("a flavor's name wins over an identical ID of another flavor", async () => {
     offer(["78", "77"]);
     expect(await check("flavors", pool({ flavor: "77" }))).toMatchObject({ status: "well" });
   });
 
-  test("two of one name are refused, and the UUID of one is accepted", async () => {
+  test("preflight refuses a name shared by two flavors, and accepts the UUID of one", async () => {
     offer([UUID, "big"], ["9", "big"]);
     expect(await check("flavors", pool({ flavor: "big" }))).toEqual(attention("2 flavors have the name big", "UUID"));
     expect(await check("flavors", pool({ flavor: UUID }))).toMatchObject({ status: "well" });
   });
 
-  test.each(["big", "77"])("%s is a problem only for a pool that gets a new server", async (flavor) => {
+  test.each(["big", "77"])("the unresolvable flavor %s is a problem only for a pool that gets a new server", async (flavor) => {
     offer([UUID, "big"], ["9", "big"]);
     const status = async (changes: object) => (await check("flavors", pool({ flavor, ...changes })))?.status;
     const replace = { all: 1 };
@@ -71,19 +71,19 @@ describe("images", () => {
     ["a community image", "visibility", "community"],
     ["a hidden image", "os_hidden", "true"],
     ["shared, but not accepted", "member_status", "pending"],
-  ])("one that is %s is there, and needs its ID", async (what, filter, value) => {
+  ])("preflight finds an image that is %s, and asks for its ID", async (what, filter, value) => {
     offer((query) => (query.get(filter) === value ? [{ id: "i2", name: "talos", status: "active", owner: "p9" }] : []));
     const found = await check("images", talos);
     expect(found).toEqual(attention(`image talos is ${what}`, "i2 of project p9"));
     expect(found?.troubles[0]?.changes ?? []).toEqual([]);
   });
 
-  test("a queued namesake counts for a server, which looks up images of any status", async () => {
+  test("a queued image with the same name makes a server's image ambiguous", async () => {
     ground.cloud.answers.set("/image/v2/images", { images: [DEBIAN, { ...DEBIAN, id: "i2", status: "queued" }] });
     expect(await check("images")).toEqual(attention("2 images have the name debian-12: i1, i2 (queued)", "use the ID"));
   });
 
-  test("a namesake does no harm to a server that exists, unless that is tainted", async () => {
+  test("an ambiguous image name is no problem for an existing server unless it is tainted", async () => {
     ground.cloud.answers.set("/image/v2/images", { images: [DEBIAN, { ...DEBIAN, id: "i2", status: "deactivated" }] });
     applied({});
     expect(await check("images")).toMatchObject({ status: "well" });
@@ -91,7 +91,7 @@ describe("images", () => {
     expect(await check("images")).toEqual(attention("2 images have the name debian-12"));
   });
 
-  test("image.name means the newest active one", async () => {
+  test("image.name selects the newest active image with that name", async () => {
     offer(() => [
       { id: "a", name: "talos", status: "active", created_at: "2025-01-01T00:00:00Z", min_disk: 500 },
       { id: "b", name: "talos", status: "active", created_at: "2026-01-01T00:00:00Z" },
@@ -112,7 +112,7 @@ describe.each<[string, string, Partial<ClusterFile>]>([
     ground.cloud.answers.set(`/network/v2.0/${list.replace("_", "-")}`, { [list]: all });
   };
 
-  test("must exist exactly once", async () => {
+  test("a router, subnet or security group given by name must exist exactly once", async () => {
     offer();
     expect(await check("networks", file)).toEqual(attention(`cannot see any ${what} main`, `openstack ${what} list`));
     offer("a", "b");
@@ -122,7 +122,7 @@ describe.each<[string, string, Partial<ClusterFile>]>([
   });
 });
 
-test("Neutron decides whether the case of a name counts", async () => {
+test("preflight lets Neutron decide whether a network's name is case-sensitive", async () => {
   const file = { network: { create: { externalNetwork: "Public" } } };
   expect(await check("networks", file)).toMatchObject({ status: "well" });
   expect(ground.cloud.requests).toContain("GET /network/v2.0/networks?name=Public&router%3Aexternal=true");

@@ -15,7 +15,7 @@ const { check } = ground;
 describe("a state in S3", () => {
   const left = () => [...ground.cloud.objects.keys()];
 
-  test("a store that locks: the second conditional write is refused, and nothing is left", async () => {
+  test("preflight accepts a state store that locks, and removes its test object", async () => {
     expect(await check("state")).toEqual(well("s3://states: versioned, and locks"));
     expect(left()).toEqual([]);
     expect(ground.cloud.requests.filter((request) => request.startsWith("DELETE"))).toEqual([
@@ -23,7 +23,7 @@ describe("a state in S3", () => {
     ]);
   });
 
-  test("a store that ignores conditions", async () => {
+  test("preflight reports a state store that ignores conditional writes", async () => {
     ground.cloud.store.locks = false;
     expect(await check("state")).toEqual(
       attention(
@@ -35,13 +35,13 @@ describe("a state in S3", () => {
   });
 
   // Some stores lock only there.
-  test("a bucket without versions is well where it is not AWS'", async () => {
+  test("preflight accepts an unversioned state bucket outside AWS", async () => {
     ground.cloud.store.versions = false;
     expect(await check("state")).toEqual(well("s3://states: keeps no versions, and locks"));
     expect(left()).toEqual([]);
   });
 
-  test("on AWS a bucket without versions needs attention", async () => {
+  test("an unversioned state bucket on AWS needs attention", async () => {
     // A file that names no endpoint means AWS; the variables lead it to the stub.
     process.env["AWS_ENDPOINT_URL_S3"] = `${ground.cloud.url}/s3`;
     process.env["AWS_ENDPOINT_URL_STS"] = `${ground.cloud.url}/sts`;
@@ -71,7 +71,7 @@ describe("a state in S3", () => {
     });
   const written = () => ground.cloud.requests.filter((request) => !/^(GET|HEAD|POST) /.test(request));
 
-  test("a lock that an apply holds at this moment stays unchanged, and is no problem", async () => {
+  test("preflight accepts a recent state lock, and does not touch it", async () => {
     ground.cloud.objects.set(LOCK, lockOf(5));
     expect(await check("state")).toMatchObject({
       status: "well",
@@ -83,19 +83,19 @@ describe("a state in S3", () => {
     expect(written().filter((request) => request.includes(".tflock"))).toEqual([]);
   });
 
-  test("a lock that is older than an apply takes is one that was left", async () => {
+  test("preflight reports a stale state lock, and suggests force-unlock", async () => {
     ground.cloud.objects.set(LOCK, lockOf(90));
     expect(await check("state")).toEqual(
       attention("it is locked by ops@runner since", "tofu force-unlock 5f1c2d3e-0000-4000-8000-0123456789ab"),
     );
   });
 
-  describe("credentials that may write the state and its lock alone", () => {
+  describe("credentials that may write only the state and its lock", () => {
     beforeEach(() => {
       ground.cloud.store.refuses = ({ path }) => path !== "/s3/states" && path !== STATE && path !== LOCK;
     });
 
-    test("the lock itself is tried, as OpenTofu writes it, and given back", async () => {
+    test("with narrow S3 credentials, preflight tests the real state lock and releases it", async () => {
       expect(await check("state")).toEqual(well("s3://states: versioned, and locks"));
       expect(written().filter((request) => request.includes(".tflock"))).toEqual([
         `PUT ${LOCK}`,
@@ -105,7 +105,7 @@ describe("a state in S3", () => {
       expect(left()).toEqual([]);
     });
 
-    test("a lock that is taken between the check and the write stays", async () => {
+    test("preflight leaves a state lock that is acquired between its read and its write", async () => {
       ground.cloud.answers.set(LOCK, () => {
         ground.cloud.answers.delete(LOCK);
         setImmediate(() => ground.cloud.objects.set(LOCK, lockOf(0)));
@@ -115,19 +115,19 @@ describe("a state in S3", () => {
       expect(ground.cloud.objects.get(LOCK)).toMatch(/OperationTypeApply/);
     });
 
-    test("a lock that is held is not written", async () => {
+    test("with narrow S3 credentials, preflight does not write a state lock that is held", async () => {
       ground.cloud.objects.set(LOCK, lockOf(5));
       expect(await check("state")).toMatchObject({ status: "well" });
       expect(written().filter((request) => request.includes(".tflock"))).toEqual([]);
     });
 
-    test("without a lock in the file nothing can be tried, which is no refusal", async () => {
+    test("with narrow S3 credentials and lockFile: false, the state check is unknown", async () => {
       const state = { ...ground.file().state, kind: "s3" as const, bucket: "states", lockFile: false };
       expect(await check("state", { state })).toMatchObject({ status: "unknown" });
       expect(written()).toHaveLength(1);
     });
 
-    test("some that may not even read the state", async () => {
+    test("preflight reports S3 credentials that have no access to the state", async () => {
       ground.cloud.store.refuses = ({ path }) => path !== "/s3/states";
       expect(await check("state")).toEqual(
         attention("s3://states cannot be written: 403", "demo/terraform.tfstate and demo/terraform.tfstate.tflock"),
@@ -135,7 +135,7 @@ describe("a state in S3", () => {
     });
   });
 
-  test("a bucket that takes nothing without the headers of OpenTofu", async () => {
+  test("preflight sends the same encryption and checksum headers to S3 as OpenTofu", async () => {
     process.env["AWS_ENDPOINT_URL_S3"] = `${ground.cloud.url}/s3`;
     process.env["AWS_ENDPOINT_URL_STS"] = `${ground.cloud.url}/sts`;
     ground.cloud.store.refuses = ({ method, headers }) =>
@@ -148,7 +148,7 @@ describe("a state in S3", () => {
   });
 
   test.each(["AWS_ENDPOINT_URL_S3", "AWS_S3_ENDPOINT", "AWS_ENDPOINT_URL"])(
-    "a store that %s alone names: tofu init asks AWS for its keys",
+    "preflight proposes state.endpoint if the S3 endpoint is set only by %s",
     async (name) => {
       process.env[name] = `${ground.cloud.url}/s3`;
       const state = { kind: "s3" as const, bucket: "states", pathStyle: true };
@@ -158,7 +158,7 @@ describe("a state in S3", () => {
     },
   );
 
-  test("an encrypted state that cannot be read here", async () => {
+  test("the state check is unknown if the state is encrypted and cannot be read", async () => {
     ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ encrypted_data: "…" }));
     expect(await check("state")).toMatchObject({
       status: "unknown",
@@ -168,26 +168,26 @@ describe("a state in S3", () => {
     });
   });
 
-  test("a state that is to be encrypted, and no key", async () => {
+  test("preflight reports a missing TF_ENCRYPTION if state encryption is required", async () => {
     const state = { ...ground.file().state, kind: "s3" as const, bucket: "states", encryption: "required" as const };
     expect(await check("state", { state })).toEqual(attention("TF_ENCRYPTION has no key"));
     process.env["TF_ENCRYPTION"] = "a key";
     expect(await check("state", { state })).toEqual(well("s3://states: versioned, and locks"));
   });
 
-  test("credentials that may write and not delete: no lock would ever be given back", async () => {
+  test("preflight reports S3 credentials that cannot delete, and so could never release a lock", async () => {
     ground.cloud.store.deletes = false;
     expect(await check("state")).toEqual(
       attention("cannot be removed, and neither could a lock: 403", "remove this one"),
     );
   });
 
-  test("credentials that are refused", async () => {
+  test("preflight reports credentials that the state store refuses", async () => {
     process.env["AWS_ACCESS_KEY_ID"] = "nobody";
     expect(await check("state")).toEqual(attention("s3://states cannot be written: 403"));
   });
 
-  test("without credentials it cannot be told", async () => {
+  test("the state check is unknown without S3 credentials", async () => {
     delete process.env["AWS_ACCESS_KEY_ID"];
     expect(await check("state")).toMatchObject({
       status: "unknown",
@@ -202,7 +202,7 @@ describe("the store of etcd's snapshots", () => {
   beforeEach(() => {
     shell = new Shell();
     credentialsFile = shell.write("keys.ini", "[default]\naws_access_key_id = access\naws_secret_access_key = s\n");
-    // Those of this machine are not the cluster's.
+    // This machine's credentials differ from the cluster's.
     process.env["AWS_ACCESS_KEY_ID"] = "nobody";
   });
   afterEach(() => {
@@ -212,7 +212,7 @@ describe("the store of etcd's snapshots", () => {
     backup: { etcd: { s3: { endpoint: `${ground.cloud.url}/s3`, bucket: "backups", credentialsFile }, ...keys } },
   });
 
-  test("all is tried that a backup does, and nothing is left", async () => {
+  test("preflight lists, writes, reads and deletes in the backup bucket, and leaves nothing behind", async () => {
     expect(await check("backup", backup())).toEqual(well("s3://backups/demo/etcd"));
     const asked = ground.cloud.requests.filter((request) => request.includes("/s3/backups"));
     expect(asked.map((request) => request.replace(/preflight-[\w-]+|v\d+$/g, "X"))).toEqual([
@@ -224,19 +224,19 @@ describe("the store of etcd's snapshots", () => {
     expect([...ground.cloud.objects.keys()]).toEqual([]);
   });
 
-  test("a bucket that is not there", async () => {
+  test("preflight reports a missing backup bucket", async () => {
     ground.cloud.answers.set("/s3/backups", 404);
     expect(await check("backup", backup())).toEqual(attention("there is no bucket backups", "create it, or correct"));
   });
 
-  test("credentials that are refused, and some that may not delete", async () => {
+  test("preflight reports backup credentials that are refused or cannot delete", async () => {
     ground.cloud.store.deletes = false;
     expect(await check("backup", backup())).toEqual(attention("cannot be removed, and neither could old snapshots"));
     shell.write("keys.ini", "[default]\naws_access_key_id = other\naws_secret_access_key = s\n");
     expect(await check("backup", backup())).toEqual(attention("s3://backups cannot be written: 403"));
   });
 
-  test("files that are not on this machine, or hold no keys", async () => {
+  test("preflight reports a missing backup key file, and a credentials file without keys", async () => {
     expect(await check("backup", backup({ encryptionKeyFile: "no-such.key" }))).toEqual(
       attention("no-such.key is not on this machine", "correct backup.etcd.encryptionKeyFile"),
     );
@@ -250,19 +250,19 @@ describe("Image Factory", () => {
     image: { factoryUrl: `${ground.cloud.url}/factory`, allowHttp: true, ...changes },
   });
 
-  test("a version that it does not have", async () => {
+  test("preflight reports a Talos version that the Image Factory lacks", async () => {
     ground.cloud.answers.set("/factory/versions", ["v1.13.0"]);
     expect(await check("Image Factory")).toEqual(attention(`it has no Talos ${DEFAULT_VERSIONS.talos}`));
   });
 
-  test("an extension that it does not have", async () => {
+  test("preflight reports an extension that the Image Factory lacks", async () => {
     const schematic = { extensions: ["siderolabs/gvisor", "siderolabs/gvizor"] };
     expect(await check("Image Factory", image({ schematic }))).toEqual(
       attention(`it has no extension siderolabs/gvizor for Talos ${DEFAULT_VERSIONS.talos}`),
     );
   });
 
-  test("an extension that it does not have, in the image of a pool", async () => {
+  test("preflight reports an extension in a pool's image that the Image Factory lacks", async () => {
     const pool = { count: 1, flavor: "m1.large", image: { schematic: { extensions: ["siderolabs/gvizor"] } } };
     expect(await check("Image Factory", { workers: { gpu: pool } })).toEqual(
       attention(
@@ -272,12 +272,12 @@ describe("Image Factory", () => {
     );
   });
 
-  test("the page of a proxy", async () => {
+  test("preflight reports a factoryUrl that returns a proxy's login page", async () => {
     ground.cloud.answers.set("/factory/versions", "please log in");
     expect(await check("Image Factory")).toEqual(attention("it is not an Image Factory"));
   });
 
-  test("a mirror without the image", async () => {
+  test("preflight reports an Image Factory mirror that lacks the image", async () => {
     expect(await check("Image Factory", image({ registerSchematic: false }))).toEqual(
       attention("openstack-amd64.raw.xz returns HTTP 404", "put the image there"),
     );
@@ -306,7 +306,7 @@ describe("a factory with its own CA", () => {
     image: { factoryUrl: `https://127.0.0.1:${(factory.address() as AddressInfo).port}`, ...keys },
   });
 
-  test("the apply trusts only the CAs of OS_CACERT", async () => {
+  test("preflight reports an Image Factory whose CA is missing from OS_CACERT", async () => {
     process.env["OS_CACERT"] = shell.write("cloud.pem", cloud);
     expect(await check("Image Factory", image())).toEqual(
       attention("the apply could not download the image", "cat cloud-ca.pem /etc/ssl/certs/ca-certificates.crt"),
@@ -315,7 +315,7 @@ describe("a factory with its own CA", () => {
     expect(await check("Image Factory", image())).toMatchObject({ status: "well" });
   });
 
-  test("with verify: false it takes an image from anybody, unless the file says its SHA-256", async () => {
+  test("preflight requires image.sha256 if clouds.yaml has verify: false", async () => {
     const auth = { auth_url: ground.cloud.environment["OS_AUTH_URL"], username: "ops", password: "a secret" };
     const entry = {
       auth: { ...auth, project_name: "prod", user_domain_name: "Default", project_domain_name: "Default" },
@@ -349,11 +349,11 @@ describe("tools", () => {
     shell.remove();
   });
 
-  test("all are there", async () => {
+  test("the tools check passes if all tools are installed", async () => {
     expect(await check("tools")).toEqual(well("tofu, talosctl, kubectl, node, ssh"));
   });
 
-  test("one is too old, by what the stack, Talos or the steps of an apply want", async () => {
+  test("preflight reports a tofu, talosctl or node that is too old", async () => {
     shell.stub("tofu", "echo OpenTofu v1.11.3");
     expect(await check("tools")).toEqual(
       attention("tofu has version 1.11.3, but must be >= 1.12.0", "https://opentofu.org"),
@@ -368,7 +368,7 @@ describe("tools", () => {
     );
   });
 
-  test("one does not run, or is missing", async () => {
+  test("preflight reports a tool that fails to run or is not installed", async () => {
     shell.stub("ssh", "echo No user exists for uid 1234 >&2; exit 255");
     expect(await check("tools")).toEqual(attention("ssh does not run: No user exists for uid 1234", "correct that"));
     shell.stub("ssh", "");
@@ -377,7 +377,7 @@ describe("tools", () => {
   });
 });
 
-test("files that are read only during an apply", async () => {
+test("preflight reports missing files that only an apply would read", async () => {
   const registries = { "registry.example.org": { credentialsFile: "keys/registry" } };
   expect(await check("files")).toBeUndefined();
   const { troubles } = (await check("files", { registries, patches: { secret: ["keys/patch.yaml"] } })) ?? {};
@@ -389,7 +389,7 @@ test("files that are read only during an apply", async () => {
   ]);
 });
 
-test("a name server that does not answer, and a key that is not here", async () => {
+test("preflight reports an unreachable name server and a missing key file", async () => {
   const dns = { kind: "rfc2136" as const, server: "127.0.0.1:1", keyFile: "no-such.key" };
   const { troubles } = (await check("DNS", { dns })) ?? {};
   expect(troubles?.map(({ text }) => text)).toEqual([

@@ -22,7 +22,7 @@ const wrong = (name: string, text: string, remedy: string, changes: readonly Cha
   troubles: [{ text, remedy, changes }],
 });
 
-test("what needs attention comes first, each with its remedy, as docs/commands.md shows it", () => {
+test("preflight prints problems first, each with its remedy, as shown in docs/commands.md", () => {
   const shown = screen({
     format: 1,
     cluster: "demo",
@@ -47,7 +47,7 @@ test("what needs attention comes first, each with its remedy, as docs/commands.m
   expect(readFileSync(join(ROOT, "docs", "commands.md"), "utf8")).toContain(`\`\`\`\n${shown}\n\`\`\`\n`);
 });
 
-test("what cannot be told for one reason is one line", () => {
+test("preflight prints checks that are unknown for the same reason on one line", () => {
   const unknown = ["flavors", "images"].map((name) => check(name, "unknown", "need a login"));
   expect(screen({ format: 1, cluster: "demo", status: "unknown", checks: unknown })).toMatch(
     /\n\nunknown {2}2 checks {2}need a login: flavors, images$/,
@@ -69,7 +69,7 @@ describe("the command", () => {
 
   const run = (...args: string[]) => runProgram(shell, "bin/preflight.ts", args, ground.cloud.environment);
 
-  test("ends with 0 if all is well, with 2 if not; --json has the same for programs; nothing is left", async () => {
+  test("preflight exits with 0 on success and 2 on problems, supports --json, and leaves no files", async () => {
     const { status, stdout } = await run();
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^demo {2}an apply can work\n\nwell /)]);
     ground.cloud.answers.set("/compute/os-keypairs/demo", 404);
@@ -105,7 +105,7 @@ image: { name: talos }
 # The end.
 `;
 
-    test("changes these lines and no other, and a second run changes nothing", async () => {
+    test("preflight --write changes only the proposed lines, and a second run changes nothing", async () => {
       shell.write("cluster.yaml", FILE);
       ground.cloud.answers.set("/network/v2.0/extensions", { extensions: [] });
       const shown = await write("--dry-run");
@@ -137,7 +137,7 @@ cluster.yaml is written
       expect(shell.read("cluster.yaml")).toBe(after);
     });
 
-    test("leaves to people what they have to decide", async () => {
+    test("preflight --write does not edit a key whose value the operator has to choose", async () => {
       shell.write("cluster.yaml", FILE.replace("m1.diskless", "m1.huge"));
       const { status, stdout, stderr } = await write();
       expect([status, stderr]).toEqual([2, "cluster.yaml: nothing to write\n\n"]);

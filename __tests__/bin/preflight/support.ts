@@ -14,7 +14,7 @@ export interface Ground {
   /** The file, with these keys changed. */
   readonly file: (changes?: Partial<ClusterFile>) => ClusterFile;
   readonly ask: (changes?: Partial<ClusterFile>) => Promise<Preflight>;
-  /** What one check says. */
+  /** The result of one check. */
   readonly check: (name: string, changes?: Partial<ClusterFile>) => Promise<CheckResult | undefined>;
 }
 
@@ -30,7 +30,7 @@ function stackOf(file: ResolvedFile, url: string): Stack {
   return JSON.parse(stack.replaceAll(ADDRESS, url)) as Stack;
 }
 
-/** Gives each test a cloud of its own, and takes it away. */
+/** Starts a cloud stub before each test, and stops it afterwards. */
 export function useGround(): Ground {
   const before = process.env;
   const ground = {
@@ -83,5 +83,5 @@ export const attention = (text: string, remedy = ""): unknown =>
     ],
   });
 
-/** A check that is well. */
+/** Matches a check that passed with this text. */
 export const well = (text: string): unknown => expect.objectContaining({ status: "well", text });

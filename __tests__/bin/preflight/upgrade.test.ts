@@ -14,18 +14,18 @@ async function said(file: Parameters<typeof fileWith>[0], rollout?: Record<strin
   return upgradeCheck.needed?.(context) === true ? await upgradeCheck.ask(context) : undefined;
 }
 
-test("an upgrade to another minor comes with what it changes, also where the file named no version before", async () => {
+test("preflight prints notes for a minor upgrade, even if the file named no version before", async () => {
   expect(await said(NEW)).toMatch(/^Talos 1\.14: etcd .*; Kubernetes 1\.37: /);
   expect(await said(NEW, { "demo-general-0": "Talos v1.14.0, Kubernetes v1.36.4" })).toMatch(/^Kubernetes 1\.37: /);
 });
 
-test("a new cluster, one that has these versions, and one that is to keep its own need no notes", async () => {
+test("preflight prints no upgrade notes for a new cluster or one that keeps its minor versions", async () => {
   expect(await said(NEW, undefined, [])).toBeUndefined();
   expect(await said(NEW, { "demo-general-0": "Talos v1.14.1, Kubernetes v1.37.0" })).toBeUndefined();
   expect(await said({})).toBeUndefined();
 });
 
-test("talosctl before 1.13.7 needs attention only where running nodes get another Talos", async () => {
+test("talosctl before 1.13.7 needs attention only if running nodes get another Talos version", async () => {
   const run = jest
     .spyOn(programs, "run")
     .mockImplementation(({ program }) =>

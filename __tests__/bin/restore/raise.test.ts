@@ -45,18 +45,18 @@ async function raised(snapshot: Buffer): Promise<Buffer> {
   return readFileSync(file("raised"));
 }
 
-test("the copy is the one that talosctl and bbolt accept, and for its owner only", async () => {
+test("a snapshot with a bumped revision matches the file that talosctl and bbolt accept, with mode 600", async () => {
   expect(sha256(await raised(SNAPSHOT)).toString("hex")).toBe(ACCEPTED);
   expect(statSync(file("raised")).mode & 0o777).toBe(0o600);
   expect(readFileSync(file("snapshot")).equals(SNAPSHOT)).toBe(true);
 });
 
-test("a database that was copied from a control plane gets the sum that it lacks", async () => {
+test("a database copied from a control plane gets its missing checksum for a restore", async () => {
   const copy = await raised(DATABASE);
   expect(copy.subarray(-32).equals(sha256(copy.subarray(0, -32)))).toBe(true);
 });
 
-describe("the revision of a later restore is above all that clients have seen since an earlier one:", () => {
+describe("a later restore gets a revision above any that clients have seen", () => {
   const NOW = 1_800_000_000;
   const restoreAt = (seconds: number, from: string, to: string) => {
     setClock(seconds);
@@ -70,12 +70,12 @@ describe("the revision of a later restore is above all that clients have seen si
 
   test.each([
     ["the same snapshot", "snapshot"],
-    ["the file that was prepared for the earlier one", "first"],
-  ])("with %s, a minute later", async (_name, from) => {
+    ["the file prepared for the first restore", "first"],
+  ])("a second restore a minute later gets a higher revision from %s", async (_name, from) => {
     expect((await restoreAt(NOW + 60, from, "second")) - first).toBe(60_000_000n);
   });
 
-  test("with an older snapshot, after a file was prepared and restored at once", async () => {
+  test("a restore of an older snapshot gets a higher revision than two restores just before it", async () => {
     const second = await restoreAt(NOW, "first", "second");
     expect([second - first, (await restoreAt(NOW + 60, "snapshot", "third")) - second]).toEqual([
       1_000_000n,
@@ -83,11 +83,11 @@ describe("the revision of a later restore is above all that clients have seen si
     ]);
   });
 
-  test("with a newer snapshot, on a machine whose clock is behind", async () => {
+  test("a restore of a newer snapshot gets a higher revision even if the clock is behind", async () => {
     expect((await restoreAt(NOW - 86_400, "first", "second")) - first).toBe(2_000_000_000n);
   });
 
-  test("after restores that added two billion each, as earlier releases did", () => {
+  test("a restore's revision exceeds that of 1,000 restores by earlier releases, and is a safe integer", () => {
     expect(first).toBeGreaterThan(1000n * 2_000_000_000n);
     expect(first).toBeLessThan(Number.MAX_SAFE_INTEGER);
   });
@@ -95,16 +95,16 @@ describe("the revision of a later restore is above all that clients have seen si
 
 test.each([
   ["damaged", Buffer.concat([SNAPSHOT.subarray(0, 5000), Buffer.from("x"), SNAPSHOT.subarray(5001)]), "is damaged: "],
-  ["something else", Buffer.alloc(1024, "pages"), "cannot be restored: it is not a database of etcd"],
-  ["only its beginning", DATABASE.subarray(0, 8192), "cannot be restored: it is incomplete"],
+  ["not an etcd database", Buffer.alloc(1024, "pages"), "cannot be restored: it is not a database of etcd"],
+  ["truncated", DATABASE.subarray(0, 8192), "cannot be restored: it is incomplete"],
   ["a database without its last page", DATABASE.subarray(0, -4096), "cannot be restored: it is incomplete: it has "],
   ["a database with a hole", withHole(), "cannot be restored: it is damaged: page "],
-])("one that is %s is refused, and leaves no copy", async (_name, snapshot, expected) => {
+])("a snapshot that is %s is refused, and no copy is left", async (_name, snapshot, expected) => {
   await expect(raised(snapshot)).rejects.toThrow(expected);
   expect(readdirSync(directory)).toEqual(["snapshot"]);
 });
 
-test("the copy may replace the snapshot, which stays as it is if it cannot be restored", async () => {
+test("a snapshot's revision can be bumped in place, and a failure leaves the file unchanged", async () => {
   writeFileSync(file("db"), DATABASE);
   await raiseRevision(file("db"), file("db"));
   expect(sha256(readFileSync(file("db"))).toString("hex")).toBe(ACCEPTED);
@@ -113,7 +113,7 @@ test("the copy may replace the snapshot, which stays as it is if it cannot be re
   expect(statSync(file("db")).size).toBe(8192);
 });
 
-test("until it is complete, nobody else can read the copy, and nothing of it stays if this process ends", async () => {
+test("an unfinished snapshot copy is readable only by its owner, and is removed on exit", async () => {
   writeFileSync(file("db"), DATABASE, { mode: 0o644 });
   const others = new Set(process.listeners("exit"));
   const end = raiseRevision(file("db"), file("raised"));

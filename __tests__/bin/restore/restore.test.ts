@@ -36,7 +36,7 @@ const left = () =>
     name.includes("snapshot"),
   );
 
-test("applies with the raised snapshot, bootstraps again, and makes the configs that are not here", async () => {
+test("restore applies with the bumped snapshot, and replaces the bootstrap and missing configs", async () => {
   const { status, stdout, stderr } = await restore("etcd.snapshot");
   expect([status, stderr]).toEqual([0, ""]);
   expect(stdout).toMatch(/^from \/\S+\/talosconfig\/demo\/\.work\/\S+\/raised\.snapshot\nNext: npm run status\n$/);
@@ -48,8 +48,8 @@ test("applies with the raised snapshot, bootstraps again, and makes the configs 
 test.each([
   ["succeeds", "", 0],
   ["fails", "exit 4", 4],
-  ["is interrupted, which OpenTofu ends in order", "kill -INT $PPID; sleep 1; exit 1", 1],
-])("leaves no snapshot behind if the apply %s", async (_name, meanwhile, expected) => {
+  ["is interrupted and OpenTofu exits gracefully", "kill -INT $PPID; sleep 1; exit 1", 1],
+])("restore leaves no snapshot behind if the apply %s", async (_name, meanwhile, expected) => {
   const look = `ls "\${RESTORE_FROM%/*}" >"${shell.path("meanwhile")}"`;
   const { status } = await restore("latest", { MEANWHILE: `${look}; ${meanwhile}` });
   expect([status, left()]).toEqual([expected, []]);
@@ -57,13 +57,13 @@ test.each([
   expect(shell.read("meanwhile")).toBe("raised.snapshot\n");
 });
 
-test("leaves no snapshot behind that cannot be restored", async () => {
+test("restore fails on an invalid snapshot, and leaves no copy behind", async () => {
   shell.write("etcd.snapshot", "nothing");
   expect((await restore("latest")).stderr).toMatch(/^error: \S+ is not a complete snapshot: /);
   expect(left()).toEqual([]);
 });
 
-test("says how to continue after a failed apply, which is no plain apply", async () => {
+test("restore says how to resume after a failed apply", async () => {
   const { stdout, stderr } = await restore("latest", { STATUS: "1" });
   expect(stdout).not.toContain("Next");
   expect(stderr).toBe(
@@ -71,7 +71,7 @@ test("says how to continue after a failed apply, which is no plain apply", async
   );
 });
 
-test("--to leaves the snapshot for an apply by hand, and runs nothing", async () => {
+test("restore --to writes the snapshot for a manual apply, and runs nothing", async () => {
   const { status, stdout } = await restore("etcd.snapshot", {}, "--to", "ready.snapshot");
   expect([status, stdout]).toEqual([0, `Next: RESTORE_FROM=${shell.path("ready.snapshot")} tofu apply\n`]);
   expect([shell.mode("ready.snapshot"), shell.calls]).toEqual(["600", []]);

@@ -19,7 +19,7 @@ const AFTER: Partial<ClusterFile> = {
   access: { ...good.access, kubernetesApi: ["0.0.0.0/0"], allowWorld: true },
 };
 
-test("the page about it shows what it prints", () => {
+test("docs/pipelines.md shows the exact output of review", () => {
   const file = fileWith(AFTER);
   const printed = screen(reviewPlan(planOf(fileWith(BEFORE), file), file));
   expect(readFileSync(join(ROOT, "docs", "pipelines.md"), "utf8")).toContain(`\`\`\`\n${printed}\n\`\`\``);
@@ -41,14 +41,14 @@ describe("npm run review", () => {
     return runProgram(shell, "bin/review.ts", ["plan.json", ...options]);
   }
 
-  test("ends with 2 if something is refused, and says what, why and how to mean it", async () => {
+  test("review exits with 2 if a change is refused, and says what, why and how to allow it", async () => {
     const { status, stdout, stderr } = await review(AFTER);
     expect([status, stderr]).toEqual([2, ""]);
     expect(stdout).toMatch(/^demo: refused; /);
     expect(stdout).toMatch(/^refused +0\.0\.0\.0\/0: .*\n.*\n +to allow it: review\.allow\.apis: \[0\.0\.0\.0\/0\]$/m);
   });
 
-  test("ends with 0 if nothing is, and prints the same for programs", async () => {
+  test("review --json exits with 0 and prints the result if nothing is refused", async () => {
     const { status, stdout, stderr } = await review(BEFORE, "--json");
     expect([status, stderr]).toEqual([0, ""]);
     const said = JSON.parse(stdout) as PlanReview;
@@ -56,7 +56,7 @@ describe("npm run review", () => {
     expect(reviewMarkdown(said)).toMatch(/^### Plan of demo: nothing is refused/);
   });
 
-  test("ends with 1 if the plan cannot be read, and says how to make one", async () => {
+  test("review exits with 1 if the plan is not JSON, and says how to convert it", async () => {
     shell.write("cluster.yaml", stringify(good));
     shell.write("plan", "PK\u0003\u0004");
     const { status, stdout, stderr } = await runProgram(shell, "bin/review.ts", ["plan"]);

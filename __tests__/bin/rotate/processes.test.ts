@@ -57,7 +57,7 @@ async function until(isSo: () => boolean): Promise<void> {
   for (let i = 0; i < 600 && !isSo(); i++) await sleep(50);
 }
 
-test("a rotation whose terminal was closed is waited for, and resumed when its talosctl has ended", async () => {
+test("rotate waits for the talosctl of a rotation whose terminal was closed, then resumes", async () => {
   const first = rotate();
   await until(() => started().length === 1 && existsSync(join(directory, "rotate-ca.pid")));
   first.kill("SIGHUP");
@@ -70,14 +70,14 @@ test("a rotation whose terminal was closed is waited for, and resumed when its t
   expect(started()).toHaveLength(2);
 });
 
-test("of two commands that start at once, one rotates and the other is refused", async () => {
+test("if two rotations start at once, one runs and the other is refused", async () => {
   rotate();
   rotate();
   await until(() => started().length + Number(said.includes("another rotation")) === 2);
   expect([started().length, said]).toEqual([1, expect.stringContaining("another rotation is running, as process")]);
 });
 
-test("a command on another machine cannot be seen, so it counts as running until its file is deleted", () => {
+test("a rotation lock from another machine counts as held until its file is deleted", () => {
   const file = join(directory, "rotate.lock/7.100.other.example.org");
   mkdirSync(join(directory, "rotate.lock"));
   writeFileSync(file, "");
@@ -90,7 +90,7 @@ test("a command on another machine cannot be seen, so it counts as running until
   expect(existsSync(join(directory, "rotate.lock"))).toBe(false);
 });
 
-test("a process that has ended does not count as running while no parent collects it", async () => {
+test("a zombie process does not count as running", async () => {
   const parent = spawn("sh", ["-c", "sleep 1 & echo $!; exec sleep 60"]);
   commands.push(parent);
   const pid = Number(String((await once(parent.stdout, "data"))[0]));

@@ -22,7 +22,7 @@ const HANDSHAKE =
   "transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown authority";
 
 let cluster: FakeCluster;
-/** CA that the nodes have: it opens nothing to whoever has a certificate of another one. */
+/** The nodes' CA; they refuse certificates of any other. */
 let ca: string;
 /** What cannot be rotated. */
 let fails: string;
@@ -81,7 +81,7 @@ const run = (without: readonly Addon[] = []) =>
   );
 const rotations = () => cluster.operator.calls.flatMap((call) => / rotate-ca (--\w+=false) /.exec(call)?.[1] ?? []);
 
-test("rotates both CAs of every node, and writes secrets.yaml from a control plane's config", async () => {
+test("rotate replaces both CAs on every node, and rewrites secrets.yaml from a control plane's config", async () => {
   const { said, failure } = await run();
   expect([failure, said]).toEqual([
     undefined,
@@ -97,25 +97,25 @@ test("rotates both CAs of every node, and writes secrets.yaml from a control pla
   expect([caIn("talos/talosconfig"), operator.exists("kube/kubeconfig-demo")]).toEqual([NEW, true]);
 });
 
-test("leaves no machine config with the old CAs, and no new key but in secrets.yaml", async () => {
+test("rotate removes machine configs with the old CAs, and temporary files with new keys", async () => {
   await run();
   expect(readdirSync("talos/nodes")).toEqual([]);
   expect(readdirSync("talos").join(" ")).not.toMatch(/rotate-ca\.log|rotated/);
 });
 
-test("shows the progress of talosctl, but none of the keys that it prints", async () => {
+test("rotate shows talosctl's progress, but not the keys that it prints", async () => {
   const { said } = await run();
   expect(said).toContain("  - 10.0.0.10: OK\n");
   expect(said).not.toContain(KEY);
 });
 
-test("touches nothing while a node does not answer", async () => {
+test("rotate changes nothing while a node is unreachable", async () => {
   cluster.node("w-0").isDown = true;
   expect((await run()).failure).toMatch(/^nothing is rotated: 10\.0\.0\.20 does not answer/);
   expect(rotations()).toEqual([]);
 });
 
-test("resumes where it was interrupted: the CA of Talos is rotated once", async () => {
+test("a resumed rotation does not rotate the Talos CA a second time", async () => {
   fails = "kubernetes";
   expect((await run()).failure).toBe("the rotation has failed: a node is gone. Run this again to continue");
   expect(cluster.operator.read(FILE)).toBe(secretsOf(OLD));
@@ -125,7 +125,7 @@ test("resumes where it was interrupted: the CA of Talos is rotated once", async 
   expect(cluster.operator.read(FILE)).toBe(secretsOf(NEW));
 });
 
-test("resumes if secrets.yaml is already the new one", async () => {
+test("a rotation resumes after secrets.yaml has already been rewritten", async () => {
   let isSilent = true;
   cluster.answers.unshift([" kubeconfig ", () => (isSilent && ca === NEW ? refusal("connection refused") : undefined)]);
   expect((await run()).failure).toBe("talosctl cannot get the kubeconfig: connection refused");
@@ -134,7 +134,7 @@ test("resumes if secrets.yaml is already the new one", async () => {
   expect(await run()).toMatchObject({ failure: undefined });
 });
 
-test("resumes with the talosconfig that talosctl has printed, if it failed when all nodes had the new CA", async () => {
+test("a rotation that failed after all nodes got the new CA resumes with the printed talosconfig", async () => {
   fails = "last round";
   expect((await run()).failure).toBe(
     "the rotation has failed: error patching node 10.0.0.22. Run this again to continue",
@@ -145,9 +145,9 @@ test("resumes with the talosconfig that talosctl has printed, if it failed when 
 });
 
 test.each([
-  ["is not rotated again if every node has the one that talosctl has printed", NEW, 1],
-  ["is rotated again if nodes lack the one that talosctl has printed", "b3RoZXI=", 2],
-])("after a talosctl whose success nobody saw, the CA of Kubernetes %s", async (_, crt, count) => {
+  ["is not rotated again if all nodes have the printed one", NEW, 1],
+  ["is rotated again if nodes lack the printed one", "b3RoZXI=", 2],
+])("after talosctl fails late, the Kubernetes CA %s", async (_, crt, count) => {
   [fails, printed] = ["unseen", crt];
   expect((await run()).failure).toMatch(/^the rotation has failed/);
   fails = "";
@@ -155,7 +155,7 @@ test.each([
   expect(rotations().filter((one) => one === "--talos=false")).toHaveLength(count);
 });
 
-describe("what this program has installed", () => {
+describe("restarting add-ons", () => {
   const READY = { observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
   const ON_NODES = { observedGeneration: 1, desiredNumberScheduled: 6, updatedNumberScheduled: 6, numberAvailable: 6 };
   const WORKLOADS = [
@@ -178,18 +178,18 @@ describe("what this program has installed", () => {
     cluster.answers.push([" patch ", ""]);
   });
 
-  test("is restarted, the network first, and nothing of the user", async () => {
+  test("rotate restarts the shipped add-ons, networking first, and no user workloads", async () => {
     expect((await run(["metrics-server"])).failure).toBeUndefined();
     expect(restarted()).toEqual(["kube-proxy", "kube-flannel", "coredns", "cloud-controller", "node"]);
   });
 
-  test.each(["k8sold", "k8sold\nk8snew", ""])("is not restarted while new pods would trust %j", async (text) => {
+  test.each(["k8sold", "k8sold\nk8snew", ""])("rotate restarts no add-on while kube-root-ca.crt contains %j", async (text) => {
     trust(text);
     expect((await run()).failure).toMatch(/^the CAs are rotated, .* has not updated the ConfigMap kube-root-ca\.crt/);
     expect(restarted()).toEqual([]);
   });
 
-  test("is not restarted further while the network is not ready", async () => {
+  test("rotate restarts no further add-ons while networking is not ready", async () => {
     change("daemonset", "kube-proxy", { status: { ...ON_NODES, numberAvailable: 5 } });
     expect((await run()).failure).toContain("daemonset kube-system/kube-proxy: 5 of 6 pods are ready; see kubectl");
     expect(restarted()).toEqual(["kube-proxy", "kube-flannel"]);
@@ -200,14 +200,14 @@ describe("what this program has installed", () => {
     ["has only its old pod", { updatedReplicas: 0 }],
     ["has an old pod beside a new one that is not ready", { replicas: 2 }],
     ["has no ready pod", { availableReplicas: 0 }],
-  ])("keeps the rotation from being done while it %s", async (_, status) => {
+  ])("rotate does not finish while CoreDNS %s", async (_, status) => {
     change("deployment", "coredns", { status: { ...READY, ...status } });
     const { said, failure } = await run();
     expect(failure).toMatch(/deployment kube-system\/coredns: .* get pods -l app=coredns\. Resolve that/);
     expect(said).not.toContain("done: ");
   });
 
-  test("is left alone if no node takes its pods, which is no matter of the CA", async () => {
+  test("rotate skips an add-on whose pods are unschedulable, with a warning", async () => {
     change("deployment", "metrics-server", { status: { ...READY, availableReplicas: 0 } });
     const conditions = [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }];
     cluster.answers.push(["app=metrics-server", JSON.stringify({ items: [{ status: { conditions } }] })]);
@@ -217,14 +217,14 @@ describe("what this program has installed", () => {
   });
 
   test.each(["tier=control-plane", "get deployment coredns", "get configmap", "patch deployment", "get nodes"])(
-    "does not count as working while kubectl fails for %s",
+    "rotate fails while restarting add-ons if the kubectl call with %s fails",
     async (words) => {
       cluster.answers.unshift([words, refusal("connection refused")]);
       expect((await run()).failure).toMatch(/^the CAs are rotated, .*: connection refused\. /);
     },
   );
 
-  test("waits for an API that answers for a moment, and then restarts once more", async () => {
+  test("rotate waits for a stable Kubernetes API before it restarts add-ons", async () => {
     const { operator } = cluster;
     const isDown = () => operator.seconds > 5 && operator.seconds < 60;
     cluster.answers.push(["tier=control-plane", () => (isDown() ? refusal("connection refused") : undefined)]);
@@ -236,7 +236,7 @@ describe("what this program has installed", () => {
     expect(first).toBeGreaterThan(60);
   });
 
-  test("is restarted after a kill, with the same patch and without another rotation", async () => {
+  test("a rotation killed while restarting add-ons resumes with the same patch, without rotating again", async () => {
     cluster.operator.before = (call) => {
       if (call.includes("patch deployment coredns")) throw new Error("killed");
     };
@@ -248,12 +248,12 @@ describe("what this program has installed", () => {
   });
 });
 
-test("does not take a node that is unreachable for one that refuses the old CA", async () => {
+test("rotate does not mistake an unreachable node for one that refuses the old CA", async () => {
   cluster.answers.unshift(["/before --endpoints", refusal(`${UNREACHED}"no route to host"`)]);
   expect((await run()).failure).toMatch(/^10\.0\.0\.10 does not answer, and may still accept the old CA: /);
 });
 
-test("says so when the old CA still opens a node", async () => {
+test("rotate fails if a node still accepts a talosconfig of the old CA", async () => {
   cluster.answers.unshift(["/before --endpoints", "Talos v1.13.9\n"]);
   expect((await run()).failure).toBe("10.0.0.10 still accepts a talosconfig of the old CA. Run this again in a minute");
 });
@@ -262,7 +262,7 @@ test.each([
   ["Talos", OLD],
   ["Kubernetes", `azhz${OLD}`],
   ["Kubernetes (as PEM)", "acceptedCAs:\n  - |\n    k8s\n    old\n"],
-])("is not done while a node accepts the old CA of the %s API, and says how to end that", async (_api, old) => {
+])("rotate fails with a remedy while a node accepts the old CA of the %s API", async (_api, old) => {
   const node = cluster.node("w-1");
   cluster.answers.unshift([
     " get machineconfig ",
@@ -279,7 +279,7 @@ test.each([
   expect(await run()).toMatchObject({ failure: undefined });
 });
 
-test("gives talosctl three minutes for each node, which it changes one after the other", async () => {
+test("the timeout of talosctl rotate-ca is one hour plus three minutes per node", async () => {
   await run();
   const limits = jest
     .mocked(programs.run)
@@ -288,7 +288,7 @@ test("gives talosctl three minutes for each node, which it changes one after the
 });
 
 // Half a rotation is worse than none.
-test("a program with a log is in a process group of its own, where no interruption of this one reaches it", async () => {
+test("a program with a log file runs in its own process group, out of reach of Ctrl-C", async () => {
   cluster.operator.leave();
   cluster = new FakeCluster();
   jest.mocked(programs.run).mockRestore();

@@ -6,7 +6,7 @@ import { all, fileAt, inputOf, synthCluster } from "../../support/synth";
 /** Paths, which an apply has from its stack on. */
 const OTHERS = ["secrets", "secretPatches", "registryCredentials", "output"];
 
-test("a status renders machine configs from all that an apply renders them from", () => {
+test("status renders machine configs from the same inputs as an apply", () => {
   const file = fileAt("__tests__/fixtures/full.yaml");
   const configs = Object.entries(all(synthCluster(file), "null_resource")).filter(([name]) => name.includes("_configs_"));
   const names = allPools(file.config).flatMap(({ nodes }) => nodes.map(({ name }) => name));

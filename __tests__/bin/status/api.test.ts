@@ -5,7 +5,7 @@ import { askApi } from "../../../bin/lib/status/api";
 let server: Server | undefined;
 afterEach(() => server?.close());
 
-/** Port of somebody who does this with everyone that comes. */
+/** Starts a server with this connection handler, and returns its port. */
 const portOf = (serve: (socket: Socket) => void) =>
   new Promise<number>((resolve) => {
     const listening = createServer(serve).listen(0, "127.0.0.1", () => {
@@ -16,21 +16,21 @@ const portOf = (serve: (socket: Socket) => void) =>
   });
 
 // What HAProxy does without a backend.
-test("a closed connection is no answer", async () => {
+test("the API probe reports a closed connection as a failure", async () => {
   const port = await portOf((socket) => socket.destroy());
   expect(await askApi("127.0.0.1", undefined, port)).toEqual({
     reason: expect.stringMatching(/ECONNRESET|disconnected/) as string,
   });
 });
 
-test("another protocol is no answer", async () => {
+test("the API probe reports a response without TLS as a failure", async () => {
   const port = await portOf((socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n"));
   expect(await askApi("127.0.0.1", undefined, port)).toEqual({
     reason: expect.stringMatching(/wrong version|SSL|packet/i) as string,
   });
 });
 
-test("a name with an A and an AAAA record has the reason of each", async () => {
+test("the API probe reports the errors of both addresses for a name with A and AAAA records", async () => {
   const port = await portOf(() => undefined);
   await new Promise((closed) => server?.close(closed));
   const both = [

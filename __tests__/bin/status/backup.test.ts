@@ -6,7 +6,7 @@ import { fileAt } from "../../support/synth";
 // It has backup.etcd.
 const { config } = fileAt("__tests__/fixtures/full.yaml");
 
-/** What is said of a cluster whose CronJob answers this; undefined where Kubernetes was not asked. */
+/** Findings for this status of the CronJob; undefined means that Kubernetes was not queried. */
 const findings = (backup: ClusterAnswers["backup"]) => findingsOf({ backup });
 
 function findingsOf(answers: Partial<ClusterAnswers>) {
@@ -29,36 +29,36 @@ function findingsOf(answers: Partial<ClusterAnswers>) {
 
 test.each([
   ["has succeeded", { due: "2026-12-01T06:00:00Z", succeeded: "2026-12-01T06:01:00Z" }],
-  ["is not over yet", { due: new Date().toISOString(), succeeded: "2026-12-01T06:01:00Z" }],
+  ["is still running", { due: new Date().toISOString(), succeeded: "2026-12-01T06:01:00Z" }],
   ["was never due", {}],
   ["is not known", undefined],
-])("nothing is to be said of a backup that %s", (_name, backup) => {
+])("status reports nothing about a backup that %s", (_name, backup) => {
   expect(findings(backup)).toEqual([]);
 });
 
-test("one that was due and has not succeeded needs attention, with the last one that did", () => {
+test("status reports an overdue backup, with the time of the last successful one", () => {
   expect(findings({ due: "2026-12-01T18:00:00Z", succeeded: "2026-12-01T06:01:00Z" })).toEqual([
     "attention: the backup of etcd that was due at 2026-12-01T18:00:00Z has not succeeded, the last successful one is of 2026-12-01T06:01:00Z; see kubectl -n etcd-backup get jobs",
   ]);
 });
 
-test("a cluster that takes none, and whose file wants some, needs attention", () => {
+test("status reports a cluster without backups if its file configures them", () => {
   expect(findings(null)).toEqual([expect.stringMatching(/^attention: it takes no backups of etcd/)]);
 });
 
-test("an etcd that refuses every change needs attention, though all nodes are well", () => {
+test("status reports etcd's NOSPACE alarm, and suggests defragment", () => {
   expect(findingsOf({ alarm: "NOSPACE" })).toEqual([
     'attention: etcd has the alarm NOSPACE and refuses every change; run npm run defragment; if that does not help, see "etcd is full" in docs/backup.md',
   ]);
   expect(findingsOf({ alarm: "" })).toEqual([]);
 });
 
-test("a rotation that holds the lock needs attention, with the command that finishes it", () => {
+test("status reports a rotation that holds the lock, with the command that finishes it", () => {
   const changed = [{ node: "all nodes", apply: "killed", hasFailed: false, isRotation: true }];
   expect(findingsOf({ changed })).toContainEqual(expect.stringMatching(/^attention: a rotation .*: npm run rotate$/));
 });
 
-test("a manifest that Talos cannot load needs attention, and no answer about manifests is said", () => {
+test("status reports a manifest that Talos cannot load, and a failed query for manifests", () => {
   expect(findingsOf({ manifests: { known: true, value: ["shop is not loaded"] } })).toEqual([
     "attention: shop is not loaded",
   ]);

@@ -8,34 +8,34 @@ const nodes = (...databases: readonly NodeAnswers["database"][]) =>
   new Map(databases.map((one, i) => [`cp-${i}`, { database: one }]));
 
 test.each([
-  ["has room", database(20e6, 9.9e6), undefined],
-  ["has room by a larger quota", database(1.8e9, 0.5e9, 8 * GIB), undefined],
+  ["is absent if the member has room", database(20e6, 9.9e6), undefined],
+  ["is absent if a larger quota leaves room", database(1.8e9, 0.5e9, 8 * GIB), undefined],
   [
-    "is nearly full of nothing",
+    "suggests defragment if the member is nearly full of unused space",
     database(1.8e9, 0.5e9),
     "its etcd database has 1.8 GB, 500 MB of it in use, and at 2.1 GB etcd refuses every change; npm run defragment makes it smaller",
   ],
   [
-    "is nearly full of data",
+    "points to the docs if the member is nearly full of data",
     database(8.1e9, 8e9, 8 * GIB),
     'its etcd database has 8.1 GB, 8.0 GB of it in use, and at 8.6 GB etcd refuses every change; see "etcd is full" in docs/backup.md',
   ],
-])("a member of etcd %s", (_name, given, expected) => {
+])("the etcd quota warning %s", (_name, given, expected) => {
   expect(etcdQuotaWarning(given)).toBe(expected);
 });
 
 test.each([
-  ["etcd's default", "machine: {}\n", 2 * GIB],
+  ["etcd's default if it sets none", "machine: {}\n", 2 * GIB],
   [
-    "that of a patch",
+    "quota-backend-bytes if a patch sets it",
     "cluster:\n  etcd:\n    extraArgs:\n      quota-backend-bytes: '8589934592'\n---\nkind: HostnameConfig\n",
     8 * GIB,
   ],
-])("the quota of a machine config is %s", (_name, running, expected) => {
+])("the etcd quota read from a machine config is %s", (_name, running, expected) => {
   expect(quotaIn(running)).toBe(expected);
 });
 
-test("etcd is as full as its fullest member", () => {
+test("status shows the database size of the fullest etcd member", () => {
   const answers = { changed: [], nodes: nodes(database(20e6, 9e6), database(62e6, 9e6), undefined), alarm: "" };
   const status = etcdStatus(answers);
   expect(status).toEqual({ sizeBytes: 62e6, inUseBytes: 9e6, quotaBytes: 2 * GIB, alarms: [] });
@@ -46,7 +46,7 @@ test.each([
   [undefined, "alarms unknown"],
   ["", "no alarm"],
   ["NOSPACE CORRUPT", "alarm NOSPACE, CORRUPT"],
-])("its line ends with the alarms: %j", (alarm, expected) => {
+])("the etcd line of status ends with the alarms: %j", (alarm, expected) => {
   const status = etcdStatus({ changed: [], nodes: nodes(database(2.1e9, 2e9)), alarm });
   expect(status && etcdInWords(status)).toBe(`2.1 GB, 2.0 GB in use, quota 2.1 GB, ${expected}`);
 });

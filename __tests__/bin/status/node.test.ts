@@ -22,7 +22,7 @@ const resource = (type: string, name: string, attributes: JsonObject) => ({
 
 const planOf = (...addresses: string[]) => ({ add: 0, change: 0, destroy: 0, addresses });
 
-/** What is said of the first worker; `said` is what Talos and Kubernetes say. */
+/** Findings about the first worker, given what Talos and Kubernetes report. */
 function findings(
   said: NodeAnswers,
   changes: Partial<Sources> = {},
@@ -49,47 +49,47 @@ function findings(
   );
 }
 
-test("nothing is to be said of a node that is as the file wants it", () => {
+test("status reports nothing about a node that matches the cluster file", () => {
   expect(findings(WELL)).toEqual([]);
 });
 
-test("a config that was changed on the node is named by its keys, with the way back", () => {
+test("status names the config keys that were changed on a node, and how to restore them", () => {
   expect(findings({ ...WELL, running: "a: 2\n" })).toEqual([
     `attention: its machine config differs from the file in a; it was changed on the node; to restore the file's: tofu -chdir=stacks/demo apply -replace=null_resource.rollout`,
   ]);
 });
 
-test("a default that is new reaches a running node with its next change, and is no difference before", () => {
+test("status does not report a new default that a running node lacks, only a different value", () => {
   const wanted = 'machine:\n  kubelet:\n    nodeIP:\n      validSubnets: ["10.0.0.20/32"]\n';
   expect(findings({ ...WELL, running: "machine:\n  kubelet: {}\n", wanted })).toEqual([]);
   const other = 'machine:\n  kubelet:\n    nodeIP:\n      validSubnets: ["10.0.0.0/8"]\n';
   expect(findings({ ...WELL, running: other, wanted })[0]).toContain("in machine.kubelet.nodeIP.validSubnets;");
 });
 
-test("a config that the next apply brings needs no more than that", () => {
+test("status says that the next apply updates a differing config if a rollout is planned", () => {
   expect(findings({ ...WELL, running: "a: 2\n" }, { next: planOf("null_resource.rollout") })).toEqual([
     "attention: its machine config differs from the file in a; the next apply updates it",
   ]);
 });
 
-test("of many keys four are named", () => {
+test("status names at most four differing config keys, and counts the rest", () => {
   const running = "a: 2\nb: 2\nc: 2\nd: 2\ne: 2\nf: 2\n";
   expect(findings({ ...WELL, running })[0]).toContain("in a, b, c, d and 2 more;");
 });
 
-test("a node that does not answer is said with the state of its server", () => {
+test("status reports an unreachable node together with its server's status", () => {
   expect(findings({ silence: "no route to host" }, { servers: { byId: new Map([["id-0", "SHUTOFF"]]) } })).toEqual([
     "attention: its server is SHUTOFF",
     "attention: its Talos API does not answer: no route to host",
   ]);
 });
 
-test("a flavor that the file names by its ID is the one that the node has", () => {
+test("status matches a flavor given by ID against the ID of the server's flavor", () => {
   const flavor = "3d6a0000-0000-4000-8000-000000000000";
   expect(findings(WELL, {}, { ...SERVER, flavor_id: flavor }, { flavor })).toEqual([]);
 });
 
-test("what a running node keeps when the file changes is a note", () => {
+test("status only adds notes for changes in the file that apply to new nodes", () => {
   const server = { ...SERVER, flavor_name: "m1.small", availability_zone: "az2", block_device: [{ volume_size: 20 }] };
   expect(findings({ ...WELL, talos: "Talos (v1.13.8)", kubelet: "v1.35.9" }, {}, server)).toEqual([
     "note: Talos v1.13.8; the file says v1.13.9 for new nodes",
@@ -100,13 +100,13 @@ test("what a running node keeps when the file changes is a note", () => {
   ]);
 });
 
-test("disks that only the next server gets are a note", () => {
+test("status only adds a note for disk encryption that applies to new nodes", () => {
   expect(findings({ ...WELL, kept: ["talos.diskEncryption"] })).toEqual([
     "note: keeps the disks of its first boot; the file says talos.diskEncryption for new nodes",
   ]);
 });
 
-describe("a node that differs from what the file names needs attention", () => {
+describe("a node that differs from the cluster file", () => {
   const file = { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.37.3" } };
   const ROLL_OUT = "to restore the file's: tofu -chdir=stacks/demo apply -replace=null_resource.rollout";
   const NEW = { ...WELL, talos: "Talos (v1.14.1)", kubelet: "v1.37.3" };
@@ -122,21 +122,21 @@ describe("a node that differs from what the file names needs attention", () => {
     [{ talos: "Talos (v1.12.11)" }, `too old for an upgrade: give ${NAME} a new server with replace`],
     [{ kubelet: "v1.35.9" }, `too old for an upgrade: give ${NAME} a new server with replace`],
     [{ talos: "Talos (v1.15.0)" }, "it cannot be downgraded: write v1.15.0 or newer"],
-  ])("with %j", (runs, text) => {
+  ])("status reports a node whose version differs from the file's: %j", (runs, text) => {
     expect(beside({ ...NEW, ...runs })).toEqual([expect.stringMatching(/^attention: /)]);
     expect(beside({ ...NEW, ...runs })[0]).toContain(text);
   });
 
-  test("but not one that has it", () => {
+  test("status reports nothing about a node that runs the file's versions", () => {
     expect(beside(NEW)).toEqual([]);
   });
 
-  test("and gets the version in between if the others can have it too", () => {
+  test("status suggests an intermediate Talos version if all nodes are two minors behind", () => {
     const old = { ...NEW, talos: "Talos (v1.12.11)" };
     expect(beside(old, old)[0]).toContain("write the newest v1.13 first");
   });
 
-  test("with another schematic", () => {
+  test("status reports a node whose schematic differs from the file's", () => {
     const image = { schematic: { extensions: ["siderolabs/iscsi-tools"] } };
     expect(findings({ ...WELL, schematic: "376567988ad3" }, {}, SERVER, {}, { image })).toEqual([
       expect.stringMatching(/^attention: runs schematic 37656798, but the file says \w{8}; to restore/),

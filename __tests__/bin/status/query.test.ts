@@ -43,7 +43,7 @@ async function ask(changes: Readonly<Record<string, Partial<WantedNode>>> = {}) 
   return { answers, controlPlane: of("cp-0"), worker: of("w-0") };
 }
 
-test("a cluster that is well: each node with its versions, health and config", async () => {
+test("status collects the versions, health and config of each node in a healthy cluster", async () => {
   const { answers, controlPlane, worker } = await ask();
   expect(controlPlane).toMatchObject({
     ...{ talos: "Talos (v1.13.9)", kubelet: "v1.35.9", schematic: "376567988ad3", running: RUNNING },
@@ -54,14 +54,14 @@ test("a cluster that is well: each node with its versions, health and config", a
   expect(answers).toMatchObject({ kubernetes: undefined, changed: [], alarm: "" });
 });
 
-test("the wanted config is rendered for the Kubernetes version that the node runs", async () => {
+test("status renders the desired config for the Kubernetes version that the node runs", async () => {
   await ask();
   expect(cluster.operator.calls).toContainEqual(
     expect.stringMatching(/gen config .* --kubernetes-version 1\.35\.9 .* --output-types worker /),
   );
 });
 
-test("the expected config of each node has its own settings", async () => {
+test("status renders each node's desired config with that node's own values", async () => {
   const { controlPlane, worker } = await ask({
     "w-0": { ownAddresses: [{ component: "kubelet", address: "10.0.0.20" }] },
     "cp-0": { images: [{ component: "apiServer", image: "example.org/api" }] },
@@ -72,24 +72,24 @@ test("the expected config of each node has its own settings", async () => {
 });
 
 // Its name holds the checksum.
-test("a pinned manifest is not fetched for a comparison", async () => {
+test("status does not fetch a pinned manifest to compare configs", async () => {
   const pinnedManifests = [{ sha256: "0123456789ab".padEnd(64, "c"), url: "https://example.org/a.yaml" }];
   const { controlPlane } = await ask({ "cp-0": { pinnedManifests } });
   expect(controlPlane.wanted).toContain('"name":"pinned-0123456789ab"');
 });
 
-test("the kubelet's certificate is handed on without its key", async () => {
+test("status reads the kubelet's certificate without its private key", async () => {
   expect((await ask()).worker.certificate).toBe(CERTIFICATE);
 });
 
-test("a dead node says so, and the others are there", async () => {
+test("status records the error of an unreachable node, and still queries the others", async () => {
   cluster.node("w-0").isDown = true;
   const { controlPlane, worker } = await ask();
   expect(worker).toMatchObject({ silence: "no route to host" });
   expect([controlPlane.health?.known, worker.health]).toEqual([true, undefined]);
 });
 
-test("without the Kubernetes API the nodes are asked for their versions and services", async () => {
+test("status gets versions and health from Talos if the Kubernetes API is down", async () => {
   cluster.isApiDown = true;
   cluster.node("w-0").services.kubelet = ILL;
   const { answers, controlPlane, worker } = await ask();
@@ -98,7 +98,7 @@ test("without the Kubernetes API the nodes are asked for their versions and serv
   expect(worker.health).toEqual({ known: false, reason: "kubelet on 10.0.0.20 is Running, health Fail: Started task" });
 });
 
-test("a control plane that etcd does not have is missing there, and a learner is one", async () => {
+test("status shows each control plane as an etcd voter, a learner or missing", async () => {
   cluster.members = [["10.0.0.11"], ["10.0.0.12", true]];
   const { answers } = await ask();
   expect(["cp-0", "cp-1", "cp-2"].map((name) => answers?.nodes.get(name)?.etcd)).toEqual([
@@ -108,7 +108,7 @@ test("a control plane that etcd does not have is missing there, and a learner is
   ]);
 });
 
-test("a config that cannot be rendered is said with its reason", async () => {
+test("status records why a node's config cannot be rendered", async () => {
   cluster.answers.unshift(["--output-types worker", refusal("unknown keys")]);
   const { controlPlane, worker } = await ask();
   expect(worker).toMatchObject({
@@ -117,24 +117,24 @@ test("a config that cannot be rendered is said with its reason", async () => {
   expect(controlPlane.unrendered).toBeUndefined();
 });
 
-test("nodes that an apply has left are said", async () => {
+test("status lists nodes that a failed apply left unfinished", async () => {
   leaveChanged(cluster, "w-0");
   expect((await ask()).answers?.changed).toMatchObject([{ node: "w-0", hasFailed: true }]);
 });
 
-test("it changes nothing in the cluster, and leaves nothing on this machine", async () => {
+test("status changes nothing in the cluster, and leaves no temporary files", async () => {
   await ask();
   expect([cluster.changes, readdirSync("talos/.work")]).toEqual([[], []]);
 });
 
-test("its last backup: when it was due, and when one succeeded", async () => {
+test("status reads when the last backup was due and when one last succeeded", async () => {
   expect((await ask()).answers?.backup).toBeNull();
   const status = { lastScheduleTime: "2026-12-18T06:00:00Z", lastSuccessfulTime: "2026-12-18T06:01:00Z" };
   cluster.objects.push({ kind: "CronJob", metadata: { name: "etcd-backup" }, status });
   expect((await ask()).answers?.backup).toEqual({ due: "2026-12-18T06:00:00Z", succeeded: "2026-12-18T06:01:00Z" });
 });
 
-test("etcd has an alarm, and how full it is", async () => {
+test("status reads etcd's alarm and database size", async () => {
   cluster.alarm = "NOSPACE";
   cluster.databases["10.0.0.10"] = { size: "2.1 GB", inUse: "2.0 GB" };
   const { answers, controlPlane, worker } = await ask();
@@ -142,7 +142,7 @@ test("etcd has an alarm, and how full it is", async () => {
   expect(controlPlane.database).toEqual({ size: 2.1e9, inUse: 2e9, isLeader: true, quota: 2 * 1024 ** 3 });
 });
 
-test("a node that is Ready and has not ended its boot is not healthy, with the service that waits and what to do", async () => {
+test("a Ready node that is still booting is unhealthy, and status names the waiting service", async () => {
   cluster.node("w-0").services["ext-tailscale"] = UNCONFIGURED;
   expect((await ask()).worker.health).toEqual({
     known: false,

@@ -53,7 +53,7 @@ const STATUS: ClusterStatus = {
   ],
 };
 
-test("the cluster, a line for each node, and what is to be said, once for all that it is said of", () => {
+test("status prints the cluster, one line per node, and each finding once for all its nodes", () => {
   expect(screen(STATUS)).toMatchInlineSnapshot(`
     "demo          needs attention
     API           https://demo.example.org:6443 answers, certificate 200 days
@@ -72,7 +72,7 @@ test("the cluster, a line for each node, and what is to be said, once for all th
   `);
 });
 
-describe("what Kubernetes has made in the cloud", () => {
+describe("cloud resources created by Kubernetes", () => {
   const volume = { id: "v1", name: "pvc-1", status: "in-use", sizeGiB: 10, claim: "default/data" };
   const made = {
     loadBalancers: [{ id: "l1", name: "kube_service_demo_default_web", status: "ACTIVE", address: "10.0.0.9" }],
@@ -81,7 +81,7 @@ describe("what Kubernetes has made in the cloud", () => {
     snapshots: [{ ...volume, id: "s1", name: "snapshot-1", status: "available", claim: null }],
   };
 
-  test("has a line each", () => {
+  test("status prints one line for each cloud resource that Kubernetes created", () => {
     expect(screen({ ...STATUS, nodes: [], findings: [], madeByKubernetes: made }).split("\n\n")[1])
       .toMatchInlineSnapshot(`
       "MADE BY KUBERNETES                                               STATUS
@@ -92,7 +92,7 @@ describe("what Kubernetes has made in the cloud", () => {
     `);
   });
 
-  test("does not fill the screen", () => {
+  test("status truncates a long list of cloud resources that Kubernetes created", () => {
     const volumes = Array.from({ length: 100 }, () => volume);
     const text = screen({ ...STATUS, nodes: [], findings: [], madeByKubernetes: { ...made, volumes } });
     expect(text.split("\n\n")[1]?.split("\n")).toHaveLength(22);

@@ -35,15 +35,15 @@ test.each([
   ["amphorae enforce them", fileWith("amphora", "0.0.0.0/0"), service(RANGES)],
   ["it has no ranges", PUBLIC, service({})],
   ["another controller serves it", PUBLIC, service({ ...RANGES, loadBalancerClass: "metallb" })],
-])("a Service is not named if %s", (_, file, one) => {
+])("status does not report a Service's source ranges if %s", (_, file, one) => {
   expect(sourceRangeFindings(file, known([one]))).toEqual([]);
 });
 
-test("Services that cannot be listed are unknown", () => {
+test("the source range check is unknown if Services cannot be listed", () => {
   expect(sourceRangeFindings(PUBLIC, unknown("timed out"))).toMatchObject([{ level: "unknown" }]);
 });
 
-test("a status lists the Services of all namespaces if it is asked to", async () => {
+test("status lists the Services of all namespaces if listsServices is set", async () => {
   const cluster = new FakeCluster();
   cluster.answers.push(["get services --all-namespaces", JSON.stringify({ items: [service(RANGES)] })]);
   const { services } = await askCluster({ ...cluster.input, wanted: [], listsServices: true });

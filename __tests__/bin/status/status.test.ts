@@ -58,7 +58,7 @@ describe("a cluster whose Kubernetes API is down", () => {
   });
   const look = () => clusterStatus(loadConfig("cluster.yaml"));
 
-  test("is shown with all the rest, and asks for attention", async () => {
+  test("status reports an unreachable Kubernetes API, and still shows the nodes", async () => {
     const status = await look();
     expect(status).toMatchObject({
       ...{ format: 1, cluster: "demo", status: "attention", api: { answers: false }, turn: null },
@@ -69,7 +69,7 @@ describe("a cluster whose Kubernetes API is down", () => {
     expect(screen(status)).toContain("the Kubernetes API at 192.0.2.10:6443 does not answer: connect ECONNREFUSED");
   });
 
-  test("and what it has made in the cloud is listed all the same", async () => {
+  test("status lists the cloud resources that Kubernetes created even if its API is down", async () => {
     const name = "kube_service_demo_default_web";
     const group = { id: "g1", name: "demo-nodes", created_at: "2025-06-01T08:00:00Z" };
     cloud.answers.set("/network/v2.0/security-groups", { security_groups: [group] });
@@ -89,24 +89,24 @@ describe("a cluster whose Kubernetes API is down", () => {
     });
   });
 
-  test("and a cloud that does not list what it has made, which is unknown", async () => {
+  test("status leaves the resources created by Kubernetes unknown if Cinder refuses to list volumes", async () => {
     cloud.answers.set("/volume/volumes/detail", 403);
     expect((await look()).madeByKubernetes).toBeNull();
   });
 
-  test("and that has lost one of several load balancers, which is reported", async () => {
+  test("status reports a load balancer server that is in the state but no longer exists", async () => {
     state = { ...STATE, resources: [...STATE.resources, server("demo-lb", "id-1")] };
     expect(screen(await look())).toContain("demo-lb: this load balancer is gone; the next apply restores it");
   });
 
-  test("in a cloud that does not answer: that costs the status of the servers alone", async () => {
+  test("status still shows the nodes' health if the OpenStack login fails", async () => {
     cloud.answers.set("/identity/v3/auth/tokens", 401);
     const shown = screen(await look());
     expect(shown).toMatch(/the status of its servers is unknown: no token from .*: 401 as the test wants it/);
     expect(shown).toMatch(new RegExp(`^${NODE} +ok +v1\\.13\\.9 `, "m"));
   });
 
-  test("without secrets.yaml: its nodes cannot be asked, and the rest is shown", async () => {
+  test("status without secrets.yaml cannot query the nodes, but shows their servers", async () => {
     rmSync("talosconfig/demo/secrets.yaml");
     const { nodes, findings } = await look();
     expect(nodes).toMatchObject([{ name: NODE, healthy: null, server: { status: "ACTIVE" } }]);
@@ -115,7 +115,7 @@ describe("a cluster whose Kubernetes API is down", () => {
     );
   });
 
-  test("and its next apply, which is told from a plan of what the file says now", async () => {
+  test("status shows the next apply's changes only if the synthesized stack matches the file", async () => {
     const unknown = /the changes of the next apply are unknown: .* run npm run synth/;
     expect(screen(await look())).toMatch(unknown);
     const app = new App();
@@ -139,13 +139,13 @@ describe("npm run status", () => {
 
   test.each([
     [
-      "cannot tell without the state",
+      "exits with 1 if the state cannot be read",
       'echo "Error: no backend" >&2; exit 1',
       1,
       /the state cannot be read.*: no backend; run/,
     ],
-    ["wants attention for a cluster that nobody has made", "exit 0", 2, /no apply has created it yet/],
-  ])("%s, by its exit status too", async (_name, tofu, expected, said) => {
+    ["exits with 2 if the cluster has not been created", "exit 0", 2, /no apply has created it yet/],
+  ])("npm run status %s, and prints the reason", async (_name, tofu, expected, said) => {
     shell.stub("tofu", tofu);
     const { status, stdout } = await runProgram(shell, "bin/status.ts");
     expect([status, stdout]).toEqual([expected, expect.stringMatching(said)]);

@@ -17,7 +17,7 @@ const begin = (changes: object) => {
   createLocalState({ ...state, path: join(directory, "demo.tfstate"), ...changes } as typeof state);
 };
 
-test("a local state begins with nothing in it, in the format of OpenTofu", () => {
+test("synth creates an empty local state in OpenTofu's format", () => {
   begin({});
   expect(JSON.parse(readFileSync(join(directory, "demo.tfstate"), "utf8"))).toEqual({
     version: 4,
@@ -28,21 +28,21 @@ test("a local state begins with nothing in it, in the format of OpenTofu", () =>
   });
 });
 
-test("one that is there stays as it is", () => {
+test("synth does not overwrite an existing local state", () => {
   writeFileSync(join(directory, "demo.tfstate"), "a cluster");
   begin({});
   expect(readFileSync(join(directory, "demo.tfstate"), "utf8")).toBe("a cluster");
 });
 
 test.each([
-  ["in S3", { kind: "s3" }],
-  ["that has to be encrypted", { encryption: "required" }],
-])("none is begun %s", (_, changes) => {
+  ["is in S3", { kind: "s3" }],
+  ["must be encrypted", { encryption: "required" }],
+])("synth creates no local state file if the state %s", (_, changes) => {
   begin(changes);
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test("a directory that cannot be written is no reason to fail", () => {
+test("synth does not fail if the local state cannot be written", () => {
   expect(() => {
     begin({ path: join(directory, "none", "demo.tfstate") });
   }).not.toThrow();

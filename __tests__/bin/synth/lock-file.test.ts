@@ -32,13 +32,13 @@ const write = (path: string, text: string) => {
 const ofStack = (name = LOCK) => readFileSync(join(directory, "stack", name), "utf8");
 const synth = () => lockProviders(join(directory, "cluster.yaml"), join(directory, "stack"));
 
-test("the lock file beside the cluster file is that of the stack, without a word", () => {
+test("synth copies the lock file beside the cluster file into the stack, without a message", () => {
   write(LOCK, lock("3.4.0", "zh:1"));
   expect(synth()).toBeUndefined();
   expect(ofStack()).toBe(lock("3.4.0", "zh:1"));
 });
 
-test("it wins over what a runner had, without a word where only hashes are others", () => {
+test("synth replaces the stack's lock file without a message if only hashes differ", () => {
   write(LOCK, lock("3.4.0", "zh:1"));
   write(`stack/${LOCK}`, lock("3.4.0", "h1:mine"));
   expect(synth()).toBeUndefined();
@@ -46,7 +46,7 @@ test("it wins over what a runner had, without a word where only hashes are other
   expect(existsSync(join(directory, "stack", `${LOCK}.replaced`))).toBe(false);
 });
 
-test("versions that an upgrade has chosen are kept beside it, with how to take them", () => {
+test("synth backs up a stack's lock file with other provider versions, and says how to keep them", () => {
   write(LOCK, lock("3.4.0", "zh:1"));
   write(`stack/${LOCK}`, lock("3.5.0", "zh:2"));
   const said = synth();
@@ -56,7 +56,7 @@ test("versions that an upgrade has chosen are kept beside it, with how to take t
   expect(synth()).toBeUndefined();
 });
 
-test("a stack that is initialized and has none beside its cluster file is told how to make one for every platform", () => {
+test("synth says how to create a lock file for all platforms if only the stack has one", () => {
   expect(synth()).toBeUndefined();
   write(`stack/${LOCK}`, lock("3.4.0", "h1:mine"));
   const said = synth();

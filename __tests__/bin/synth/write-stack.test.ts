@@ -25,14 +25,14 @@ const broken = (name: string) => (): void => {
   throw new TypeError("broken");
 };
 
-test("a first synth that breaks leaves no cdktf.out", () => {
+test("a failed first synth leaves no cdktf.out", () => {
   expect(() => {
     writeStack("demo", broken("demo"));
   }).toThrow(new TypeError("broken"));
   expect(existsSync(out)).toBe(false);
 });
 
-test("a synth that breaks takes nothing of other clusters with it", () => {
+test("a failed synth keeps the stacks of other clusters", () => {
   mkdirSync(join(out, "stacks", "other"), { recursive: true });
   expect(() => {
     writeStack("demo", broken("demo"));
@@ -40,7 +40,7 @@ test("a synth that breaks takes nothing of other clusters with it", () => {
   expect(readdirSync(join(out, "stacks"))).toEqual(["other"]);
 });
 
-test("a synth that breaks leaves what the stack had: OpenTofu's directory, a plan", () => {
+test("a failed synth keeps the stack's existing files, such as a saved plan", () => {
   const stack = join(out, "stacks", "demo");
   mkdirSync(stack, { recursive: true });
   writeFileSync(join(stack, "saved.tfplan"), "plan");

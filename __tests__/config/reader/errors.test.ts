@@ -3,7 +3,7 @@ import { formatPath } from "../../../runtime/common/json";
 
 const at = (source: string, line: number, column = 1) => problem(source, { line, column }, ["a", 0, "b.c"], "is wrong");
 
-test("problems are sorted by line, those of other files last", () => {
+test("a ConfigError sorts problems by position, with those of other files last", () => {
   const error = new ConfigError("b.yaml", [at("a.yaml", 1), at("b.yaml", 10), at("b.yaml", 9, 3), at("b.yaml", 9, 2)]);
   expect(error.problems.map(({ source, line, column }) => [source, line, column])).toEqual([
     ["b.yaml", 9, 2],
@@ -25,7 +25,7 @@ test("a ConfigError is an Error with a name", () => {
   expect(error.name).toBe("ConfigError");
 });
 
-test("paths read as in code", () => {
+test("key paths are formatted like JavaScript property access", () => {
   expect(formatPath(["workers", "general", "labels", "example.org/disk"])).toBe(
     'workers.general.labels["example.org/disk"]',
   );

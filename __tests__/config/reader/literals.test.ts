@@ -41,7 +41,7 @@ describe.each<[string, (value: string) => string, string, unknown]>([
   ["a sysctl", sysctl, "18446744073692774399", "18446744073692774399"],
   ["an argument", kubelet("extraArgs"), "0110", "0110"],
   ["a list of arguments", kubelet("extraArgs"), "[1.10]", ["1.10"]],
-  ["a text of another document", service, "1.10", "1.10"],
+  ["a string in another document", service, "1.10", "1.10"],
   ["a mode", file, "0644", 420],
   ["a mode", file, "0o644", 420],
   ["a mode", file, "0b110_100_100", 420],
@@ -54,32 +54,32 @@ describe.each<[string, (value: string) => string, string, unknown]>([
     JSON.parse(patch("0").replace(/[\w./]+/g, (word) => (word === "0" ? JSON.stringify(meant) : `"${word}"`))),
   ];
 
-  test(`has ${written} as ${JSON.stringify(meant)}, in a patch file and inline`, () => {
+  test(`the literal ${written} is read as ${JSON.stringify(meant)}, in a patch file and inline`, () => {
     writeFileSync(join(directory, "patch.yaml"), patch(written));
     const { worker } = load(`patches: { worker: [patch.yaml, ${patch(written)}, [${patch(written)}]] }`).config.patches;
     expect(worker.map(({ documents }) => documents)).toEqual([expected, expected, expected]);
   });
 });
 
-test("numbers stay as they are written in the patches of pools and nodes", () => {
+test("the annotation 1.10 keeps its trailing zero in the patches of pools and nodes", () => {
   const list = `[${label("1.10")}]`;
   const { config } = load(`patches: { nodes: { demo-patches-0: ${list} } }`, `patches: ${list}`);
   const lists = [config.controlPlane.patches, config.workers[0]?.patches, ...Object.values(config.patches.nodes)];
   expect(lists).toMatchObject(Array(3).fill([{ documents: [{ machine: { nodeAnnotations: { a: "1.10" } } }] }]));
 });
 
-test("an alias has the meaning of the place where it stands", () => {
+test("a YAML alias in a patch is read as a string or a number depending on where it is used", () => {
   const { worker } = load(`patches: { worker: [${label("&m 0644")}, ${file("*m")}] }`).config.patches;
   expect(JSON.stringify(worker)).toMatch(/"a":"0644".*"permissions":420/);
 });
 
-test("a number that would lose digits is refused where Talos expects no text", () => {
+test("a number in a patch that would lose digits is refused unless Talos expects a string", () => {
   expect(() => load(`patches: { worker: [${kubelet("extraConfig")("18446744073692774399")}] }`)).toThrow(
     "too many digits",
   );
 });
 
-test("values for Helm are read as Helm reads numbers, with a warning where the text changes", () => {
+test("numbers in Helm values are read as Helm reads them, with a warning if that changes the text", () => {
   const { config, remarks } = load('cni: { cilium: { values: { a: 1.10, b: 0644, c: 1.5, d: "1.10", e: off } } }');
   expect(config.cni.cilium.values).toEqual({ a: 1.1, b: 420, c: 1.5, d: "1.10", e: "off" });
   expect(remarks).toEqual([

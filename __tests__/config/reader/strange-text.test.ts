@@ -5,7 +5,7 @@ import { readYaml } from "../../../constructs/config/reader/yaml";
 
 const found = (data: unknown) => Array.from(strangeText(data), ({ path, message }) => `${path.join(".")}: ${message}`);
 
-describe("whatever cdktf takes for a token is found", () => {
+describe("text that cdktf would treat as a token", () => {
   const [listItem = ""] = Token.asList("a");
   const [numberItem = 0] = Token.asNumberList("a");
   test.each<[string, unknown]>([
@@ -17,29 +17,29 @@ describe("whatever cdktf takes for a token is found", () => {
     ["a list of numbers", numberItem],
     ["a number in text", `between ${Token.asNumber("a")} and`],
     ["an unknown token", "${TfToken[TOKEN.99999]}"],
-    ["a token that does not end", "${TfToken["],
-  ])("in %s", (_name, token) => {
+    ["an unterminated token", "${TfToken["],
+  ])("a cdktf token in the cluster file is refused: %s", (_name, token) => {
     expect(found({ a: [token] })).toEqual([expect.stringMatching(/^a\.0: must not contain /)]);
     if (typeof token === "string") expect(found({ a: { [token]: 1 } })).toHaveLength(1);
   });
 
-  test("and nothing else", () => {
+  test("values that only resemble cdktf tokens are accepted", () => {
     expect(found({ a: ["${a}", "1e5", "-1.5e-7 2e+300", "#{a}", -1e300, 1e290, NaN, "TfToken["] })).toEqual([]);
   });
 });
 
-test("an alias that holds itself is looked at once", () => {
+test("a bad character in a self-referencing value is reported once", () => {
   const data: Record<string, unknown> = { text: "\u0000" };
   data["itself"] = data;
   expect(found(data)).toHaveLength(1);
 });
 
-test("line breaks and tabs may stand in values, and lines may end as on Windows", () => {
+test("the YAML reader accepts newlines and tabs in values, and CRLF line endings", () => {
   expect(readYaml('a: "b\\tc\\nd"\r\ne: |\r\n  f\r\n', "x.yaml").problems).toEqual([]);
 });
 
 test.each(["\u0000", "\u0007", "\u001b", "\u007f", "\u0085", "\u009b", "\u202e", "\u2066", "\ufffd", "\uffff"])(
-  "%j is refused in a comment, in a value, in a key, and as an escape",
+  "the character %j is refused in a YAML comment, value, key and escape",
   (character) => {
     const escape = `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
     for (const text of [`a: 1 # ${character}`, `a: "${character}"`, `"${character}": 1`, `a: "${escape}"`]) {
@@ -48,6 +48,6 @@ test.each(["\u0000", "\u0007", "\u001b", "\u007f", "\u0085", "\u009b", "\u202e",
   },
 );
 
-test("a message steers no terminal", () => {
+test("control characters in messages are escaped, so they cannot affect the terminal", () => {
   expect(printable("a\u001b[2J\u009b\u202eb\ud800 ü 🙂\n")).toBe("a\\u001B[2J\\u009B\\u202Eb\\uD800 ü 🙂\\u000A");
 });

@@ -3,31 +3,31 @@ import { readYaml } from "../../../constructs/config/reader/yaml";
 const said = (text: string): readonly string[] =>
   readYaml(text, "x.yaml").problems.map(({ line, column, message }) => `${line}:${column} ${message}`);
 
-describe("says in our words what is wrong with a YAML text, and what to do:", () => {
+describe("YAML error messages", () => {
   test.each<[string, string, string]>([
     [
-      "no colon",
+      "a missing colon",
       "a: 1\ndomain k8s\nb:\n  c: 1\n",
       '2:1 this line has no colon; write "key: value", or "key:" above the lines that belong to it',
     ],
     [
-      "no colon in what may be a secret",
+      "a missing colon in a line that may be a secret",
       "a: 1\nMIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQ\nb: 1\n",
       '2:1 this line has no colon; write "key: value", or "key:" above the lines that belong to it',
     ],
-    ["no space", "a:1\nb: 2\n", '1:1 the key needs a space after its colon; write "key: value"'],
+    ["no space after a colon", "a:1\nb: 2\n", '1:1 the key needs a space after its colon; write "key: value"'],
     [
       "a colon in a value",
       "a: b: c\n",
       "1:4 the value contains a colon, like a key; put it in quotes, or on its own line if it is a key",
     ],
     [
-      "more below a value",
+      "indented lines below a value",
       "a: 1\n  b: 2\n",
       "1:4 the key has a value and also indented lines below it; indent those less, or remove the value",
     ],
     [
-      "tabs, and nothing that follows from them",
+      "tabs, without follow-up errors",
       "a:\n\tb: 1\nc:\n\tb: 1\n",
       "2:1 YAML cannot be indented with tabs, here and in 1 more line; use spaces",
     ],
@@ -36,30 +36,30 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
       "image: {{ image }}\n",
       '1:9 looks like a template placeholder, "{{ … }}"; render the template first, or put the text in quotes',
     ],
-    ["a quote that does not end", 'a: 1\nb: "x\nc: 1\n', '2:4 a text that begins with " has no closing quote; add it'],
+    ["an unclosed quote", 'a: 1\nb: "x\nc: 1\n', '2:4 a text that begins with " has no closing quote; add it'],
     [
-      "text behind a value",
+      "text after a quoted value",
       'a: "x" y\n',
       "1:8 there is more text after the end of the value; put all of it in quotes, or remove the rest",
     ],
     [
-      "indentation",
+      "inconsistent indentation",
       "a:\n  b: 1\n c: 2\n",
       "3:1 is indented differently from the lines beside it; start them in the same column",
     ],
-    ["a list that does not end", "a: [1, 2\nb: 3\n", '2:1 a list that begins with "[" has no closing "]"; add it'],
+    ["an unclosed list", "a: [1, 2\nb: 3\n", '2:1 a list that begins with "[" has no closing "]"; add it'],
     [
-      "a mapping that does not end",
+      "an unclosed mapping",
       "a: {b: 1\nc: 3\n",
       '2:1 a mapping that begins with "{" has no closing "}"; add it',
     ],
-    ["a character that YAML keeps", "a: @b\n", "1:4 text that begins with this character must be in quotes; add them"],
+    ["a reserved character", "a: @b\n", "1:4 text that begins with this character must be in quotes; add them"],
     [
-      "an escape",
+      "an invalid escape",
       'a: "\\d"\n',
       "1:5 this is not a valid escape in double quotes; use single quotes, or \\\\ for a backslash",
     ],
-    ["keys that are no text", "? [a]\n: 1\n", "1:3 keys must be text, not mappings or lists"],
+    ["a key that is not a string", "? [a]\n: 1\n", "1:3 keys must be text, not mappings or lists"],
     ["a tag", "a: !b c\n", '1:4 "!" begins a tag, and this one is not supported; remove it, or put the text in quotes'],
     [
       "an asterisk",
@@ -67,24 +67,24 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
       '1:4 "*" begins an alias, and this one has no anchor above; define it, or put the text in quotes',
     ],
     [
-      "an alias of what it stands in",
+      "a recursive alias",
       "a: &v { b: *v }\n",
       "1:12 this alias refers to a value that contains the alias itself; remove it",
     ],
     [
-      "a merge of text",
+      "a merge of a scalar",
       "x: &x 3\na:\n  <<: *x\n",
       '3:3 "<<" merges mappings into this one; its value must be a mapping, an alias of one, or a list of these',
     ],
     [
-      "a merge of a list in itself",
+      "a merge of a recursive list",
       "x: &x [*x]\n<<: *x\n",
       [
         "1:8 this alias refers to a value that contains the alias itself; remove it",
         '2:1 "<<" merges mappings into this one; its value must be a mapping, an alias of one, or a list of these',
       ].join("\n"),
     ],
-    ["a key that is given twice", "a: 1\na: 2\n", '2:1 key "a" is given twice; keep one of them'],
+    ["a duplicate key", "a: 1\na: 2\n", '2:1 key "a" is given twice; keep one of them'],
     [
       "YAML 1.1",
       "%YAML 1.1\n---\na: yes\n",
@@ -101,12 +101,12 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
       "1:4 a number that begins with 0 may be decimal or octal; remove the 0, write 0o for octal, or put it in quotes",
     ],
     [
-      "the fence of a chat",
+      "a Markdown code fence",
       "```yaml\na: b\n```\n",
       "1:1 ``` marks code in Markdown and is not YAML; remove the lines that begin with it",
     ],
     [
-      "a no-break space behind a colon",
+      "a no-break space after a colon",
       "a: b\nc:\u00a0d\ne: f\n",
       "2:3 there is a no-break space where YAML needs an ordinary one; type it again",
     ],
@@ -115,36 +115,36 @@ describe("says in our words what is wrong with a YAML text, and what to do:", ()
       "a:\n\u00a0\u00a0b: c\n",
       "2:1 is indented with no-break spaces; use ordinary spaces",
     ],
-    ["no number", "a: .nan\n", "1:4 is not a number that a configuration can contain; put it in quotes if it is text"],
+    ["NaN", "a: .nan\n", "1:4 is not a number that a configuration can contain; put it in quotes if it is text"],
     [
       "a number that is too long",
       "a: 12345678901234567890\n",
       "1:4 has too many digits for a number; put it in quotes if it is text",
     ],
     [
-      "depth",
+      "nesting that is too deep",
       `a: ${"[".repeat(200)}${"]".repeat(200)}\n`,
       "1:104 is nested more than 100 levels deep; is it the right file?",
     ],
-  ])("%s", (_, text, expected) => {
+  ])("a YAML error gives its position and a plain explanation: %s", (_, text, expected) => {
     expect(said(text).join("\n")).toBe(expected);
   });
 });
 
-test("an anchor may be used often", () => {
+test("a YAML anchor may be referenced 900 times", () => {
   const { problems, documents } = readYaml(`a: &a [x]\nb: [${"*a, ".repeat(900)}]\n`, "x.yaml");
   expect(problems).toEqual([]);
   expect((documents[0] as { b: unknown[] }).b).toHaveLength(900);
 });
 
-test("mappings and lists of mappings may be merged", () => {
+test("a YAML merge key accepts a list of mappings and aliases", () => {
   expect(readYaml("x: &x {a: 1}\n<<: [*x, {b: 2}]\n", "x.yaml").documents).toEqual([{ x: { a: 1 }, a: 1, b: 2 }]);
 });
 
-/** A quarter of what a file may have; what grows with the square would take minutes. */
+/** A quarter of the maximum file size; a quadratic algorithm would take minutes. */
 const LONG = 64 * 1024;
 
-describe("fails soon and by a problem on a long text of", () => {
+describe("pathological input", () => {
   test.each([
     ["lists", "["],
     ["mappings", "{a: "],
@@ -153,8 +153,8 @@ describe("fails soon and by a problem on a long text of", () => {
     ["tags", "!a "],
     ["tabs", "\t- a\n"],
     ["keys", "? "],
-    ["equal keys", "a: 1\n"],
-  ])("%s", (_, text) => {
+    ["duplicate keys", "a: 1\n"],
+  ])("the YAML reader refuses 64 KiB of repeated %s within ten seconds", (_, text) => {
     const start = Date.now();
     const { problems } = readYaml(text.repeat(LONG / text.length), "x.yaml");
     expect(problems.length).toBeGreaterThan(0);

@@ -14,22 +14,22 @@ const configOf = (name: string, rest: object = { environment: ["A=b"] }) => ({
 describe.each(["tailscale", "lldpd", "nut-client"])("%s, which waits for its config", (name) => {
   const image = having(name);
 
-  test("is refused without it, and accepted with it", () => {
+  test("an extension that waits for an ExtensionServiceConfig is accepted only with one", () => {
     expect(parse({ image })).toThrow(`siderolabs/${name} waits for its config in the pool control-plane`);
     expect(parse({ image, patches: { global: [configOf(name)] } })).not.toThrow();
   });
 
-  test("needs it on every node", () => {
+  test("an extension's required config must reach every node that has the extension", () => {
     expect(parse({ image, patches: { controlPlane: [configOf(name)] } })).toThrow("in the pool general");
     const nodes = { "demo-general-1": [configOf(name, { $patch: "delete" })] };
     expect(parse({ image, patches: { global: [configOf(name)], nodes } })).toThrow("in the pool general");
   });
 
-  test("needs it only in the pool that has the extension", () => {
+  test("an extension's config is required only in the pool that has the extension", () => {
     expect(parse({ workers: { general, edge: { ...general, image, patches: [configOf(name)] } } })).not.toThrow();
   });
 
-  test("may have it in a secret patch, which only the apply reads", () => {
+  test("an extension's required config may be in a secret patch, which only the apply reads", () => {
     expect(parse({ image, patches: { secret: ["token.yaml"] } })).not.toThrow();
   });
 });
@@ -38,7 +38,7 @@ test("an extension whose config is optional is accepted without one", () => {
   expect(parse({ image: having("multipath-tools") })).not.toThrow();
 });
 
-test("the guest agent is refused where a property turns its channel off, also one that a pool inherits", () => {
+test("the guest agent is refused if an image property disables it, even an inherited one", () => {
   const agent = having("qemu-guest-agent");
   const image = { properties: { hw_qemu_guest_agent: "no" } };
   expect(parse({ image, workers: { general: { ...general, image: agent } } })).toThrow(
@@ -50,7 +50,7 @@ test("the guest agent is refused where a property turns its channel off, also on
 const withArgs = (kernelArgs: readonly string[]) => parse({ image: { schematic: { kernelArgs: [...kernelArgs] } } });
 
 test.each(["-pti", "-pti=on", "-slab_nomerge", "talos.experimental.wipe=system", "talos.halt_if_installed=1"])(
-  "the kernel argument %s, with which no node runs, is refused",
+  "the kernel argument %s is refused, since no node can run with it",
   (arg) => {
     expect(withArgs(["quiet", arg, "nosmt"])).toThrow(`kernelArgs[1]: ${arg} `);
   },

@@ -27,17 +27,17 @@ const keysAt = (path: readonly (string | number)[]): readonly string[] => {
 /** Mappings of the table, by where they stand. */
 const mappings = [...new Set(places().flatMap(([path]) => path.map((_, i) => path.slice(0, i).join("."))))];
 
-test.each(mappings)('whose every key of Talos at "%s" is, is said', (place) => {
+test.each(mappings)('the ownership table covers every key of the Talos machine config at "%s"', (place) => {
   const path = place === "" ? [] : place.split(".");
   const named = path.reduce<unknown>((table, key) => (table as Readonly<Record<string, unknown>>)[key], MACHINE_CONFIG);
   expect(Object.keys(named as object).sort()).toEqual(keysAt(path));
 });
 
-test("whose every other document of Talos is, is said", () => {
+test("the ownership table covers every Talos document kind", () => {
   expect(["", ...Object.keys(MACHINE_CONFIG_KINDS)].sort()).toEqual(Object.keys(documents).sort());
 });
 
-test("each limit is that of a rule", () => {
+test("every restriction in the machine config ownership table names an existing rule", () => {
   const ids = [...RULES, manifestNames, patchSchema].map(({ id }) => id);
   const named = [...places().map(([, whose]) => whose), ...Object.values(MACHINE_CONFIG_KINDS)];
   expect(named.filter((whose) => typeof whose === "string" && whose !== "patch" && !ids.includes(whose))).toEqual([]);

@@ -15,11 +15,11 @@ test.each(PATCH_CASES.filter(([, { refused }]) => refused !== undefined))(
   },
 );
 
-test.each([...FORMS.keys()])("there is a case for %s, which replaces keys of the main document", (kind) => {
+test.each([...FORMS.keys()])("the patch cases cover %s, which replaces keys of the main document", (kind) => {
   expect(JSON.stringify(PATCH_CASES)).toContain(`"kind":"${String(kind)}"`);
 });
 
-test("a patch that Talos accepts as it is written reaches it unchanged", () => {
+test("a patch that Talos accepts as written is passed on unchanged", () => {
   const global = [
     { machine: { features: { hostDNS: { $patch: "delete" } }, sysctls: { b: "1", a: "2" } } },
     { apiVersion: "v1alpha1", kind: "ResolverConfig", hostDNS: { enabled: true } },
@@ -34,7 +34,7 @@ test("a patch that Talos accepts as it is written reaches it unchanged", () => {
   expect(JSON.stringify(documentsOf(configOf({ global }).patches.global))).toBe(JSON.stringify(global));
 });
 
-test("a secret in a document of Talos 1.14 is named once, by the key that is written", () => {
+test("a secret in a Talos 1.14 document gets one warning, which names the key as written", () => {
   const controlPlane = { kind: "KubeAPIServerConfig", env: { PROXY: "https://ops:example@proxy.example.org" } };
   expect(configWarnings(configOf({ controlPlane })).filter((text) => text.includes("secret"))).toEqual([
     expect.stringContaining("patches.controlPlane[0]: env.PROXY looks like a secret"),
@@ -51,18 +51,18 @@ test.each([
   );
 });
 
-test("deleting the document for authentication, which no node has, adds nothing to a config", () => {
+test("a patch that deletes KubeAuthenticationConfig is dropped, since no node has that document", () => {
   const global = { kind: "KubeAuthenticationConfig", $patch: "delete" };
   expect(documentsOf(configOf({ global }).patches.global)).toEqual([]);
 });
 
-test("a patch that would take the disk from etcd's volume gets a warning", () => {
+test("a VolumeConfig patch that would keep etcd off its volume gets a warning", () => {
   const file = { controlPlane: { count: 3, flavor: "m1.large", etcdVolume: { sizeGiB: 20 } } };
   const controlPlane = { kind: "VolumeConfig", name: "ETCD", provisioning: { maxSize: "10GiB" } };
   expect(configWarnings(configOf({ file, controlPlane }))).toContainEqual(expect.stringContaining("keeps etcd off"));
 });
 
-test("a KubeNodeConfig that would take the label or the taint from control planes gets a warning", () => {
+test("a KubeNodeConfig that would remove the control plane label or taint gets a warning", () => {
   const role = "node-role.kubernetes.io/control-plane";
   const deletion = { machine: { nodeLabels: { $patch: "delete" } } };
   const warnings = (...controlPlane: Record<string, unknown>[]) =>
@@ -77,7 +77,7 @@ test("a KubeNodeConfig that would take the label or the taint from control plane
   expect(warnings(plain)).toEqual([]);
 });
 
-test("a document for authentication reaches Talos unchanged where a patch names its file", () => {
+test("a KubeAuthenticationConfig is passed on unchanged if a patch refers to its file", () => {
   const controlPlane = [
     { apiVersion: "v1alpha1", kind: "KubeAuthenticationConfig", configuration: { jwt: [] } },
     { cluster: { apiServer: { extraArgs: { "authentication-config": AUTHENTICATION_FILE } } } },

@@ -12,7 +12,7 @@ test.each([
   ["v1.14.0", "v1.37.0-rc.0"],
   ["v1.14.0", "v1.38.0"],
   ["v1.15.0", "v1.39.0"],
-])("Talos %s runs Kubernetes %s", (talos, kubernetes) => {
+])("Talos %s with Kubernetes %s is accepted", (talos, kubernetes) => {
   expect(parse(talos, kubernetes)).not.toThrow();
 });
 
@@ -22,6 +22,6 @@ test.each([
   ["v1.12.0", "v1.36.0", /Talos 1.12 runs Kubernetes 1.30 to 1.35; got v1.36.0/],
   ["v1.13.9", "v1.38.0", /Talos 1.13 runs Kubernetes 1.31 to 1.36/],
   ["v1.14.0", "v1.31.9", /Talos 1.14 runs Kubernetes 1.32 to 1.37/],
-])("fails on Talos %s with Kubernetes %s", (talos, kubernetes, message) => {
+])("Talos %s with Kubernetes %s is refused", (talos, kubernetes, message) => {
   expect(parse(talos, kubernetes)).toThrow(message);
 });

@@ -17,14 +17,14 @@ function groups(loadBalancer: LoadBalancerSource = "security-group", cni: "ciliu
   return { json, ids, id };
 }
 
-test("groups are named after the cluster and start without Neutron's own rules", () => {
+test("security groups are named after the cluster and omit Neutron's default rules", () => {
   const { json } = groups();
   const made = Object.values(all(json, "openstack_networking_secgroup_v2"));
   expect(made.map(({ name }) => name).sort()).toEqual(["demo-control-plane", "demo-load-balancer", "demo-nodes"]);
   expect(made.map((group) => group["delete_default_rules"])).toEqual([true, true, true]);
 });
 
-test("control planes are nodes too, workers and the load balancer are one thing only", () => {
+test("control planes get the nodes group and their own; workers and the load balancer get one group", () => {
   const { ids, id } = groups();
   expect(ids).toEqual({
     loadBalancer: [id("load-balancer")],
@@ -33,20 +33,20 @@ test("control planes are nodes too, workers and the load balancer are one thing 
   });
 });
 
-test("every rule has a network or a group, never both and never neither", () => {
+test("every security group rule has either a remote network or a remote group", () => {
   for (const [name, rule] of Object.entries(all(groups().json, "openstack_networking_secgroup_rule_v2"))) {
     const remotes = ["remote_ip_prefix", "remote_group_id"].filter((key) => rule[key] !== undefined);
     expect([name, remotes.length]).toEqual([name, 1]);
   }
 });
 
-test("a rule for every port has no range, as Neutron keeps it", () => {
+test("a rule for all ports has no port range, which is how Neutron stores it", () => {
   const rule = only(groups("security-group", "none").json, "openstack_networking_secgroup_rule_v2", "ingress-any-tcp");
   expect(rule).toMatchObject({ protocol: "tcp" });
   expect(Object.keys(rule).filter((key) => key.startsWith("port_range"))).toEqual([]);
 });
 
-test("a rule carries ports, protocol, source and its group", () => {
+test("a security group rule has its group, source, protocol and port range", () => {
   const { json, id } = groups();
   expect(only(json, "openstack_networking_secgroup_rule_v2", "control-plane_ingress-etcd")).toMatchObject({
     security_group_id: id("control-plane"),
@@ -59,13 +59,13 @@ test("a rule carries ports, protocol, source and its group", () => {
   });
 });
 
-test("a rule without ports names none", () => {
+test("an ICMP rule has no port range", () => {
   const ping = only(groups().json, "openstack_networking_secgroup_rule_v2", "cilium-health-ping");
   expect(ping).toMatchObject({ protocol: "icmp" });
   expect(ping).not.toHaveProperty("port_range_min");
 });
 
-test("a load balancer of somebody else has no group", () => {
+test("no security group is created for an external load balancer", () => {
   const { json, ids, id } = groups({ cidrs: ["10.9.0.0/24"] });
   const names = Object.values(all(json, "openstack_networking_secgroup_v2")).map(({ name }) => name);
   expect(names.sort()).toEqual(["demo-control-plane", "demo-nodes"]);
@@ -73,7 +73,7 @@ test("a load balancer of somebody else has no group", () => {
 });
 
 // OpenTofu would delete it before it changes the ports, which Neutron refuses.
-test("the group for workers outlives its last rule if their ports have other groups, which stay on them", () => {
+test("keepsWorkersGroup keeps the workers group after its last rule is removed", () => {
   const rule = { group: "workers", name: "http", protocol: "tcp", ports: [80, 80] } as const;
   const workers = (inputs: Pick<SecurityGroupsProps, "own" | "keepsWorkersGroup">) => {
     let onPorts = 0;
@@ -89,7 +89,7 @@ test("the group for workers outlives its last rule if their ports have other gro
   expect(workers({ own: [] })).toEqual([false, 0]);
 });
 
-test("come into being in the project that they were planned for, or the apply ends with them", () => {
+test("a security group fails its postcondition if it is created in a project other than the planned one", () => {
   const json = synth((stack) => {
     const props = { name: "demo", access: ACCESS, cni: "cilium", loadBalancer: "security-group" } as const;
     new SecurityGroups(stack, "groups", { ...props, projectId: "${data.a.b.project_id}" });

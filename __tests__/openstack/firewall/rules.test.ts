@@ -41,13 +41,13 @@ const EVERY: readonly (readonly [string, FirewallInputs])[] = (["cilium", "flann
     return [
       [cni, own] as const,
       [`${cni} with ingress`, { ...own, ingress: INGRESS }] as const,
-      [`${cni} behind a load balancer of somebody else`, external] as const,
-      [`${cni} with ingress behind a load balancer of somebody else`, { ...external, ingress: INGRESS }] as const,
+      [`${cni} behind an external load balancer`, external] as const,
+      [`${cni} with ingress behind an external load balancer`, { ...external, ingress: INGRESS }] as const,
     ];
   },
 );
 
-test.each(EVERY)("every rule for %s has a network or a group", (_name, inputs) => {
+test.each(EVERY)("every firewall rule for %s has a remote network or a known remote group", (_name, inputs) => {
   for (const { remote } of firewallRules(inputs)) {
     const [kind, value] = "cidr" in remote ? ["network", remote.cidr] : ["group", remote.group];
     expect([kind, value === ""]).toEqual([kind, false]);
@@ -55,14 +55,14 @@ test.each(EVERY)("every rule for %s has a network or a group", (_name, inputs) =
   }
 });
 
-test.each(EVERY)("nothing comes in from everywhere for %s", (_name, inputs) => {
+test.each(EVERY)("no ingress rule is open to the whole internet for %s", (_name, inputs) => {
   const open = firewallRules(inputs).filter(
     ({ direction, remote }) => direction === "ingress" && "cidr" in remote && WORLD.test(remote.cidr),
   );
   expect(open).toEqual([]);
 });
 
-test("the world comes in only where the file says so", () => {
+test("0.0.0.0/0 in an access list opens only that list's port", () => {
   const open = ingress({ access: { ...ACCESS, kubernetesApi: ["0.0.0.0/0"] } }).filter(
     ({ remote }) => "cidr" in remote && WORLD.test(remote.cidr),
   );
@@ -70,7 +70,7 @@ test("the world comes in only where the file says so", () => {
 });
 
 test.each(EVERY.filter(([, { loadBalancer }]) => loadBalancer === "security-group"))(
-  "networks come in at the load balancer only for %s",
+  "only the load balancer admits traffic from CIDRs for %s",
   (_name, inputs) => {
     const direct = firewallRules(inputs).filter(
       ({ group, direction, remote }) => direction === "ingress" && "cidr" in remote && group !== "load-balancer",
@@ -79,7 +79,7 @@ test.each(EVERY.filter(([, { loadBalancer }]) => loadBalancer === "security-grou
   },
 );
 
-test("the load balancer lets each admin network use what the file gives it, and nodes the Kubernetes API", () => {
+test("the load balancer opens each port to its access list, and the Kubernetes API to the nodes", () => {
   expect(of("load-balancer").sort()).toEqual([
     "load-balancer tcp 22 from 203.0.113.0/24",
     "load-balancer tcp 50000 from 198.51.100.0/24",
@@ -88,10 +88,10 @@ test("the load balancer lets each admin network use what the file gives it, and 
   ]);
 });
 
-describe("behind a load balancer of somebody else", () => {
+describe("behind an external load balancer", () => {
   const cidrs = ["10.9.0.0/24", "198.51.100.0/24"];
 
-  test("control planes let in its networks, and the clients whose addresses it may hand on", () => {
+  test("behind an external load balancer, control planes admit both its networks and the clients", () => {
     expect(of("control-plane", { loadBalancer: { cidrs } }).sort()).toEqual([
       "control-plane tcp 2379-2380 from control-plane",
       "control-plane tcp 50000 from 10.9.0.0/24",
@@ -104,12 +104,12 @@ describe("behind a load balancer of somebody else", () => {
     ]);
   });
 
-  test("nothing is said of a machine that is not ours: no group, no SSH", () => {
+  test("an external load balancer gets no rules of its own, not even for SSH", () => {
     const all = rules({ loadBalancer: { cidrs }, ingress: INGRESS });
     expect(all.filter(({ group, name }) => group === "load-balancer" || name === "ssh")).toEqual([]);
   });
 
-  test("node ports of ingress are open to it", () => {
+  test("the ingress node ports are open to an external load balancer and its clients", () => {
     expect(of("nodes", { loadBalancer: EXTERNAL, ingress: INGRESS })).toEqual(
       expect.arrayContaining(["nodes tcp 30080 from 10.9.0.0/24", "nodes tcp 30443 from 192.0.2.128/25"]),
     );
@@ -117,7 +117,7 @@ describe("behind a load balancer of somebody else", () => {
 });
 
 // A client that reached a node port itself could forge the header of the PROXY protocol.
-test("node ports of ingress are closed to clients behind a load balancer that hides their addresses", () => {
+test("the ingress node ports are closed to clients when the load balancer hides their addresses", () => {
   const octavia = (provider: "amphora" | "ovn") =>
     firewallInputs(
       config({
@@ -141,7 +141,7 @@ test("node ports of ingress are closed to clients behind a load balancer that hi
 });
 
 // With a second group of that name, no later plan could look it up.
-test("a pool's own security group may have the name of the group for workers", () => {
+test("the workers group is not kept if a pool uses an existing security group of the same name", () => {
   const keeps = (securityGroups: readonly string[], controlPlane: readonly string[] = []) =>
     firewallInputs(
       config({
@@ -154,11 +154,11 @@ test("a pool's own security group may have the name of the group for workers", (
   expect(keeps(["storage"], ["demo-workers"])).toBe(false);
 });
 
-test("ports 80 and 443 are closed without ingress, whatever access says", () => {
+test("ports 80 and 443 stay closed without an ingress, even if access.ingress is set", () => {
   expect(of("load-balancer").filter((rule) => /tcp (80|443) /.test(rule))).toEqual([]);
 });
 
-test("with ingress, the load balancer lets in whom the file names, and reaches the node ports", () => {
+test("an ingress opens ports 80 and 443 to access.ingress, and the node ports to the load balancer", () => {
   const before = ingress().map(say);
   const more = ingress({ ingress: INGRESS })
     .map(say)
@@ -171,7 +171,7 @@ test("with ingress, the load balancer lets in whom the file names, and reaches t
   ]);
 });
 
-test("load balancers that share an address say to each other who has it, and lead to each other by SSH", () => {
+test("load balancers that share an address admit VRRP and SSH from each other", () => {
   const before = ingress().map(say);
   const more = ingress({ virtualAddress: true }).map(say);
   expect(more.filter((rule) => !before.includes(rule))).toEqual([
@@ -180,7 +180,7 @@ test("load balancers that share an address say to each other who has it, and lea
   ]);
 });
 
-test("control planes serve their APIs to the load balancer and the nodes, etcd to each other alone", () => {
+test("control planes open their APIs to the load balancer and the nodes, and etcd only to each other", () => {
   expect(of("control-plane").sort()).toEqual([
     "control-plane tcp 2379-2380 from control-plane",
     "control-plane tcp 50000 from load-balancer",
@@ -190,7 +190,7 @@ test("control planes serve their APIs to the load balancer and the nodes, etcd t
   ]);
 });
 
-test.each(EVERY)("etcd is open to control planes and nobody else for %s", (_name, inputs) => {
+test.each(EVERY)("the etcd rule admits only control planes for %s", (_name, inputs) => {
   const covers = ({ ports, protocol }: FirewallRule) =>
     protocol === "tcp" && ports !== undefined && ports[0] <= 2380 && ports[1] >= 2379;
   const etcd = firewallRules(inputs).filter((rule) => rule.direction === "ingress" && covers(rule));
@@ -206,13 +206,13 @@ test.each([
   ],
   ["flannel", ["nodes udp 4789 from nodes"]],
   ["none", ["nodes icmp from nodes", "nodes tcp 1-65535 from nodes", "nodes udp 1-65535 from nodes"]],
-] as const)("for %s nodes open to each other what it needs, besides the kubelet and the Talos API", (cni, own) => {
+] as const)("with CNI %s, nodes open its ports, the kubelet and the Talos API within the cluster", (cni, own) => {
   expect(of("nodes", { cni }).sort()).toEqual(
     [...own, "nodes tcp 10250 from nodes", "nodes tcp 50000 from control-plane"].sort(),
   );
 });
 
-test("everything may leave every group, by IPv4 and IPv6", () => {
+test("every security group allows all IPv4 and IPv6 egress", () => {
   const own = [{ group: "workers", name: "own-4", protocol: "4" }] as const;
   const egress = rules({ own }).filter(({ direction }) => direction === "egress");
   expect(egress.map(({ group, ethertype }) => `${group} ${ethertype}`)).toEqual(
@@ -228,7 +228,7 @@ describe("access.monitoring", () => {
       .filter((rule) => !before.includes(rule));
   };
 
-  test("opens the ports with metrics to the nodes, and to nobody else", () => {
+  test("access.monitoring opens the metrics ports to the nodes only", () => {
     expect(more()).toEqual([
       "control-plane tcp 2381 from nodes",
       "control-plane tcp 10257 from nodes",
@@ -239,7 +239,7 @@ describe("access.monitoring", () => {
   });
 
   // Neutron would refuse the new rule while the old one is there.
-  test("keeps the rule of a port that the file has opened before", () => {
+  test("access.monitoring keeps an existing custom rule for the same port instead of adding one", () => {
     const own = [{ group: "nodes", name: "own-tcp-9100", protocol: "tcp", ports: [9100, 9100] }] as const;
     expect(more(own)).not.toContain("nodes tcp 9100 from nodes");
     expect(rules({ own, monitoring: true }).filter(({ ports }) => ports?.[0] === 9100)).toMatchObject([
@@ -248,7 +248,7 @@ describe("access.monitoring", () => {
   });
 });
 
-test.each(EVERY)("no two rules for %s are the same, and no two have the same id", (_name, inputs) => {
+test.each(EVERY)("firewall rules and their IDs are unique for %s", (_name, inputs) => {
   const all = firewallRules(inputs);
   const ids = all.map(({ group, direction, name, remote }) =>
     [group, direction, name, "cidr" in remote ? remote.key : remote.group].join(" "),
@@ -257,14 +257,14 @@ test.each(EVERY)("no two rules for %s are the same, and no two have the same id"
   expect(new Set(all.map((rule) => `${rule.direction} ${rule.ethertype} ${say(rule)}`)).size).toBe(all.length);
 });
 
-test("networks that differ in one digit have ids of their own", () => {
+test("networks with the same digits in a different grouping get different rule IDs", () => {
   const keys = ingress({ access: { ...ACCESS, ssh: ["10.1.11.0/24", "10.11.1.0/24"] } })
     .filter(({ name }) => name === "ssh")
     .map(({ remote }) => ("cidr" in remote ? remote.key : ""));
   expect(keys).toEqual(["10-1-11-0-24", "10-11-1-0-24"]);
 });
 
-describe("what the file opens besides", () => {
+describe("extra rules from the cluster file", () => {
   const own = (access: Partial<ClusterFile["access"]>) => {
     const before = ingress().map(say);
     const { access: resolved } = config({ access: { ...good.access, ...access } });
@@ -273,14 +273,14 @@ describe("what the file opens besides", () => {
       .filter((rule) => !before.includes(rule));
   };
 
-  test("are the node ports of Services, by TCP and UDP", () => {
+  test("access.nodePorts opens the node port range for TCP and UDP", () => {
     expect(own({ nodePorts: ["192.0.2.0/24"] })).toEqual([
       "nodes tcp 30000-32767 from 192.0.2.0/24",
       "nodes udp 30000-32767 from 192.0.2.0/24",
     ]);
   });
 
-  test("are the same ports for the load balancers of Services, from the nodes' network", () => {
+  test("load balancers for Services open the node port range to the nodes' network", () => {
     const cluster = config({
       network: { create: { externalNetwork: "public" } },
       cloudProvider: { loadBalancers: {} },
@@ -289,7 +289,7 @@ describe("what the file opens besides", () => {
     expect(rules).toContain("nodes tcp 30000-32767 from 10.0.0.0/24");
   });
 
-  test("are ports 80 and 443 of workers alone, where they have the addresses of Services", () => {
+  test("Cilium's addresses for Services open ports 80 and 443 on workers only", () => {
     const cluster = config({
       access: { ...good.access, ingress: ["192.0.2.0/24"] },
       cloudProvider: { loadBalancers: { kind: "cilium" } },
@@ -301,7 +301,7 @@ describe("what the file opens besides", () => {
     ]);
   });
 
-  test("are rules for all nodes, control planes or workers, from networks or from the nodes", () => {
+  test("access.rules opens ports on all nodes, control planes or workers, to networks or to the nodes", () => {
     const from = ["192.0.2.0/25", "192.0.2.128/25"];
     expect(
       own({
@@ -321,7 +321,7 @@ describe("what the file opens besides", () => {
     ]);
   });
 
-  test("open nothing twice, neither what is open nor what is said twice", () => {
+  test("access.rules adds no duplicate of a built-in rule or of another entry", () => {
     const etcd = { to: "controlPlanes", protocol: "tcp", port: 6443 } as const;
     expect(own({ rules: [etcd, { protocol: "icmp" }, { protocol: 4 }, { protocol: 4 }] })).toEqual([
       "nodes 4 from nodes",
@@ -332,11 +332,11 @@ describe("what the file opens besides", () => {
   });
 });
 
-describe("what nodes use among each other besides", () => {
+describe("extra services between nodes", () => {
   const besides = (services: FirewallInputs["services"]) =>
     of("nodes", { services: services ?? [] }).filter((rule) => !of("nodes").includes(rule));
 
-  test("is open between nodes, as ports or as a protocol", () => {
+  test("an extra node service is opened between nodes, as a port range or as a protocol", () => {
     expect(
       besides([
         { name: "own-udp-7000-7010", protocol: "udp", ports: [7000, 7010] },
@@ -346,7 +346,7 @@ describe("what nodes use among each other besides", () => {
   });
 
   // Neutron refuses a rule that it has.
-  test("opens nothing twice, whatever it is called", () => {
+  test("extra node services add no duplicate rule, even under a different name", () => {
     const port = { protocol: "tcp", ports: [9100, 9100] } as const;
     const hubble = { name: "own-tcp-4244", protocol: "tcp", ports: [4244, 4244] } as const;
     const kubelet = { name: "own-tcp-10250", protocol: "tcp", ports: [10250, 10250] } as const;

@@ -29,7 +29,7 @@ function endpoint(floatingIpPool?: string, floatingIp?: string): Made & { json: 
 const PORT = "openstack_networking_port_v2";
 const FLOATING_IP = "openstack_networking_floatingip_v2";
 
-test("is a port in the network, made after what makes it reachable", () => {
+test("the endpoint's port is created in the given network, after the subnet", () => {
   expect(only(endpoint().json, PORT)).toMatchObject({
     name: "demo-lb",
     network_id: "net",
@@ -38,7 +38,7 @@ test("is a port in the network, made after what makes it reachable", () => {
   });
 });
 
-test("without a floating IP it is the port's own address, the IPv4 one wherever it is in the list", () => {
+test("without a floating IP, the endpoint's address is the port's first IPv4 address", () => {
   const { json, addresses, nodeAddress, portId } = endpoint();
   const port = `${PORT}.${nameOf(json, PORT)}`;
   expect(addresses).toEqual([nodeAddress]);
@@ -47,7 +47,7 @@ test("without a floating IP it is the port's own address, the IPv4 one wherever 
   expect(all(json, FLOATING_IP)).toEqual({});
 });
 
-test("with a floating IP it is that, on the same port", () => {
+test("with a floating IP pool, the endpoint's address is a floating IP on its port", () => {
   const { json, addresses, portId } = endpoint("public");
   expect(addresses).toEqual([`\${${FLOATING_IP}.${nameOf(json, FLOATING_IP)}.address}`]);
   expect(only(json, FLOATING_IP)).toMatchObject({ port_id: portId, description: "demo-lb" });
@@ -57,7 +57,7 @@ test("with a floating IP it is that, on the same port", () => {
 test.each([
   ["name", "public", { name: "public" }],
   ["ID", "3d6a0000-0000-4000-8000-000000000000", { network_id: "3d6a0000-0000-4000-8000-000000000000" }],
-])("it comes from the external network of that %s, whatever others are called", (_key, pool, found) => {
+])("the floating IP is allocated from the external network with the given %s", (_key, pool, found) => {
   const { json } = endpoint(pool);
   const network = "data.openstack_networking_network_v2";
   expect(only(json, network)).toEqual({ ...found, external: true });
@@ -67,7 +67,7 @@ test.each([
   });
 });
 
-test("a floating IP waits for the way to its port", () => {
+test("the endpoint's floating IP is created after the resources that make its port reachable", () => {
   expect(only(endpoint("public").json, FLOATING_IP)["depends_on"]).toEqual([
     expect.stringMatching(/^openstack_networking_subnet_v2\./),
   ]);
@@ -78,23 +78,23 @@ test("nodes use the port's own address even if there is a floating IP", () => {
   expect(endpoint("public").nodeAddress).toBe(endpoint().nodeAddress);
 });
 
-test("another network or pool does not take the address away", () => {
+test("changing the network or the floating IP pool does not replace the endpoint's address", () => {
   const { json } = endpoint("public");
   expect(only(json, PORT)["lifecycle"]).toEqual({ ignore_changes: ["network_id", "fixed_ip"] });
   expect(only(json, FLOATING_IP)["lifecycle"]).toEqual({ ignore_changes: ["pool", "value_specs"] });
 });
 
-test("whoever serves it next waits until the one before has gone", () => {
+test("the endpoint is ready only after a marker that is replaced when the load balancer's kind changes", () => {
   const { json, ready } = endpoint();
   expect(only(json, "terraform_data")).toMatchObject({ triggers_replace: "haproxy" });
   expect(ready).toContain(`\${terraform_data.${nameOf(json, "terraform_data")}}`);
 });
 
-describe("a floating IP that is there already", () => {
+describe("an existing floating IP", () => {
   const { json, addresses, portId } = endpoint(undefined, "203.0.113.7");
   const taken = only(json, "openstack_networking_floatingip_associate_v2");
 
-  test("is put on the port, and neither made nor deleted", () => {
+  test("an existing floating IP is associated with the port, and no new one is created", () => {
     expect(all(json, FLOATING_IP)).toEqual({});
     expect(taken).toMatchObject({ floating_ip: "203.0.113.7", port_id: portId });
     expect(addresses).toEqual([
@@ -102,7 +102,7 @@ describe("a floating IP that is there already", () => {
     ]);
   });
 
-  test("is not taken away from another port", () => {
+  test("an existing floating IP that belongs to another port fails a precondition", () => {
     const found = `data.${FLOATING_IP}.${nameOf(json, `data.${FLOATING_IP}`)}`;
     expect(taken["lifecycle"]).toMatchObject({
       precondition: [

@@ -30,13 +30,13 @@ const build = (ingress = {}) =>
   });
 const wait = (ingress = {}) => only(build(ingress), "null_resource", "load-balancer");
 
-test("nothing is made but a wait that begins when the servers are there", () => {
+test("an external load balancer creates only a wait step, which depends on the servers", () => {
   const made = addresses(build()).filter((address) => !address.startsWith("local."));
   expect(made).toEqual(["null_resource.load-balancer", "null_resource.servers"]);
   expect(wait()["depends_on"]).toEqual(["null_resource.servers"]);
 });
 
-test("its addresses are the endpoint, for nodes the one that they reach", () => {
+test("an external load balancer's addresses and nodeAddress become the endpoint", () => {
   synth((stack) => {
     const { endpoint } = loadBalancer(stack, settings, {
       network: { networkId: "net", subnets: [], ready: [] },
@@ -50,17 +50,17 @@ test("its addresses are the endpoint, for nodes the one that they reach", () => 
   });
 });
 
-test("nodes let in the networks that it comes from", () => {
+test("nodes admit the source networks of an external load balancer", () => {
   expect(loadBalancerSource(settings)).toEqual({ cidrs: ["10.9.0.0/24"] });
 });
 
-test("the apply says which ports lead where, and again when that changes", () => {
+test("the wait for an external load balancer gets its backends, and runs again when they change", () => {
   const backends = ["6443 10.0.0.11:6443 10.0.0.12:6443", "50000 10.0.0.11:50000 10.0.0.12:50000"];
   expect(wait()["triggers"]).toEqual({ addresses: "192.0.2.20 192.0.2.21", backends: backends.join("\n") });
   expect(inputOf(wait(), "await-load-balancer")).toMatchObject({ backends, seconds: 60 });
 });
 
-test("ports 80 and 443 are among them with ingress", () => {
+test("with an ingress, an external load balancer's backends include ports 80 and 443", () => {
   const ingress = { nodes: [node("three", "10.0.0.21")], httpNodePort: 30080, httpsNodePort: 30443 };
   expect(inputOf(wait({ ingress }), "await-load-balancer").backends.slice(-2)).toEqual([
     "80 10.0.0.21:30080",

@@ -14,7 +14,7 @@ const section = (text: string, header: string): string[] => {
   return (rest.split("\n\n")[0] ?? "").split("\n").map((line) => line.trim());
 };
 
-test("an API server that answers 401 to strangers, or 200, serves", () => {
+test("HAProxy treats an API server as healthy if /readyz returns 200 or 401", () => {
   const checks = section(haproxyConfig({ controlPlanes }), "backend kubernetes-api").filter((line) =>
     /ch(ec)?k/.test(line),
   );
@@ -26,29 +26,29 @@ test("an API server that answers 401 to strangers, or 200, serves", () => {
   ]);
 });
 
-test("the Talos API is checked by a connection, since it talks to nobody without a certificate", () => {
+test("HAProxy checks the Talos API with a TCP connection, since it requires a client certificate", () => {
   const backend = section(haproxyConfig({ controlPlanes }), "backend talos-api");
   expect(backend).toContain("option tcp-check");
   expect(backend.join("\n")).not.toMatch(/httpchk|ssl/);
 });
 
-test("sessions that are silent for hours are kept", () => {
+test("HAProxy keeps idle sessions for an hour, and idle tunnels for a day", () => {
   const defaults = section(haproxyConfig({ controlPlanes }), "defaults");
   expect(defaults).toEqual(expect.arrayContaining(["timeout client 1h", "timeout server 1h", "timeout tunnel 24h"]));
 });
 
-test("TLS is never opened: mode tcp, and no certificate", () => {
+test("HAProxy passes TLS through in TCP mode and has no certificate", () => {
   const config = haproxyConfig({ controlPlanes, ingress });
   expect(section(config, "defaults")).toContain("mode tcp");
   expect(config).not.toMatch(/mode http|\bcrt\b/);
 });
 
-test("the number of all connections is left to HAProxy, which knows the machine's limits", () => {
+test("the HAProxy configuration sets no global maxconn", () => {
   const text = haproxyConfig({ controlPlanes, ingress });
   expect(text.split("\nfrontend ")[0]).not.toContain("maxconn");
 });
 
-test("strangers take no more than their part of the connections, and none that is silent for long", () => {
+test("HAProxy limits the connections of each frontend, and closes idle ingress connections after 300 s", () => {
   const text = haproxyConfig({ controlPlanes, ingress });
   expect(text.match(/^ {2}maxconn .*/gm)?.map((line) => line.trim())).toEqual([
     "maxconn 8000",
@@ -65,28 +65,28 @@ test("strangers take no more than their part of the connections, and none that i
   expect(section(text, "frontend kubernetes-api").join("\n")).not.toContain("timeout");
 });
 
-test("sessions of a control plane that is down end, with both APIs", () => {
+test("HAProxy closes the sessions of both APIs when a control plane is marked down", () => {
   const text = haproxyConfig({ controlPlanes });
   for (const name of ["kubernetes-api", "talos-api"]) {
     expect(section(text, `backend ${name}`).join("\n")).toContain("on-marked-down shutdown-sessions");
   }
 });
 
-test("clients' addresses are in the log", () => {
+test("HAProxy logs TCP connections, including client addresses", () => {
   expect(section(haproxyConfig({ controlPlanes }), "defaults")).toEqual(
     expect.arrayContaining(["log global", "option tcplog"]),
   );
 });
 
-test("the ingress controller is told clients' addresses where the file asks for it, and the APIs never are", () => {
+test("sendProxy enables the PROXY protocol for ingress backends only, never for the APIs", () => {
   const limits = { ...DEFAULT_LIMITS, sendProxy: true };
   const servers = haproxyConfig({ controlPlanes, ingress }, limits).match(/^ {2}server .*/gm) ?? [];
   expect(servers.map((line) => line.endsWith(" send-proxy-v2"))).toEqual([false, false, false, false, true, true]);
 });
 
-describe("what a plan shows", () => {
+describe("the HAProxy routes shown in a plan", () => {
   // The text stands in the state of every cluster: another text is a change in the next plan of each.
-  test("is without this program's own limits, so that a release with others changes no cluster by itself", () => {
+  test("the HAProxy routes in a plan omit default limits, so new defaults change no cluster", () => {
     expect(haproxyRoutes({ controlPlanes: controlPlanes.slice(0, 1), ingress })).toMatchInlineSnapshot(`
       "global
         log /dev/log local0
@@ -152,7 +152,7 @@ describe("what a plan shows", () => {
     `);
   });
 
-  test("has what the file asks for", () => {
+  test("the HAProxy routes in a plan include the limits set in the cluster file", () => {
     const limits = { maxConnections: 9, idleSeconds: 60, sendProxy: true };
     const text = haproxyRoutes({ controlPlanes, ingress }, limits);
     expect(section(text, "frontend ingress-http")).toEqual(expect.arrayContaining(["maxconn 9", "timeout client 60s"]));
@@ -161,7 +161,7 @@ describe("what a plan shows", () => {
   });
 });
 
-test("each control plane is a server of both backends, by name", () => {
+test("HAProxy lists each control plane by name in both API backends", () => {
   const servers = haproxyConfig({ controlPlanes }).match(/^ {2}server .*/gm);
   expect(servers).toEqual([
     "  server demo-control-plane-0 10.0.0.11:6443",
@@ -171,7 +171,7 @@ test("each control plane is a server of both backends, by name", () => {
   ]);
 });
 
-test("ports 80 and 443 lead to the node ports of the ingress pool, and only if wanted", () => {
+test("HAProxy forwards ports 80 and 443 to the ingress node ports only when there is an ingress", () => {
   const config = haproxyConfig({ controlPlanes, ingress });
   expect(config.match(/^ {2}bind .*/gm)).toEqual(["  bind :6443", "  bind :50000", "  bind :80", "  bind :443"]);
   expect(config.match(/^ {2}server demo-edge.*/gm)).toEqual([
@@ -182,6 +182,6 @@ test("ports 80 and 443 lead to the node ports of the ingress pool, and only if w
 });
 
 // HAProxy refuses a configuration whose last line is not finished.
-test("ends with a newline", () => {
+test("the HAProxy configuration ends with a newline", () => {
   expect(haproxyConfig({ controlPlanes })).toMatch(/[^\n]\n$/);
 });

@@ -26,7 +26,7 @@ const loadBalancer = (changes: Changes = {}, ready: (stack: TerraformStack) => I
     });
   });
 
-test("the server is made after its way out, by which it fetches its packages", () => {
+test("the HAProxy server is created after the outbound route that it needs to fetch packages", () => {
   const json = loadBalancer({}, (stack) => [new Resource(stack, "way")]);
   expect(only(json, SERVER)["depends_on"]).toEqual(["null_resource.way"]);
 });
@@ -36,7 +36,7 @@ const told = (changes: Changes = {}) =>
   inputOf(only(loadBalancer(changes), "null_resource"), "configure-load-balancer");
 
 describe("the server", () => {
-  test("takes the port that certificates and DNS rely on", () => {
+  test("the HAProxy server is attached to the endpoint's port", () => {
     expect(server()).toMatchObject({
       name: "demo-lb",
       flavor_name: "m1.small",
@@ -45,12 +45,12 @@ describe("the server", () => {
     });
   });
 
-  test("leaves its port to the next one when it is deleted", () => {
+  test("the HAProxy server is force-deleted, and detaches its port first with detachPorts", () => {
     expect(server()).toMatchObject({ force_delete: true });
     expect(server({ detachPorts: true })).toMatchObject({ vendor_options: { detach_ports_before_destroy: true } });
   });
 
-  test("may have a flavor by its ID, and keeps the one that it has", () => {
+  test("the HAProxy server accepts a flavor ID and ignores later flavor changes", () => {
     const flavor = "5f1c2d3e-0000-4000-8000-0123456789ac";
     const made = server({ flavor });
     expect(made).toMatchObject({ flavor_id: flavor });
@@ -61,14 +61,14 @@ describe("the server", () => {
   });
 
   // Public images come and go: a plan years later must not fail because this one is gone.
-  test("boots from the image of its name, which is not looked up", () => {
+  test("the HAProxy server boots from an image name without looking it up", () => {
     const json = loadBalancer();
     expect(only(json, SERVER)).toMatchObject({ image_name: "debian-12" });
     expect(json.data).toBeUndefined();
   });
 
   test.each(["5f1c2d3e-0000-4000-8000-0123456789ab", "5F1C2D3E-0000-4000-8000-0123456789AB"])(
-    "or from the image of the ID %s",
+    "the HAProxy server boots from the image with the ID %s",
     (image) => {
       const booted = server({ image });
       expect(booted).toMatchObject({ image_id: image });
@@ -76,7 +76,7 @@ describe("the server", () => {
     },
   );
 
-  test("or from a volume with that image on it, the newest of its name", () => {
+  test("with rootVolume, the HAProxy server boots from a volume made from the newest matching image", () => {
     const json = loadBalancer({ rootVolume: { sizeGiB: 20 } });
     const image = "data.openstack_images_image_v2";
     expect(only(json, image)).toEqual({ name: "debian-12", most_recent: true });
@@ -91,7 +91,7 @@ describe("the server", () => {
     ]);
   });
 
-  test("is not replaced by a newer image, or by what its first boot was given", () => {
+  test("the HAProxy server ignores changes of its image, user data, disks, key pair and network", () => {
     expect(server()["lifecycle"]).toEqual({
       ignore_changes: expect.arrayContaining([
         "image_id",
@@ -104,13 +104,13 @@ describe("the server", () => {
     });
   });
 
-  test("stands in the zone that the file names, else where Nova likes", () => {
+  test("the HAProxy server has an availability zone only if one is configured", () => {
     expect(server({ zone: "az1" })["availability_zone"]).toBe("az1");
     expect(server()).not.toHaveProperty("availability_zone");
   });
 });
 
-describe("its first boot", () => {
+describe("the server's first boot", () => {
   interface CloudConfig {
     readonly packages?: string[];
     readonly package_update?: boolean;
@@ -122,12 +122,12 @@ describe("its first boot", () => {
     return { header: text.split("\n")[0], ...(parse(text) as CloudConfig) };
   };
 
-  test("is a cloud-config that installs HAProxy", () => {
+  test("the HAProxy server's cloud-config installs HAProxy and unattended-upgrades", () => {
     const packages = ["haproxy", "unattended-upgrades"];
     expect(cloudInit()).toMatchObject({ header: "#cloud-config", packages, package_update: true });
   });
 
-  test("lets security updates be installed every day without a reboot, unless the file says otherwise", () => {
+  test("the HAProxy server installs security updates daily without rebooting, unless they are disabled", () => {
     const file = (changes: Changes) => cloudInit(changes).write_files.find(({ path }) => path.startsWith("/etc/apt/"));
     expect(file({})?.content.split("\n")).toEqual(
       expect.arrayContaining([
@@ -140,12 +140,12 @@ describe("its first boot", () => {
     expect(cloudInit({ securityUpdates: false }).packages).toEqual(["haproxy"]);
   });
 
-  test("installs nothing from an image that holds HAProxy", () => {
+  test("the HAProxy server's cloud-config installs no packages with packages: false", () => {
     expect(cloudInit({ packages: false })).not.toHaveProperty("packages");
     expect(cloudInit({ packages: false })).not.toHaveProperty("package_update");
   });
 
-  test("writes the configuration after the package, whose own it replaces", () => {
+  test("cloud-init writes haproxy.cfg after installing the package, replacing the package's default", () => {
     const json = loadBalancer();
     const [written] = cloudInit().write_files;
     const local = /^\$\{base64encode\(local\.([\w-]+)\)\}$/.exec(written?.content ?? "")?.[1] ?? "";
@@ -153,7 +153,7 @@ describe("its first boot", () => {
     expect(json.locals?.[local]).toBe(haproxyConfig({ controlPlanes: CONTROL_PLANES }));
   });
 
-  test("starts HAProxy, now and at every boot", () => {
+  test("cloud-init enables and restarts HAProxy", () => {
     expect(cloudInit().runcmd).toEqual([
       ["systemctl", "enable", "haproxy"],
       ["systemctl", "restart", "haproxy"],
@@ -162,8 +162,8 @@ describe("its first boot", () => {
   });
 });
 
-describe("its configuration", () => {
-  test("is pushed again when it changes, or when the server is another", () => {
+describe("the server's configuration", () => {
+  test("the HAProxy configuration is pushed again when it changes or the server is replaced", () => {
     const json = loadBalancer();
     expect(only(json, "null_resource")["triggers"]).toEqual({
       configuration: expect.stringMatching(/^\$\{local\.lb_haproxy-routes_/) as string,
@@ -171,7 +171,7 @@ describe("its configuration", () => {
     });
   });
 
-  test("goes to the address by SSH, as the user of the image", () => {
+  test("the HAProxy configuration is pushed by SSH to the endpoint's address, as sshUser", () => {
     expect(told()).toMatchObject({
       host: "192.0.2.10",
       user: "debian",
@@ -182,7 +182,7 @@ describe("its configuration", () => {
     });
   });
 
-  test("goes through the bastion and with the key of the file", () => {
+  test("the HAProxy configuration is pushed through the configured bastion, with the configured key", () => {
     const bastion = { host: "jump.example.org", user: "ubuntu", port: 2222 };
     expect(told({ bastion, sshUser: "ubuntu", sshPrivateKeyFile: "../keys/ops" })).toMatchObject({
       bastion: { host: "jump.example.org", user: "ubuntu", port: "2222" },
@@ -191,7 +191,7 @@ describe("its configuration", () => {
     });
   });
 
-  test("takes the script of the other side along", () => {
+  test("the input of configure-load-balancer includes the script that runs on the server", () => {
     expect(told().haproxy.script).toContain("\n# Runs on the load balancer as root");
   });
 });

@@ -17,7 +17,7 @@ const servers = (json: StackJson) =>
   );
 const portOf = (server: unknown) => /port_v2\.([\w-]+)\.id/.exec(JSON.stringify(server))?.[1] ?? "";
 
-test("a single server has the port of the address, and no group", () => {
+test("a single HAProxy server uses the endpoint's port and has no server group", () => {
   const json = cluster({});
   expect(Object.keys(servers(json))).toEqual(["demo-lb"]);
   expect(only(json, PORT, "_api_port")).not.toHaveProperty("allowed_address_pairs");
@@ -28,7 +28,7 @@ test("a single server has the port of the address, and no group", () => {
 describe("several servers", () => {
   const json = cluster({ count: 3, zones: ["az1", "az2"] });
 
-  test("share the address of a port that none of them has, as the only pair of each one's own", () => {
+  test("each of several HAProxy servers has its own port, with the shared address as its only pair", () => {
     const address = "${[for ip in openstack_networking_port_v2.cluster_api_port_BA1F49A3.all_fixed_ips";
     const ports = Object.values(servers(json)).map(portOf);
     expect(new Set(ports).size).toBe(3);
@@ -40,7 +40,7 @@ describe("several servers", () => {
     }
   });
 
-  test("stand on several hosts, and in the zones in turn", () => {
+  test("several HAProxy servers have anti-affinity and are spread round-robin over the zones", () => {
     const group = Object.entries(all(json, "openstack_compute_servergroup_v2")).find(
       ([, { name }]) => name === "demo-lb",
     );
@@ -53,7 +53,7 @@ describe("several servers", () => {
     expect(Object.values(servers(json)).map((server) => server["availability_zone"])).toEqual(["az1", "az2", "az1"]);
   });
 
-  test("have keepalived from their first boot on, and start it when the address is free", () => {
+  test("several HAProxy servers install keepalived and run its join script at first boot", () => {
     const data = parse(String(servers(json)["demo-lb-a"]?.["user_data"])) as Record<string, readonly unknown[]>;
     expect(data["packages"]).toContain("keepalived");
     expect(data["write_files"]).toContainEqual(expect.objectContaining({ path: "/etc/keepalived/join.sh" }));
@@ -63,7 +63,7 @@ describe("several servers", () => {
     ]);
   });
 
-  test("are configured one after the other, and the bootstrap waits for the last", () => {
+  test("several HAProxy servers are configured one at a time, and the bootstrap waits for the last", () => {
     const waitsFor = (name: string) => all(json, "null_resource")[name]?.["depends_on"];
     expect(waitsFor("apply_haproxy_config")).toBeUndefined();
     expect(waitsFor("apply_haproxy_config_2")).toEqual(["null_resource.apply_haproxy_config"]);
@@ -71,7 +71,7 @@ describe("several servers", () => {
     expect(waitsFor("talos_bootstrap")).toContain("null_resource.apply_haproxy_config_3");
   });
 
-  test("keep the address, and every node, when they take the place of a single one", () => {
+  test("going from one HAProxy server to several keeps the endpoint and changes no node", () => {
     const nodes = (stack: StackJson) =>
       addresses(stack).filter((address) => /_pools_|_api_port|_api_floating|_configs_/.test(address));
     const single = cluster({});
@@ -80,7 +80,7 @@ describe("several servers", () => {
     expect(rollout(json)).toEqual(rollout(single));
   });
 
-  test("are reached by SSH through a floating IP of the address, else directly", () => {
+  test("several HAProxy servers are reached by SSH through the floating IP if there is one", () => {
     const entrance = (changes: Changes) => {
       const second = only(cluster({ count: 2, ...changes }), "null_resource", "apply_haproxy_config_2");
       return inputOf(second, "configure-load-balancer").entrance;
@@ -93,7 +93,7 @@ describe("several servers", () => {
 describe("several servers with an address each", () => {
   const json = cluster({ count: 2, virtualAddress: false, floatingIpPool: "public" });
 
-  test("leave a first one as it was", () => {
+  test("adding an HAProxy server with its own address changes only the first one's scheduler hints", () => {
     const single = cluster({ floatingIpPool: "public" });
     expect(servers(json)["demo-lb"]).toEqual({
       ...servers(single)["demo-lb"],
@@ -102,7 +102,7 @@ describe("several servers with an address each", () => {
     expect(addresses(json)).toEqual(expect.arrayContaining(addresses(single)));
   });
 
-  test("have a floating IP each, and all of them are in the record, the certificates and the nodes' own tables", () => {
+  test("without a virtual address, each HAProxy server's address is in DNS, the SANs and the node config", () => {
     expect(Object.keys(all(json, "openstack_networking_floatingip_v2"))).toHaveLength(2);
     const both = /api_floating-ip_\w+\.address\}.*api-b_floating-ip_\w+\.address\}/;
     expect(inputOf(only(json, "null_resource", "a_records"), "await-names").addresses.join(" ")).toMatch(both);
@@ -111,7 +111,7 @@ describe("several servers with an address each", () => {
     expect(endpoint).toMatch(/api_port_\w+\.all.* .*api-b_port_\w+\.all/);
   });
 
-  test("have no address pairs, and say nothing to each other", () => {
+  test("HAProxy servers without a virtual address have no address pairs and no VRRP rule", () => {
     expect(Object.values(all(json, PORT)).filter((port) => "allowed_address_pairs" in port)).toEqual([]);
     expect(JSON.stringify(json)).not.toContain("vrrp");
   });

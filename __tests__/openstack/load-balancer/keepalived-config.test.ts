@@ -1,7 +1,7 @@
 import { keepalivedConfig } from "../../../constructs/openstack/load-balancer/keepalived-config";
 
 // The text is in the state of every cluster that has it: another text reloads keepalived in the next apply of each.
-test("is the same for all members, each of which speaks to the others", () => {
+test("the keepalived configuration is the same for all members and lists them as unicast peers", () => {
   const members = [
     { name: "demo-lb-a", address: "10.0.0.11" },
     { name: "demo-lb-b", address: "10.0.0.12" },

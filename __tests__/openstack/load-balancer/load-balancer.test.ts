@@ -24,7 +24,7 @@ const alone = (loadBalancer: LoadBalancerProps["loadBalancer"], groups: { virtua
     new LoadBalancer(stack, "balancer", props).serve({ controlPlanes: [] });
   });
 
-describe("the security groups of a load balancer alone", () => {
+describe("the security groups of a standalone load balancer", () => {
   const between = (...[loadBalancer, groups]: Parameters<typeof alone>) =>
     Object.values(all(alone(loadBalancer, groups), "openstack_networking_secgroup_rule_v2"))
       .filter(
@@ -33,7 +33,7 @@ describe("the security groups of a load balancer alone", () => {
       .map(({ description }) => description)
       .sort();
 
-  test("let several servers share an address, unless they say that none is shared", () => {
+  test("a standalone load balancer's servers admit VRRP and SSH from each other if they share an address", () => {
     expect(between({ ...HAPROXY, count: 2 })).toEqual(["ssh", "vrrp"]);
     expect(between({ ...HAPROXY, count: 2, virtualAddress: false }, { virtualAddress: false })).toEqual([]);
   });

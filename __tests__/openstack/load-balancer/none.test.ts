@@ -15,14 +15,14 @@ const build = (changes: Partial<None> = {}) =>
     }),
   );
 
-test("the APIs are at the port of the control plane, and there is no other port", () => {
+test("without a load balancer, the APIs use the single control plane's port", () => {
   const json = build();
   const port = `${PORT}.${nameOf(json, PORT)}`;
   expect(json.locals?.["lb_ip"]).toContain(`${port}.all_fixed_ips`);
   expect(Object.keys(all(json, "openstack_compute_instance_v2"))).toHaveLength(1);
 });
 
-test("with a floating IP they are at that, on the same port", () => {
+test("without a load balancer, the floating IP is attached to the single control plane's port", () => {
   const json = build({ floatingIpPool: "public" });
   expect(json.locals?.["lb_ip"]).toBe(`\${${FLOATING_IP}.${nameOf(json, FLOATING_IP)}.address}`);
   expect(only(json, FLOATING_IP)).toMatchObject({
@@ -31,7 +31,7 @@ test("with a floating IP they are at that, on the same port", () => {
   });
 });
 
-test("the access lists stand at the control plane", () => {
+test("without a load balancer, the access lists open ports 6443 and 50000 directly", () => {
   const rules = Object.values(all(build(), "openstack_networking_secgroup_rule_v2"));
   const open = rules.filter(({ remote_ip_prefix: from }) => from === "10.0.0.0/8");
   expect(open.map(({ port_range_min: port }) => port).sort()).toEqual([50000, 6443]);
@@ -51,13 +51,13 @@ describe("an address that control planes share", () => {
   const own = nameOf(json, PORT, "api");
   const address = `\${[for ip in ${PORT}.${own}.all_fixed_ips : ip if length(regexall(":", ip)) == 0][0]}`;
 
-  test("is that of a port which no server has", () => {
+  test("the control planes' virtual address belongs to a port that no server is attached to", () => {
     expect(json.locals?.["lb_ip"]).toBe(address);
     expect(ports[own]).toMatchObject({ name: "demo-lb" });
     expect(JSON.stringify(all(json, "openstack_compute_instance_v2"))).not.toContain(own);
   });
 
-  test("may be used by each control plane, and by no worker", () => {
+  test("the virtual address is an allowed address pair of every control plane and of no worker", () => {
     const users = Object.values(ports).filter((port) => port["allowed_address_pairs"] !== undefined);
     expect(users.map(({ name }) => name)).toEqual([0, 1, 2].map((i) => `demo-control-plane-${i}`));
     expect(users[0]).toMatchObject({
@@ -69,7 +69,7 @@ describe("an address that control planes share", () => {
     expect(withOthers["allowed_address_pairs"]).toMatchObject([{ ip_address: "192.0.2.100" }, {}]);
   });
 
-  test("is moved by Talos, which knows the interface by its MAC address", () => {
+  test("each control plane's config gets the virtual address with its interface's MAC address", () => {
     const interfacesOf = (node: string) =>
       inputOf(only(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
     const port = nameOf(json, PORT, "control-plane_0");
@@ -77,13 +77,13 @@ describe("an address that control planes share", () => {
     expect(interfacesOf("general_0")).toBe("");
   });
 
-  test("is no way to the Talos API, which has to bootstrap etcd first", () => {
+  test("the bootstrap step gets sharedAddress only when control planes share a virtual address", () => {
     const isShared = (stack: StackJson) =>
       inputOf(only(stack, "null_resource", "talos_bootstrap"), "bootstrap").sharedAddress;
     expect([isShared(json), isShared(build())]).toEqual([true, false]);
   });
 
-  test("has the floating IP, where there is one", () => {
+  test("the floating IP is attached to the port of the control planes' virtual address", () => {
     const outside = shared({ floatingIpPool: "public" });
     expect(only(outside, FLOATING_IP)["port_id"]).toBe(`\${${PORT}.${nameOf(outside, PORT, "api")}.id}`);
   });

@@ -50,7 +50,7 @@ const PORT = "openstack_networking_port_v2";
 const part = (type: string, route: string, changes: Partial<Octavia> = {}) =>
   only(build(changes), `openstack_lb_${type}_v2`, route);
 
-test("it takes the cluster's own port when nobody else has it", () => {
+test("Octavia uses the endpoint's port as its VIP port, after the previous load balancer has released it", () => {
   const json = build();
   expect(only(json, BALANCER)).toMatchObject({
     name: "demo-lb",
@@ -62,7 +62,7 @@ test("it takes the cluster's own port when nobody else has it", () => {
 });
 
 // Sooner than Octavia, the provider would take it for broken, and the next apply would replace it.
-test("each part of it may take as long as the file says", () => {
+test("every Octavia resource gets the configured timeout", () => {
   const parts = ["loadbalancer", "listener", "pool", "monitor", "members"];
   const json = build();
   const times = parts.flatMap((type) =>
@@ -73,13 +73,13 @@ test("each part of it may take as long as the file says", () => {
   );
 });
 
-test("flavor and zone are Octavia's own, and its choice where the file says none", () => {
+test("Octavia's flavor and zone are set only if the cluster file has them", () => {
   const flavor = "5f1c0000-0000-4000-8000-000000000000";
   expect(only(build({ flavor, zone: "az1" }), BALANCER)).toMatchObject({ flavor_id: flavor, availability_zone: "az1" });
   expect(Object.keys(only(build(), BALANCER))).not.toEqual(expect.arrayContaining(["flavor_id", "availability_zone"]));
 });
 
-test("each port leads to its nodes, by addresses of the load balancer's subnet", () => {
+test("each Octavia listener forwards to its nodes in the load balancer's subnet", () => {
   const json = build({ ingress: INGRESS });
   const subnet = `\${${BALANCER}.${nameOf(json, BALANCER)}.vip_subnet_id}`;
   const routes = Object.entries(all(json, "openstack_lb_listener_v2")).map(([name, { protocol_port: port }]) => {
@@ -100,7 +100,7 @@ test("each port leads to its nodes, by addresses of the load balancer's subnet",
 });
 
 describe("amphora", () => {
-  test("asks an API server for its health, and the others for an open port", () => {
+  test("amphora checks API servers with /readyz and the Talos API with a TCP connection", () => {
     expect(part("monitor", "kubernetes-api")).toMatchObject({
       type: "HTTPS",
       url_path: "/readyz",
@@ -109,7 +109,7 @@ describe("amphora", () => {
     expect(part("monitor", "talos-api")).toMatchObject({ type: "TCP" });
   });
 
-  test("lets in who may, and the nodes to the Kubernetes API; in the order of Octavia's own list", () => {
+  test("amphora listeners allow their access list in sorted order, plus the nodes for the Kubernetes API", () => {
     expect(part("listener", "kubernetes-api")["allowed_cidrs"]).toEqual([
       "10.7.0.0/24",
       "192.0.2.0/24",
@@ -119,7 +119,7 @@ describe("amphora", () => {
     expect(part("listener", "ingress-http_", { ingress: INGRESS })["allowed_cidrs"]).toEqual(["198.51.100.0/24"]);
   });
 
-  test("cuts no silent watch, and strangers after five minutes", () => {
+  test("amphora closes idle API connections after a day and idle ingress connections after five minutes", () => {
     const idle = (route: string, changes: Partial<Octavia> = {}) => part("listener", route, changes);
     const day = { timeout_client_data: 86_400_000, timeout_member_data: 86_400_000 };
     expect(idle("kubernetes-api")).toMatchObject(day);
@@ -131,14 +131,14 @@ describe("amphora", () => {
     });
   });
 
-  test("tells the ingress controller its clients' addresses if asked to", () => {
+  test("proxyProtocol makes amphora use PROXYV2 for the ingress but not for the Kubernetes API", () => {
     const ingress = { ...INGRESS, proxyProtocol: true };
     expect(part("pool", "ingress-https", { ingress })["protocol"]).toBe("PROXYV2");
     expect(part("pool", "kubernetes-api", { ingress })["protocol"]).toBe("TCP");
   });
 });
 
-test("ovn gets nothing that it refuses: open ports are checked, and the nodes say who may", () => {
+test("Octavia's ovn provider gets TCP monitors and none of the listener options that it rejects", () => {
   const ovn = { provider: "ovn", ingress: INGRESS } as const;
   expect(part("monitor", "kubernetes-api", ovn)["type"]).toBe("TCP");
   expect(part("pool", "kubernetes-api", ovn)["lb_method"]).toBe("SOURCE_IP_PORT");
@@ -146,13 +146,13 @@ test("ovn gets nothing that it refuses: open ports are checked, and the nodes sa
   expect(Object.keys(part("listener", "ingress-https", ovn)).filter((key) => refused.test(key))).toEqual([]);
 });
 
-test("nodes let it in from their own network", () => {
+test("nodes admit Octavia from the node network's CIDR", () => {
   expect(loadBalancerSource(configOf().loadBalancer)).toMatchObject({ cidrs: ["10.7.0.0/24"] });
 });
 
 // After an upgrade from an older release, a group that went would be deleted before the port lets go of it, which
 // Neutron refuses.
-test("HAProxy's security group stays for its turn, and is not on the port", () => {
+test("with Octavia, HAProxy's security group still exists but is not attached to the port", () => {
   expect(groupsOf(firewallInputs(configOf()))).toContain("load-balancer");
   expect(only(build(), PORT)["security_group_ids"]).toEqual([]);
 });

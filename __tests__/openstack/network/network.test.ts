@@ -39,20 +39,20 @@ function network(settings: ResolvedNetwork): Made & { json: StackJson } {
   return { json, ...made };
 }
 
-test("a network by id is taken as it is, nothing is made", () => {
+test("a network given by ID is used directly, and nothing is created", () => {
   const { json, ...made } = network({ kind: "id", id: ID, cidr: undefined, subnet: undefined });
   expect(made).toEqual({ id: ID, subnets: 0, ready: 0 });
   expect(addresses(json).filter((address) => !address.startsWith(SUBNET_IDS))).toEqual([]);
 });
 
-test("a network by name is looked up, nothing is made", () => {
+test("a network given by name is looked up, and nothing is created", () => {
   const { json, ...made } = network({ kind: "name", name: "provider", cidr: undefined, subnet: undefined });
   expect(only(json, "data.openstack_networking_network_v2")).toEqual({ name: "provider" });
   expect(made).toMatchObject({ id: expect.stringMatching(/^\$\{data\./) as string, ready: 0 });
   expect(json.resource).toBeUndefined();
 });
 
-test("a network with IPv6 subnets alone is refused while planning", () => {
+test("a network with only IPv6 subnets is refused during the plan", () => {
   const { json } = network({ kind: "id", id: ID, cidr: undefined, subnet: undefined });
   const ipv4 = nameOf(json, SUBNET_IDS, "ipv4");
   expect(only(json, SUBNET_IDS, "ipv4")).toEqual({ network_id: ID, ip_version: 4 });
@@ -65,7 +65,7 @@ test("a network with IPv6 subnets alone is refused while planning", () => {
 test.each([
   ["name", "lan", { name: "lan" }],
   ["ID", ID, { subnet_id: ID }],
-])("one of its subnets is found by its %s, in that network, and has to give IPv4 addresses", (_, subnet, found) => {
+])("a subnet is looked up by its %s within the network, and must be IPv4", (_, subnet, found) => {
   const { json, subnetId } = network({ kind: "id", id: ID, cidr: undefined, subnet });
   const data = only(json, "data.openstack_networking_subnet_v2");
   expect(data).toMatchObject({ network_id: ID, ...found });
@@ -73,8 +73,8 @@ test.each([
   expect(subnetId).toMatch(/^\$\{data\.openstack_networking_subnet_v2\.\w+\.id\}$/);
 });
 
-describe("a network that is made", () => {
-  test("has a subnet, and a router to the external network", () => {
+describe("a new network", () => {
+  test("a new network has a subnet and a router to the external network", () => {
     const { json } = network(CREATE);
     expect(only(json, "data.openstack_networking_network_v2")).toEqual({ name: "public", external: true });
     expect(only(json, "openstack_networking_subnet_v2")).toMatchObject({ cidr: "10.0.0.0/24", ip_version: 4 });
@@ -84,7 +84,7 @@ describe("a network that is made", () => {
     expect(Object.keys(all(json, "openstack_networking_router_interface_v2"))).toHaveLength(1);
   });
 
-  test("has the cloud's MTU and name servers unless the file says others", () => {
+  test("a new network uses the cloud's MTU and name servers unless the cluster file sets them", () => {
     const { json } = network(CREATE);
     expect(only(json, "openstack_networking_network_v2")).not.toHaveProperty("mtu");
     expect(only(json, "openstack_networking_subnet_v2")).not.toHaveProperty("dns_nameservers");
@@ -93,12 +93,12 @@ describe("a network that is made", () => {
     expect(only(other, "openstack_networking_subnet_v2")["dns_nameservers"]).toEqual(["192.0.2.53"]);
   });
 
-  test("finds the external network by its ID too", () => {
+  test("a new network's external network can be given by ID", () => {
     const { json } = network({ ...CREATE, externalNetwork: ID });
     expect(only(json, NETWORK)).toEqual({ network_id: ID, external: true });
   });
 
-  test("is connected to an existing router, if that leads to the external network", () => {
+  test("a new network can use an existing router, which must lead to the external network", () => {
     const { json } = network({ ...CREATE, router: "main" });
     const [router, external] = ["data.openstack_networking_router_v2", NETWORK].map((type) => nameOf(json, type));
     expect(all(json, "openstack_networking_router_v2")).toEqual({});
@@ -110,15 +110,15 @@ describe("a network that is made", () => {
     );
   });
 
-  test("has port security if the file says so, else what the cloud gives it", () => {
+  test("a new network enables port security if configured, and otherwise uses the cloud's default", () => {
     const made = (portSecurity: boolean) =>
       only(network({ ...CREATE, portSecurity }).json, "openstack_networking_network_v2");
     expect(made(true)["port_security_enabled"]).toBe(true);
     expect(made(false)).not.toHaveProperty("port_security_enabled");
   });
 
-  // Or Neutron gives them to whoever comes first.
-  test("keeps addresses that nodes ask for out of what Neutron gives by itself", () => {
+  // Otherwise Neutron could give them to another port.
+  test("a new network's allocation pools exclude the fixed addresses of nodes", () => {
     const subnet = (fixedAddresses: readonly string[]) =>
       only(
         synth((stack) => void nodeNetwork(stack, "network", CREATE, { name: "demo", fixedAddresses })),
@@ -131,7 +131,7 @@ describe("a network that is made", () => {
     expect(subnet([])).not.toHaveProperty("allocation_pool");
   });
 
-  test("lets ports wait for the subnet, and servers for the way out", () => {
+  test("a new network exposes one dependency for ports and one for servers", () => {
     const { subnets, ready } = network(CREATE);
     expect([subnets, ready]).toEqual([1, 1]);
   });

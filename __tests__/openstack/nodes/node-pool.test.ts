@@ -39,7 +39,7 @@ function nodePool(
   return { json, nodes };
 }
 
-/** A single node, as somebody composes it. */
+/** Props of a pool with one node, as in a composed stack. */
 const alone: NodePoolProps = {
   cluster: "demo",
   name: "general",
@@ -55,7 +55,7 @@ const alone: NodePoolProps = {
 const servers = (changes: Partial<Pool>, rest?: Partial<ClusterFile>) =>
   Object.values(all(nodePool(changes, rest).json, SERVER));
 
-test("each node is a server on a port of its own, both of its name", () => {
+test("each node gets a server and a port, both named after the node", () => {
   const { json } = nodePool({ count: 2 });
   for (const index of [0, 1]) {
     const port = nameOf(json, PORT, `pool_${index}_`);
@@ -75,7 +75,7 @@ test("each node is a server on a port of its own, both of its name", () => {
 });
 
 // Nova may keep a deleted server for a while, and with it the port that the next one needs.
-test("a server that is deleted is gone, and leaves its port to the next one", () => {
+test("a node's server is force-deleted by default, and detaches its ports first with detachPorts", () => {
   const { forceDelete, detachPorts } = config().openstack;
   const server = (deletion: Deletion) =>
     only(
@@ -94,7 +94,7 @@ test("a server that is deleted is gone, and leaves its port to the next one", ()
   expect(server({ detachPorts: true })["vendor_options"]).toEqual({ detach_ports_before_destroy: true });
 });
 
-test("a node has the address of its port, which outlives the server", () => {
+test("a node's address comes from its port, not from its server", () => {
   const { json, nodes } = nodePool({ count: 1 });
   expect(nodes).toEqual([
     {
@@ -113,23 +113,23 @@ test("a node has the address of its port, which outlives the server", () => {
   ]);
 });
 
-describe("what others add to a port", () => {
+describe("changes to a port from outside the stack", () => {
   const port = (changes: Partial<Pool>) => only(nodePool({ count: 1, ...changes }).json, PORT);
   const pairs = expect.arrayContaining(["allowed_address_pairs"]) as string[];
 
-  test("stays, address pairs too, where the file says nothing of them", () => {
+  test("a node's port ignores outside changes of its address pairs when addressPairs is not set", () => {
     expect(port({})).not.toHaveProperty("allowed_address_pairs");
     expect(port({})["lifecycle"]).toEqual({ ignore_changes: pairs });
   });
 
-  test("is replaced by the address pairs that the file says", () => {
+  test("addressPairs replaces the allowed address pairs of a node's port", () => {
     const { lifecycle, ...body } = port({ addressPairs: ["192.0.2.100/32", "10.244.0.0/16"] });
     expect(body["allowed_address_pairs"]).toEqual([{ ip_address: "192.0.2.100" }, { ip_address: "10.244.0.0/16" }]);
     expect(lifecycle).not.toEqual({ ignore_changes: pairs });
   });
 
   // A server whose port has an address that others may use does not start with OVN, so an address that leaves must leave the pairs.
-  test("is replaced by the addresses of Services, until the last one has left", () => {
+  test("the addresses of Services become a port's address pairs, even when the list is empty", () => {
     const pairsWith = (addresses: readonly string[], changes: Partial<Pool> = {}) => {
       const { lifecycle, ...body } = only(nodePool({ count: 1, ...changes }, {}, addresses).json, PORT);
       expect(lifecycle).not.toEqual({ ignore_changes: pairs });
@@ -144,7 +144,7 @@ describe("what others add to a port", () => {
   });
 
   // The port's own list is set as a whole when it changes.
-  test("stays when further security groups come, which are found by name or ID", () => {
+  test("extra security groups, by name or ID, are associated without changing the port's own list", () => {
     const id = "3d6a0000-0000-4000-8000-000000000000";
     const { json } = nodePool({ count: 1, securityGroups: ["monitoring", id] });
     const data = "data.openstack_networking_secgroup_v2";
@@ -162,13 +162,13 @@ describe("a fixed address", () => {
   const ports = all(nodePool({ count: 2, addresses }, { network: { name: "nodes", subnet: "lan" } }).json, PORT);
   const [other, port] = Object.values(ports);
 
-  test("is asked for by the port of its node, and by no other", () => {
+  test("a fixed address is requested only by the port of its own node", () => {
     expect(port).toMatchObject({ name: "demo-general-1", fixed_ip: [{ ip_address: "10.0.0.21" }] });
     expect(other).not.toHaveProperty("fixed_ip");
   });
 
   // The provider would change the port in place, and cut the node off.
-  test("is refused in the plan of a node that has another one", () => {
+  test("a plan fails when a node's port has an address other than its fixed address", () => {
     expect(port?.["lifecycle"]).toEqual({
       ignore_changes: expect.arrayContaining(["fixed_ip"]) as string[],
       postcondition: [
@@ -182,12 +182,12 @@ describe("a fixed address", () => {
   });
 });
 
-describe("further networks", () => {
+describe("additional networks", () => {
   const ID = "3d6a0000-0000-4000-8000-000000000000";
   const NETWORK = "data.openstack_networking_network_v2";
   const made = (...networks: Pool["networks"] & object) => nodePool({ count: 1, securityGroups: [ID], networks });
 
-  test("are a port each, beside that of the cluster, which comes first", () => {
+  test("each additional network gives a node another port, after the cluster network's port", () => {
     const { json, nodes } = made({ name: "storage" }, { name: "backup", network: ID, subnet: "lan" });
     const [own, storage, backup] = ["pool_0_port", "networks_storage", "networks_backup"].map((of) =>
       nameOf(json, PORT, of),
@@ -209,7 +209,7 @@ describe("further networks", () => {
     expect(nodes).toMatchObject([{ furtherMacAddresses: { storage: `\${${PORT}.${storage}.mac_address}` } }]);
   });
 
-  test("have the groups of the nodes, or none, or no port security", () => {
+  test("portSecurity decides whether an additional port has security groups and port security", () => {
     const port = (portSecurity: boolean | "of-network") => {
       const { json } = made({ name: "storage", portSecurity });
       const groups = Object.keys(all(json, "openstack_networking_port_secgroup_associate_v2")).length;
@@ -221,48 +221,48 @@ describe("further networks", () => {
     expect(port(false)).toEqual([undefined, true, false, 1]);
   });
 
-  test("may be SR-IOV", () => {
+  test("vnicType direct gives an additional network an SR-IOV port", () => {
     const { json } = made({ name: "storage", vnicType: "direct" }, { name: "backup" });
     expect(only(json, PORT, "networks_storage")["binding"]).toEqual({ vnic_type: "direct" });
     expect(only(json, PORT, "networks_backup")).not.toHaveProperty("binding");
   });
 
-  test("keep their ports when another one goes", () => {
+  test("removing an additional network keeps the resource addresses of the other ports", () => {
     const [storage, backup] = [{ name: "storage" }, { name: "backup" }];
     const ports = (...networks: Pool["networks"] & object) => Object.keys(all(made(...networks).json, PORT));
     expect(ports(storage, backup)).toEqual(expect.arrayContaining(ports(backup)));
   });
 });
 
-test("user data is the expression that it was given, made first", () => {
+test("a server uses the given user data expression and depends on the resource that renders it", () => {
   const [server] = servers({ count: 1 });
   expect(server?.["user_data"]).toMatch(/^\$\{try\(file\("demo-general-0"\), /);
   expect(server?.["depends_on"]).toContain("null_resource.rendered");
 });
 
-test("ports wait for their subnet alone, servers for the way out", () => {
+test("a node's port depends only on the subnet, and its server on the outbound route", () => {
   const { json } = nodePool({ count: 1 });
   expect(only(json, PORT)["depends_on"]).toEqual(["null_resource.subnet"]);
   expect(only(json, SERVER)["depends_on"]).toContain("null_resource.way-out");
 });
 
-describe("a running node is never touched by", () => {
+describe("attributes that a running node ignores", () => {
   test.each([
-    ["another image, which would wipe its disk", "image_id"],
-    ["another machine config", "user_data"],
-    ["another flavor", "flavor_name"],
-    ["another root volume, or another image on it", "block_device"],
-    ["another server group", "scheduler_hints"],
-    ["another zone", "availability_zone"],
-    ["the config drive", "config_drive"],
-    ["another network", "network"],
-  ])("%s", (_name, attribute) => {
+    ["image", "image_id"],
+    ["machine config", "user_data"],
+    ["flavor", "flavor_name"],
+    ["root volume", "block_device"],
+    ["server group", "scheduler_hints"],
+    ["zone", "availability_zone"],
+    ["config drive", "config_drive"],
+    ["network", "network"],
+  ])("a node's server ignores changes of its %s", (_name, attribute) => {
     const [server] = servers({ count: 1 });
     expect(server?.["lifecycle"]).toMatchObject({ ignore_changes: expect.arrayContaining([attribute]) as string[] });
   });
 });
 
-test("a server is changed in place without its user data, and one that was made without is told", () => {
+test("an existing server can be updated without its user data; a new one fails a postcondition", () => {
   const { json } = nodePool({ count: 1 });
   const server = only(json, SERVER);
   const port = `${PORT}.${nameOf(json, PORT)}`;
@@ -274,7 +274,7 @@ test("a server is changed in place without its user data, and one that was made 
   });
 });
 
-test("a flavor may be an ID, and going there from its name resizes nothing", () => {
+test("a node's flavor can be an ID, and switching from its name to its ID causes no resize", () => {
   const flavor = "3d6a0000-0000-4000-8000-000000000000";
   const [server] = servers({ count: 1, flavor });
   expect(server).toMatchObject({ flavor_id: flavor });
@@ -284,7 +284,7 @@ test("a flavor may be an ID, and going there from its name resizes nothing", () 
   });
 });
 
-test("another network, another policy or another name replaces neither a port nor a server group", () => {
+test("a port ignores changes of its network, and a server group those of its policy and name", () => {
   const { json } = nodePool({ count: 1 });
   expect(only(json, PORT)["lifecycle"]).toMatchObject({
     ignore_changes: expect.arrayContaining(["network_id", "fixed_ip"]) as string[],
@@ -295,7 +295,7 @@ test("another network, another policy or another name replaces neither a port no
 test.each([
   [true, { destroy: false }],
   [false, {}],
-])("a data volume stays in Cinder when it is taken out: keep is %s", (keep, lifecycle) => {
+])("a removed data volume stays in Cinder only with keep: true (keep is %s)", (keep, lifecycle) => {
   const { json } = nodePool({ count: 1, volumes: [{ name: "data", sizeGiB: 1, keep }] });
   expect(only(json, "openstack_blockstorage_volume_v3")["lifecycle"]).toEqual({
     ignore_changes: ["availability_zone", "volume_type"],
@@ -304,13 +304,13 @@ test.each([
 });
 
 describe("the root disk", () => {
-  test("is the flavor's local disk, with the image on it", () => {
+  test("by default, a node boots from the image on the flavor's local disk", () => {
     const [server] = servers({ count: 1 });
     expect(server).toMatchObject({ image_id: "image" });
     expect(server).not.toHaveProperty("block_device");
   });
 
-  test("or a volume made from the image, and then no image for the server itself", () => {
+  test("with rootVolume, a node boots from a volume made from the image and has no image_id", () => {
     const [server] = servers({ count: 1, rootVolume: { sizeGiB: 50, type: "fast" } });
     expect(server).not.toHaveProperty("image_id");
     expect(server?.["block_device"]).toEqual([
@@ -348,7 +348,7 @@ describe("the volume of etcd", () => {
       SERVER,
     );
 
-  test("stands beside the flavor's disk, which then has to be named", () => {
+  test("with an etcd volume, the flavor's local disk is listed as the boot device", () => {
     expect(disks()).toMatchObject({
       image_id: "image",
       block_device: [
@@ -358,14 +358,14 @@ describe("the volume of etcd", () => {
     });
   });
 
-  test("and beside a root volume", () => {
+  test("an etcd volume is attached after the root volume", () => {
     const server = disks({ sizeGiB: 50 });
     expect(server).not.toHaveProperty("image_id");
     expect(server["block_device"]).toMatchObject([{ destination_type: "volume", volume_size: 50 }, empty]);
   });
 });
 
-test("metadata of the pool stands beside the names of cluster and pool", () => {
+test("a server's metadata has the pool's metadata plus the cluster and pool names", () => {
   const [server] = servers({ count: 1, metadata: { team: "storage" } });
   expect(server?.["metadata"]).toEqual({ team: "storage", cluster: "demo", pool: "general" });
 });
@@ -380,24 +380,24 @@ describe("server groups", () => {
     [11, 5, 3],
     [3, 1, 3],
     [0, 5, 0],
-  ])("%s nodes, at most %s in a group, are %s groups", (count, size, groups) => {
+  ])("%s nodes with at most %s per server group need %s groups", (count, size, groups) => {
     expect(Object.keys(all(groupsOf(count, size), GROUP))).toHaveLength(groups);
   });
 
-  test("hold no more members than the cloud allows", () => {
+  test("no server group has more members than serverGroupSize", () => {
     const json = groupsOf(11, 5);
     const members = Object.values(all(json, SERVER)).map((server) => JSON.stringify(server["scheduler_hints"]));
     const sizes = [...new Set(members)].map((group) => members.filter((member) => member === group).length);
     expect(sizes.sort()).toEqual([1, 5, 5]);
   });
 
-  test("are named after the pool and carry its policy", () => {
+  test("server groups are named after the pool and have its policy", () => {
     const { json } = nodePool({ count: 1, serverGroupPolicy: "soft-anti-affinity" });
     expect(only(json, GROUP)).toMatchObject({ name: "demo-general-group-0", policies: ["soft-anti-affinity"] });
   });
 
   // Four workers on three hosts would end with "No valid host"; the loss of a control plane's host may not take two.
-  test("keep workers apart where there are hosts for it, and control planes always", () => {
+  test("the default policy is anti-affinity for control planes and soft-anti-affinity for workers", () => {
     const { controlPlane, workers } = config({ workers: { general: worker() } });
     expect([controlPlane.serverGroupPolicy, ...workers.map((pool) => pool.serverGroupPolicy)]).toEqual([
       "anti-affinity",
@@ -405,23 +405,23 @@ describe("server groups", () => {
     ]);
   });
 
-  test("are those that a running cluster has, whatever their policy was", () => {
+  test("an existing server group is not replaced when its policy or name changes", () => {
     expect(only(nodePool({ count: 1 }).json, GROUP)["lifecycle"]).toEqual({ ignore_changes: ["policies", "name"] });
   });
 
-  test("are not made when the file wants none", () => {
+  test("no server group is created when serverGroupPolicy is none", () => {
     const { json } = nodePool({ count: 1, serverGroupPolicy: "none" });
     expect(all(json, GROUP)).toEqual({});
     expect(only(json, SERVER)).not.toHaveProperty("scheduler_hints");
   });
 });
 
-test("zones are taken in turn", () => {
+test("nodes are spread round-robin over the pool's zones", () => {
   const zones = servers({ count: 3, zones: ["az1", "az2"] }).map((server) => server["availability_zone"]);
   expect(zones).toEqual(["az1", "az2", "az1"]);
 });
 
-test("without zones the choice is Nova's", () => {
+test("a node's server has no availability zone when its pool has no zones", () => {
   expect(servers({ count: 1 })[0]).not.toHaveProperty("availability_zone");
 });
 
@@ -431,7 +431,7 @@ describe("data volumes", () => {
     { name: "logs", sizeGiB: 10 },
   ];
 
-  test("are made and attached for each node, in its zone", () => {
+  test("data volumes are created and attached for each node, in the node's zone", () => {
     const { json } = nodePool({ count: 2, volumes, zones: ["az2"] });
     const made = Object.values(all(json, "openstack_blockstorage_volume_v3"));
     expect(made.map(({ name }) => name)).toEqual([
@@ -445,13 +445,13 @@ describe("data volumes", () => {
     expect(Object.keys(all(json, "openstack_compute_volume_attach_v2"))).toHaveLength(4);
   });
 
-  test("in a zone of Cinder's own, where Cinder does not know Nova's", () => {
+  test("a data volume can be in a Cinder zone that differs from its node's zone", () => {
     const { json } = nodePool({ count: 1, zones: ["az2"], volumes: [{ name: "data", sizeGiB: 1, zone: "nova" }] });
     expect(only(json, "openstack_blockstorage_volume_v3")).toMatchObject({ availability_zone: "nova" });
     expect(only(json, SERVER)).toMatchObject({ availability_zone: "az2" });
   });
 
-  test("are attached to their own node", () => {
+  test("each data volume is attached to its own node's server", () => {
     const { json } = nodePool({ count: 2, volumes });
     const server = nameOf(json, SERVER, "pool_1_");
     const volume = nameOf(json, "openstack_blockstorage_volume_v3", "pool_1_volumes_data");
@@ -461,7 +461,7 @@ describe("data volumes", () => {
     });
   });
 
-  test("keep their addresses when another one goes", () => {
+  test("removing a data volume keeps the resource addresses of the others", () => {
     const names = (list: typeof volumes) =>
       Object.keys(all(nodePool({ count: 1, volumes: list }).json, "openstack_blockstorage_volume_v3"));
     expect(names(volumes)).toEqual(expect.arrayContaining(names(volumes.slice(1))));

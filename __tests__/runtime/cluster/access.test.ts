@@ -15,7 +15,7 @@ afterEach(() => {
 const run = (changes: Partial<Parameters<typeof restoreAccess>[0]> = {}) =>
   cluster.operator.run(() => restoreAccess({ ...cluster.input, ...FILES, ...changes }));
 
-test("both files come back, for their owner only, and their paths are said", async () => {
+test("restoreAccess writes the talosconfig and the kubeconfig with mode 600, and prints their paths", async () => {
   const { operator } = cluster;
   operator.write(FILES.kubeconfig, "expired\n", 0o644);
   const { said, failure } = await run();
@@ -25,7 +25,7 @@ test("both files come back, for their owner only, and their paths are said", asy
   expect(said).toContain("kubeconfig: kube/kubeconfig-demo\n");
 });
 
-test("the talosconfig names the endpoint, and every control plane", async () => {
+test("the restored talosconfig lists the endpoint and every control plane", async () => {
   await run();
   expect(parse(cluster.operator.read(FILES.talosconfig))).toEqual({
     context: "demo",
@@ -40,19 +40,19 @@ test("the talosconfig names the endpoint, and every control plane", async () => 
 });
 
 // The nodes' own config names the address inside their network.
-test("the kubeconfig calls the API as clients do, not as the nodes do", async () => {
+test("the restored kubeconfig uses the API endpoint for clients, not the nodes' internal address", async () => {
   await run();
   expect(cluster.operator.read(FILES.kubeconfig)).toBe(
     "clusters:\n- cluster:\n    server: https://demo.example.org:6443\n",
   );
 });
 
-test("a control plane that is down is no reason to have no kubeconfig", async () => {
+test("restoreAccess succeeds while one control plane is down", async () => {
   cluster.node("cp-0").isDown = true;
   expect(await run()).toMatchObject({ failure: undefined });
 });
 
-test("a cluster that does not answer costs the kubeconfig alone, and says whom to look at", async () => {
+test("with an unreachable cluster, restoreAccess writes only the talosconfig and fails with advice", async () => {
   for (const node of cluster.nodes) node.isDown = true;
   expect((await run()).failure).toMatch(
     /^the talosconfig is written, but the Talos API at demo\.example\.org:50000 returned no kubeconfig: rpc error: .*no route to host"?\. Check that the cluster is up/,
@@ -63,7 +63,7 @@ test("a cluster that does not answer costs the kubeconfig alone, and says whom t
   ]);
 });
 
-test("without secrets.yaml nothing is written, and the message says that it is not created again", async () => {
+test("without secrets.yaml, restoreAccess writes nothing and asks to restore that file", async () => {
   expect((await run({ secrets: "gone.yaml" })).failure).toMatch(
     /^gone\.yaml is missing, .*restore it.*not created again/,
   );

@@ -39,11 +39,11 @@ const waitUntilReady = (more = {}) =>
     nodesReady({ ...cluster.input, cni: "flannel", zones: [], talosconfig: "talos/talosconfig", seconds: 60, ...more }),
   );
 
-describe("a new cluster whose nodes are Ready, and never end their boot", () => {
+describe("a new cluster whose nodes are Ready but never finish booting", () => {
   beforeEach(bootAllWithExtension);
 
   test.each(TALOSCTL_VERSIONS)(
-    "fails the apply with the service and Talos' reason (talosctl $version)",
+    "an unfinished boot fails the apply with the waiting service and its reason (talosctl $version)",
     async (output) => {
       cluster.output = output;
       expect((await runRollout(cluster, { only: ["w-0"] })).failure).toBe(
@@ -52,16 +52,16 @@ describe("a new cluster whose nodes are Ready, and never end their boot", () => 
     },
   );
 
-  test("fails the next apply too", async () => {
+  test("nodes that never finish booting also fail the next apply", async () => {
     await runRollout(cluster);
     expect((await runRollout(cluster)).failure).toMatch(/^6 nodes have failed/);
   });
 
-  test("fails the wait for nodes, if no rollout follows it", async () => {
+  test("an unfinished boot fails the nodes-ready step if no rollout follows", async () => {
     expect((await waitUntilReady()).failure).toMatch(/^cp-0 has not ended its boot .* ext-tailscale/);
   });
 
-  test("is mended by an apply that adds the config", async () => {
+  test("an apply that adds the missing extension config repairs nodes stuck in boot", async () => {
     await runRollout(cluster);
     cluster.rendered = SERVICE_CONFIG;
     expect((await waitUntilReady({ rolloutFollows: true })).failure).toBeUndefined();
@@ -69,7 +69,7 @@ describe("a new cluster whose nodes are Ready, and never end their boot", () => 
     expect(cluster.nodes.map(({ config }) => config)).toEqual(Array(6).fill(SERVICE_CONFIG));
   });
 
-  test("is mended by an apply that takes the extension out", async () => {
+  test("an apply that removes the waiting extension repairs nodes stuck in boot", async () => {
     withBackup(cluster);
     await runRollout(cluster);
     const only = ["cp-0", ...WORKERS];
@@ -77,7 +77,7 @@ describe("a new cluster whose nodes are Ready, and never end their boot", () => 
     expect(only.map((name) => cluster.node(name).release[1])).toEqual(Array(4).fill("plain"));
   });
 
-  test("still serves, so none of its control planes is changed while another one has no API server", async () => {
+  test("a control plane stuck in boot is not changed while another one has no API server", async () => {
     cluster.node("cp-1").isApiBroken = true;
     cluster.rendered = SERVICE_CONFIG;
     expect((await runRollout(cluster, { only: ["cp-0"] })).failure).toMatch(/^cp-0 is not touched while/);
@@ -87,13 +87,13 @@ describe("a new cluster whose nodes are Ready, and never end their boot", () => 
 describe("an extension that is added to running nodes", () => {
   const add = (only = WORKERS) => runRollout(cluster, { only, wanted: { schematic: "tailscale" } });
 
-  test("may wait for the config that the same apply brings after the upgrade", async () => {
+  test("a new extension may wait for a config that the same apply delivers after the upgrade", async () => {
     cluster.after = startExtension;
     cluster.rendered = SERVICE_CONFIG;
     expect((await add()).failure).toBeUndefined();
   });
 
-  test("stops the rollout at the first node without that config, which stays cordoned", async () => {
+  test("an extension without its config stops the rollout at the first node, which stays cordoned", async () => {
     const touched = noteTouched(cluster, startExtension);
     expect((await add()).failure).toMatch(/^w-0 has not ended its boot/);
     expect([touched, changedNodes(cluster), cluster.node("w-0").unschedulable]).toEqual([
@@ -103,25 +103,25 @@ describe("an extension that is added to running nodes", () => {
     ]);
   });
 
-  test("reaches no second node in a later apply", async () => {
+  test("a later apply changes no second node while the first still waits for its extension config", async () => {
     cluster.node("w-0").services["ext-tailscale"] = UNCONFIGURED;
     leaveChanged(cluster, "w-0");
     expect((await add(["w-1"])).failure).toMatch(/^w-1 is not touched: another apply has left w-0, .* ext-tailscale/);
   });
 
-  describe("with two nodes that earlier applies have left", () => {
+  describe("with two nodes that earlier applies left unfinished", () => {
     beforeEach(() => {
       bootAllWithExtension();
       leaveChanged(cluster, "w-0", "w-1");
       cluster.rendered = SERVICE_CONFIG;
     });
 
-    test("gives both their config, if both wait for it", async () => {
+    test("two unfinished nodes that wait for an extension config are both repaired by one apply", async () => {
       expect((await add()).failure).toBeUndefined();
       expect(changedNodes(cluster)).toEqual([]);
     });
 
-    test("begins with the one that is unhealthy, since the other one still serves", async () => {
+    test("of two unfinished nodes, the unhealthy one is changed before the one that still serves", async () => {
       cluster.node("w-1").services["kubelet"] = ILL;
       const touched = noteTouched(cluster, (node) => {
         startExtension(node);
@@ -131,7 +131,7 @@ describe("an extension that is added to running nodes", () => {
     });
   });
 
-  test("goes on when the config is added, beginning with the node that waits", async () => {
+  test("adding the missing extension config resumes the rollout, starting with the waiting node", async () => {
     cluster.after = startExtension;
     await add(["w-2"]);
     const touched = noteTouched(cluster, startExtension);
@@ -141,15 +141,15 @@ describe("an extension that is added to running nodes", () => {
   });
 });
 
-describe("the reason for a boot that does not end", () => {
+describe("the error for an unfinished boot", () => {
   const failure = async () => (await runRollout(cluster, { only: ["w-0"] })).failure;
 
-  test("for the guest agent, the advice is the property of the image and a new server", async () => {
+  test("a boot blocked by the guest agent fails with advice to set the image property and replace the node", async () => {
     cluster.node("w-0").services["ext-qemu-guest-agent"] = NO_CHANNEL;
     expect(await failure()).toMatch(/hw_qemu_guest_agent=yes, and give w-0 a new server with replace: \{ w-0: 1 \}/);
   });
 
-  test("names each service that is not up, and no other", async () => {
+  test("the error for an unfinished boot names exactly the services that are not up", async () => {
     Object.assign(cluster.node("w-0").services, {
       apid: WELL,
       "ext-once": ["Finished", "?", "Service finished successfully"],
@@ -161,24 +161,24 @@ describe("the reason for a boot that does not end", () => {
     expect((await failure())?.match(/[\w-]+(?= on 10\.0\.0\.20 is)/g)).toEqual(["ext-crashes", "ext-fails", "cri"]);
   });
 
-  test("is any other stage than running", async () => {
+  test("any Talos stage other than running counts as an unfinished boot", async () => {
     cluster.answers.push(["get machinestatus", '{"metadata":{"id":"machine"},"spec":{"stage":"rebooting"}}\n']);
     expect(await failure()).toMatch(/Talos is in the stage rebooting\. See its console/);
   });
 
-  test("is the silence of Talos, which is no success", async () => {
+  test("a node whose boot stage cannot be read fails the rollout", async () => {
     cluster.answers.push(["get machinestatus", refusal("connection reset")]);
     expect(await failure()).toMatch(/its stage cannot be read: .*connection reset/);
   });
 });
 
-test("a node has booted without a pod network, although Talos does not call it ready", async () => {
+test("a node without a pod network counts as booted, although Talos does not report it ready", async () => {
   const spec = { stage: "running", status: { ready: false, unmetConditions: [{ name: "nodeReady" }] } };
   cluster.answers.push(["get machinestatus", `${JSON.stringify({ metadata: { id: "machine" }, spec })}\n`]);
   expect((await runRollout(cluster)).failure).toBeUndefined();
 });
 
-test("a rollout asks each node once for its stage", async () => {
+test("a rollout queries each node's boot stage once", async () => {
   cluster.rendered = SERVICE_CONFIG;
   await runRollout(cluster);
   expect(cluster.operator.calls.filter((call) => call.includes("machinestatus"))).toHaveLength(6);

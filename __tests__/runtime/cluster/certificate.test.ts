@@ -11,7 +11,7 @@ import { ROOT } from "../../support/root";
 const fixture = (name: string) => readFileSync(join(ROOT, "__tests__/fixtures", name), "utf8");
 const EXPIRED = refusal("error reading server preface: remote error: tls: expired certificate");
 
-test("a certificate that is dated back begins an hour earlier, ends as before, and is signed by its CA", () => {
+test("a backdated certificate starts an hour earlier, keeps its expiry and is signed by its CA", () => {
   const before = new X509Certificate(fixture("ed25519/admin.crt"));
   const after = new X509Certificate(backdate(fixture("ed25519/admin.crt"), fixture("ed25519/ca.key")));
   expect(Date.parse(before.validFrom) - Date.parse(after.validFrom)).toBe(3_600_000);
@@ -19,7 +19,7 @@ test("a certificate that is dated back begins an hour earlier, ends as before, a
   expect(after.verify(new X509Certificate(fixture("ed25519/ca.crt")).publicKey)).toBe(true);
 });
 
-test("a certificate of a CA that is not Ed25519 keeps its date", () => {
+test("a certificate is not backdated if its CA is not Ed25519", () => {
   expect(backdate(fixture("cloud/certificate.pem"), fixture("cloud/key.pem"))).toBe(fixture("cloud/certificate.pem"));
 });
 
@@ -32,7 +32,7 @@ describe("a rollout", () => {
     cluster.operator.leave();
   });
 
-  test("changes only the nodes of the plan when they refuse its certificate at first", async () => {
+  test("a rollout changes only the planned nodes even if Talos rejects its certificate at first", async () => {
     cluster.rendered = `${CONFIG}  sysctls: {}\n`;
     for (const node of cluster.nodes) if (node.name !== "w-0") node.annotations["talos-openstack/applied"] = MARK;
     cluster.answers.push(["talosctl --talosconfig", () => (clock.now() < 3 ? EXPIRED : undefined)]);
@@ -40,7 +40,7 @@ describe("a rollout", () => {
     expect([(await runRollout(cluster)).failure, touched]).toEqual([undefined, ["w-0"]]);
   });
 
-  test("outlives the certificate that it began with", async () => {
+  test("a rollout succeeds even if it lasts longer than its first client certificate is valid", async () => {
     let ends = 0;
     cluster.operator.before = async (call) => {
       const hours = /gen crt .*--hours (\d+)/.exec(call)?.[1];

@@ -21,25 +21,25 @@ const job = (version: string, conditions: readonly string[] = ["Complete"]): Fak
   status: { conditions: conditions.map((type) => ({ type, status: "True" })) },
 });
 
-describe("a control plane's machine config may hold a Job that installs Cilium", () => {
+describe("the cluster-admin rights of the Cilium install Job", () => {
   const rights = () => cluster.object("clusterrolebinding", "cilium-install");
   beforeEach(() => {
     cluster.objects.push({ kind: "ClusterRoleBinding", metadata: { name: "cilium-install" } });
   });
 
-  test("whose rights end with a control plane's change, not with a worker's", async () => {
+  test("the Cilium install Job loses its rights when a control plane is changed, but not a worker", async () => {
     cluster.objects.push(job("1.20.2"));
     expect([(await apply("w-0")).failure, rights()]).toEqual([undefined, expect.anything()]);
     expect([(await apply("cp-1")).failure, rights()]).toEqual([undefined, undefined]);
   });
 
-  test("and also when the control plane has its config: the apply before may have been killed", async () => {
+  test("the Cilium install Job loses its rights even if the control plane already has its config", async () => {
     cluster.objects.push(job("1.20.2"));
     cluster.rendered = CONFIG;
     expect([(await apply("cp-1")).failure, rights()]).toEqual([undefined, undefined]);
   });
 
-  test("which has its rights while it is still running, and that fails nothing", async () => {
+  test("a running Cilium install Job keeps its rights, and the apply succeeds", async () => {
     cluster.objects.splice(0, 1, job("1.20.2", []));
     const { failure, said } = await apply("cp-1");
     expect([failure, rights()]).toEqual([undefined, expect.anything()]);
@@ -48,23 +48,23 @@ describe("a control plane's machine config may hold a Job that installs Cilium",
     );
   });
 
-  test.each(["get jobs", "delete clusterrolebinding"])("whose rights fail the apply while %s fails", async (words) => {
+  test.each(["get jobs", "delete clusterrolebinding"])("the apply fails if the Cilium install Job's rights cannot be revoked because %s fails", async (words) => {
     cluster.objects.push(job("1.20.2"));
     cluster.answers.push([words, refusal("connection refused")]);
     expect((await apply("cp-1")).failure).toMatch(/^cilium-install may still have cluster-admin rights: connection/);
   });
 
-  test("of another pod network it has none", async () => {
+  test("a rollout changes no Cilium object in a cluster with another pod network", async () => {
     await apply("cp-1");
     expect(cluster.changes.filter((change) => change.includes("cilium"))).toEqual([]);
   });
 });
 
-describe("the Cilium that runs", () => {
+describe("the installed Cilium version", () => {
   const install = (version: string) =>
     `${CONFIG}---\nmanifest: |\n    kind: Job\n    metadata:\n      name: ${NAME}\n    env:\n      - name: CILIUM_VERSION\n        value: ${version}\n`;
   const installed = () => /CILIUM_VERSION\n +value: (.*)/.exec(cluster.node("cp-1").config)?.[1];
-  /** What the cluster file says, and what the machine config of new nodes has then. */
+  /** Applies with a Cilium version in the cluster file, and the version that new nodes would get. */
   const say = (ciliumVersion: string, version = ciliumVersion) => {
     cluster.rendered = install(version);
     return apply("cp-1", { wanted: { ciliumVersion } });
@@ -79,39 +79,39 @@ describe("the Cilium that runs", () => {
     });
   });
 
-  test("stays when the file says nothing of it, whatever new clusters get", async () => {
+  test("the installed Cilium version is kept if the cluster file sets none, whatever the default is", async () => {
     expect((await say("", "1.23.1")).failure).toBeUndefined();
     expect(installed()).toBe("1.20.2");
   });
 
-  test("is installed by a Job that cannot be changed, and that keeps what it says", async () => {
+  test("an existing Cilium install Job, which is immutable, keeps its version in the machine config", async () => {
     cluster.objects.push(job("1.20.1"));
     expect((await say("", "1.23.1")).failure).toBeUndefined();
     expect(installed()).toBe("1.20.1");
   });
 
-  test("is what the node's config says while its pods cannot be seen", async () => {
+  test("without a Cilium DaemonSet, the version in the node's machine config is kept", async () => {
     cluster.objects.splice(0, 1);
     cluster.node("cp-1").config = install("1.19.4");
     expect((await say("", "1.23.1")).failure).toBeUndefined();
     expect(installed()).toBe("1.19.4");
   });
 
-  test("is not guessed for a new Job while Kubernetes does not answer", async () => {
+  test("a new Cilium install Job fails the apply if the installed version cannot be read", async () => {
     cluster.node("cp-1").config = install("1.19.4").replace(NAME, "cilium-install-ffff");
     cluster.answers.push(["get daemonset cilium", refusal("connection refused")]);
     expect((await say("", "1.23.1")).failure).toMatch(/^the installed version of Cilium is unknown: connection/);
     expect(cluster.changes).toEqual([]);
   });
 
-  test("does not keep a control plane from its repair while Kubernetes does not answer", async () => {
+  test("a control plane can be repaired while the installed Cilium version cannot be read", async () => {
     cluster.node("cp-1").config = install("1.19.4");
     cluster.answers.push(["get daemonset cilium", refusal("connection refused")]);
     expect([(await say("", "1.23.1")).failure, installed()]).toEqual([undefined, "1.19.4"]);
   });
 
   test.each(["1.21.3", "1.19.9"])(
-    "goes to the next minor that the file says, or back to the last one: %s",
+    "Cilium can move to the next or the previous minor version: %s",
     async (version) => {
       expect((await say(version)).failure).toBeUndefined();
       expect(installed()).toBe(version);
@@ -121,7 +121,7 @@ describe("the Cilium that runs", () => {
   test.each([
     ["1.17.0", "1.19"],
     ["1.22.0", "1.21"],
-  ])("skips no minor: %s", async (version, next) => {
+  ])("a Cilium version that skips a minor is refused: %s", async (version, next) => {
     expect((await say(version)).failure).toContain(
       `the cluster runs Cilium 1.20.2, and cni.cilium.version is ${version}: Cilium is upgraded one minor at a time. Write the newest ${next} first`,
     );

@@ -23,7 +23,7 @@ const run = (what: (...args: Parameters<typeof movePods>) => Promise<unknown>, n
   });
 const drains = () => fake.changes.filter((change) => change.startsWith("drain"));
 
-test("a node is cordoned, and its pods are evicted", async () => {
+test("a drain cordons the node and evicts its pods, and uncordon reverts the cordon", async () => {
   expect((await run(drain)).failure).toBeUndefined();
   expect(fake.node("w-0")).toMatchObject({ unschedulable: true, annotations: { [OURS]: "yes" } });
   expect(drains()).toEqual(["drain w-0 --ignore-daemonsets --delete-emptydir-data --timeout=20s"]);
@@ -51,7 +51,7 @@ test("an apply that loses its lock during a failed drain does not uncordon the n
   expect([failure, fake.node("w-0").unschedulable]).toEqual(["the lock is lost", true]);
 });
 
-test("the pods of a node that stays not Ready are not waited for", async () => {
+test("a drain does not wait for the pods of a node that stays NotReady", async () => {
   fake.workloads.deploy(0, [fake.node("w-0")]);
   Object.assign(fake.node("w-0"), { ready: ["Unknown"], services: { kubelet: ILL } });
   const { said, failure } = await run(drain);
@@ -70,23 +70,23 @@ describe("the volumes of a drained node", () => {
       },
     ]);
 
-  test("are waited for until they are detached", async () => {
+  test("a drain waits until the node's volumes are detached", async () => {
     attach(40, false);
     expect([(await run(drain)).failure, fake.operator.seconds]).toEqual([undefined, 40]);
   });
 
-  test("fail the drain if they stay attached", async () => {
+  test("a drain fails if a volume stays attached to the node", async () => {
     attach(Infinity, false);
     expect((await run(drain)).failure).toContain("the volume csi/pvc-1 is still attached");
   });
 
-  test("may stay while a pod of a DaemonSet uses them", async () => {
+  test("a drain does not wait for volumes that a DaemonSet's pod still uses", async () => {
     attach(Infinity, true);
     expect((await run(drain)).failure).toBeUndefined();
   });
 });
 
-test("pods are only deleted where the operator says so, by the node's name", async () => {
+test("a drain force-deletes pods only on a node that FORCE_NODES names exactly", async () => {
   for (const names of ["w-0 w-10", "w-0 w-1"]) {
     fake.operator.export({ FORCE_NODES: names });
     await run(drain, "w-1");
@@ -101,12 +101,12 @@ test.each([
     "a disruption budget keeps shop/web-0",
   ],
   [
-    "pods of no controller",
+    "pods without a controller",
     "error: unable to drain node w-0 due to error: cannot delete Pods that declare no controller (use --force to override): shop/once, shop/twice, continuing command...",
     "no controller would recreate shop/once, shop/twice",
   ],
-  ["anything else", "error: connection refused", "error: connection refused"],
-])("reports why pods stay, and uncordons the node: %s", async (_, output, said) => {
+  ["any other error", "error: connection refused", "error: connection refused"],
+])("a failed drain reports its cause and uncordons the node: %s", async (_, output, said) => {
   fake.answers.push([" drain ", refusal(`node/w-0 cordoned\n${output}`)]);
   const { failure } = await run(drain);
   expect(failure).toContain(`w-0 is not touched, its pods have not moved after 60s: ${said}`);
@@ -114,7 +114,7 @@ test.each([
   expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
 });
 
-test("a node that an earlier apply has left cordoned stays so when its pods do not move", async () => {
+test("a node cordoned by an earlier apply stays cordoned when its drain fails", async () => {
   Object.assign(fake.node("w-0"), { unschedulable: true, annotations: { [OURS]: "yes" } });
   fake.answers.push([" drain ", refusal("error: connection refused")]);
   expect([(await run(drain)).failure, fake.node("w-0").unschedulable]).toEqual([
@@ -123,26 +123,26 @@ test("a node that an earlier apply has left cordoned stays so when its pods do n
   ]);
 });
 
-test("a node that an administrator has cordoned stays so", async () => {
+test("a node cordoned by an administrator stays cordoned after drain and uncordon", async () => {
   fake.node("w-0").unschedulable = true;
   expect([(await run(drain)).failure, (await run(uncordon)).failure]).toEqual([undefined, undefined]);
   expect(fake.node("w-0")).toMatchObject({ unschedulable: true, annotations: {} });
 });
 
-describe("a node is drained if the file has a second node for pods", () => {
+describe("draining in a cluster with few nodes", () => {
   beforeEach(() => {
     fake.nodes.splice(5, 1);
   });
 
   test.each([
     ["another worker", {}, true],
-    ["one that would rather not", { taints: ["PreferNoSchedule"] }, true],
-    ["one that is cordoned", { unschedulable: true }, true],
-    ["one with a taint", { taints: ["NoSchedule"] }, true],
-    ["one that is not Ready", { ready: ["False"] }, true],
-    ["a control plane that takes pods", { machineType: "controlplane", services: { etcd: WELL } }, true],
-    ["not a control plane with its taint", { machineType: "controlplane", taints: ["NoSchedule"] }, false],
-  ])("%s", async (_, state, move) => {
+    ["a worker with a PreferNoSchedule taint", { taints: ["PreferNoSchedule"] }, true],
+    ["a cordoned worker counts", { unschedulable: true }, true],
+    ["a worker with a NoSchedule taint counts", { taints: ["NoSchedule"] }, true],
+    ["a NotReady worker counts", { ready: ["False"] }, true],
+    ["a schedulable control plane", { machineType: "controlplane", services: { etcd: WELL } }, true],
+    ["a tainted control plane does not count", { machineType: "controlplane", taints: ["NoSchedule"] }, false],
+  ])("a node is drained only if another node could run its pods: %s", async (_, state, move) => {
     Object.assign(fake.node("w-1"), state);
     const { said } = await run(movePods);
     expect([drains().length, said.includes("the pods of w-0 stay there: no other node can take them")]).toEqual([

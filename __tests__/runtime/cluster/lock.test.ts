@@ -33,7 +33,7 @@ const run = (work: (newLock: () => Lock, of: NodeOf) => Promise<unknown>) =>
     await work(() => new Lock(cluster, 60), of);
   });
 
-/** A change of a node that goes well. */
+/** Takes, checks and releases the lock, as a successful node change does. */
 const change = (name: string, besides = 0) =>
   run(async (newLock, of) => {
     const lock = newLock();
@@ -45,12 +45,12 @@ const ill = (...names: readonly string[]) => {
   for (const name of names) fake.node(name).services["kubelet"] = ILL;
 };
 
-test("the first change makes the Lease, the next ones use it", async () => {
+test("the first node change creates the Lease, and later changes reuse it", async () => {
   expect([(await change("w-0")).failure, (await change("w-1")).failure]).toEqual([undefined, undefined]);
   expect([changedNodes(fake), fake.object("lease", LEASE)?.["spec"]]).toEqual([[], { leaseTransitions: 2 }]);
 });
 
-test("the Lease says which node is changed, for people and for the next apply", async () => {
+test("the Lease names the node that is being changed as its holder", async () => {
   await run((newLock, of) => newLock().take(of("w-0")));
   expect(fake.object("lease", LEASE)).toMatchObject({
     apiVersion: "coordination.k8s.io/v1",
@@ -63,7 +63,7 @@ test("the Lease says which node is changed, for people and for the next apply", 
 });
 
 describe("a node that another step of the same apply changes", () => {
-  test("is waited for as long as that step renews the Lease", async () => {
+  test("a step waits for the lock as long as another step of the same apply renews the Lease", async () => {
     const { failure } = await run(async (newLock, of) => {
       const first = newLock();
       await first.take(of("w-1"));
@@ -72,7 +72,7 @@ describe("a node that another step of the same apply changes", () => {
     expect([failure, fake.operator.seconds >= 1000, changedNodes(fake)]).toEqual([undefined, true, [["w-0", false]]]);
   });
 
-  test("ends the others at once when it has failed", async () => {
+  test("once a node has failed, other steps of the same apply fail to take the lock at once", async () => {
     const { failure } = await run(async (newLock, of) => {
       const lock = newLock();
       await lock.take(of("w-1"));
@@ -83,37 +83,37 @@ describe("a node that another step of the same apply changes", () => {
     expect(fake.operator.seconds).toBe(0);
   });
 
-  test("is one's own when the answer to taking the lock was lost", async () => {
+  test("an apply can take its own lock again after the response to the first attempt was lost", async () => {
     await run((newLock, of) => newLock().take(of("w-0")));
     expect((await change("w-0")).failure).toBeUndefined();
   });
 });
 
-describe("a node that another apply has left", () => {
+describe("a node that another apply left locked", () => {
   beforeEach(() => {
     leaveChanged(fake, "w-0");
   });
 
-  test("is taken over by an apply that changes the node, and repairs it first", async () => {
+  test("an apply takes over the stale lock of an unhealthy node in order to repair it", async () => {
     ill("w-0");
     expect((await change("w-0")).failure).toBeUndefined();
     expect(changedNodes(fake)).toEqual([]);
   });
 
-  test("is forgotten when it is healthy, and takes pods again", async () => {
+  test("the stale lock of a healthy node is released, and the node is uncordoned", async () => {
     fake.node("w-0").unschedulable = true;
     fake.node("w-0").annotations["talos-openstack/cordoned"] = "yes";
     expect((await change("w-1")).failure).toBeUndefined();
     expect([fake.node("w-0").unschedulable, changedNodes(fake)]).toEqual([false, []]);
   });
 
-  test("is forgotten when the cluster has no such node any more", async () => {
+  test("the stale lock of a node that no longer exists is released", async () => {
     leaveChanged(fake, "w-9");
     expect((await change("w-1")).failure).toBeUndefined();
     expect(changedNodes(fake)).toEqual([]);
   });
 
-  test("blocks the others while it is unhealthy, and they say what to do", async () => {
+  test("the stale lock of an unhealthy node blocks other nodes, and the error says what to do", async () => {
     ill("w-0");
     expect((await change("w-1")).failure).toMatch(
       /^w-1 is not touched: another apply has left w-0, which has not been healthy since: kubelet on 10\.0\.0\.20 is Running, health Fail.* Repair that node, then apply again; to ignore it: kubectl -n kube-system delete lease talos-openstack-turn$/,
@@ -121,7 +121,7 @@ describe("a node that another apply has left", () => {
     expect(changedNodes(fake)).toEqual([["w-0", true]]);
   });
 
-  test("is waited for in full once a step of this apply changes it", async () => {
+  test("other nodes wait for the lock as long as a step of the same apply repairs an unhealthy node", async () => {
     ill("w-0");
     const { failure } = await run(async (newLock, of) => {
       const mend = async () => {
@@ -136,7 +136,7 @@ describe("a node that another apply has left", () => {
     expect([failure, changedNodes(fake)]).toEqual([undefined, [["w-1", false]]]);
   });
 
-  test("leaves room for others where more may be missing", async () => {
+  test("unhealthy locked nodes block other nodes only once the limit of unavailable nodes is reached", async () => {
     ill("w-0");
     expect((await change("w-1", 1)).failure).toBeUndefined();
     leaveChanged(fake, "w-0", "w-2");
@@ -146,7 +146,7 @@ describe("a node that another apply has left", () => {
 });
 
 describe("a healthy node that another apply is draining", () => {
-  /** Has the other apply renew the Lease for so many seconds. */
+  /** Makes the other apply renew the Lease for the given number of seconds. */
   const renewFor = (seconds: number) => {
     Object.assign(fake.node("w-0"), { unschedulable: true, annotations: { "talos-openstack/cordoned": "yes" } });
     fake.operator.before = () => {
@@ -156,14 +156,14 @@ describe("a healthy node that another apply is draining", () => {
     };
   };
 
-  test.each(["w-0", "w-1", "cp-0"])("blocks %s until 40 seconds after the last renewal", async (name) => {
+  test.each(["w-0", "w-1", "cp-0"])("another apply's lock blocks %s until 40 seconds after its last renewal", async (name) => {
     renewFor(600);
     expect((await change(name)).failure).toBeUndefined();
     expect(fake.operator.seconds).toBeGreaterThanOrEqual(640);
     expect(fake.operator.seconds).toBeLessThan(660);
   });
 
-  test("is not taken for abandoned while the API is down, when nobody can renew the Lease", async () => {
+  test("another apply's lock does not expire while the API is down and the Lease cannot be renewed", async () => {
     renewFor(0);
     const renew = fake.operator.before;
     fake.operator.before = (call) => {
@@ -174,20 +174,20 @@ describe("a healthy node that another apply is draining", () => {
     expect(fake.operator.seconds).toBeGreaterThanOrEqual(90);
   });
 
-  test("blocks others for a day at most", async () => {
+  test("waiting for a lock that another apply keeps renewing times out after a day", async () => {
     renewFor(Infinity);
     expect((await change("w-1")).failure).toMatch(/^w-1 is not touched, .* a day: another apply is changing w-0/);
     expect(fake.node("w-0").unschedulable).toBe(true);
   });
 });
 
-test("a control plane is locked also when there are only two", async () => {
+test("a control plane is locked even in a cluster with only two control planes", async () => {
   fake.nodes.splice(2, 1);
   await run((newLock, of) => newLock().take(of("cp-1")));
   expect(changedNodes(fake)).toEqual([["cp-1", false]]);
 });
 
-test("a rotation that was interrupted blocks every apply, and only a rotation takes it over", async () => {
+test("an interrupted rotation blocks applies until another rotation finishes it", async () => {
   const rotate = (then: (lock: Lock) => Promise<unknown>) =>
     run(async (newLock) => {
       const lock = newLock();
@@ -203,7 +203,7 @@ test("a rotation that was interrupted blocks every apply, and only a rotation ta
 });
 
 describe("a control plane", () => {
-  test("does not wait for a worker, which others wait for afterwards", async () => {
+  test("an unhealthy locked worker blocks other workers, but not a control plane", async () => {
     leaveChanged(fake, "w-0");
     ill("w-0");
     expect((await change("cp-0")).failure).toBeUndefined();
@@ -211,7 +211,7 @@ describe("a control plane", () => {
     expect((await change("w-1")).failure).toMatch(/^w-1 is not touched: another apply has left w-0/);
   });
 
-  test("that fails is remembered beside the worker", async () => {
+  test("the Lease records a failed control plane in addition to an already failed worker", async () => {
     leaveChanged(fake, "w-0");
     ill("w-0");
     await run(async (newLock, of) => {
@@ -225,20 +225,20 @@ describe("a control plane", () => {
     ]);
   });
 
-  test("waits for another control plane that is unhealthy", async () => {
+  test("an unhealthy locked control plane blocks other control planes", async () => {
     leaveChanged(fake, "cp-1");
     fake.node("cp-1").services["etcd"] = ILL;
     expect((await change("cp-0")).failure).toMatch(/^cp-0 is not touched: another apply has left cp-1/);
   });
 });
 
-describe("a Lease of versions up to 60e8eaa", () => {
+describe("a legacy Lease (versions up to 60e8eaa)", () => {
   const put = (holder: string, lender = "") => {
     const [apply, state] = ["talos-openstack/apply", "talos-openstack/state"];
     putLease(fake, { [apply]: "another-apply", [state]: "failed", "talos-openstack/lender": lender }, holder);
   };
 
-  test("names the node that was changed", async () => {
+  test("the unhealthy holder of a legacy Lease blocks other workers, and can itself be repaired", async () => {
     put("w-0");
     ill("w-0");
     expect((await change("w-1")).failure).toMatch(/^w-1 is not touched: another apply has left w-0/);
@@ -246,7 +246,7 @@ describe("a Lease of versions up to 60e8eaa", () => {
     expect(changedNodes(fake)).toEqual([]);
   });
 
-  test("and a worker that had let a control plane pass", async () => {
+  test("an unhealthy worker that lent a legacy Lease to a control plane still blocks other workers", async () => {
     put("cp-0", "w-0");
     ill("w-0");
     expect((await change("cp-1")).failure).toBeUndefined();
@@ -254,14 +254,14 @@ describe("a Lease of versions up to 60e8eaa", () => {
     expect((await change("w-1")).failure).toMatch(/another apply has left w-0/);
   });
 
-  test("or nobody", async () => {
+  test("a legacy Lease without a holder blocks no node", async () => {
     put("");
     expect((await change("w-1")).failure).toBeUndefined();
   });
 });
 
-describe("right before a node is touched", () => {
-  test("a lock that another apply has taken over is noticed, and stays that apply's", async () => {
+describe("the lock check right before a node is changed", () => {
+  test("the lock check fails if another apply has taken the lock over, and leaves that lock alone", async () => {
     const { failure } = await run(async (newLock, of) => {
       const lock = newLock();
       await lock.take(of("w-0"));
@@ -272,7 +272,7 @@ describe("right before a node is touched", () => {
     expect(changedNodes(fake)).toEqual([["w-0", false]]);
   });
 
-  test("a lock that cannot be seen is none", async () => {
+  test("the lock check fails if the Lease cannot be read", async () => {
     const { failure } = await run(async (newLock, of) => {
       const lock = newLock();
       await lock.take(of("w-0"));
@@ -282,7 +282,7 @@ describe("right before a node is touched", () => {
     expect(failure).toMatch(/^w-0 is not touched, the lock cannot be checked: connection refused/);
   });
 
-  test("an OpenTofu that has ended is noticed", async () => {
+  test("the lock check fails if the apply's OpenTofu process has exited", async () => {
     const send = () => process.emit("message", false, undefined);
     const { failure } = await run(async (newLock, of) => {
       const lock = newLock();

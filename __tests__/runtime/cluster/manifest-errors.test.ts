@@ -27,8 +27,8 @@ const NO_JSON =
 const UNREAD = failed(LOADS, `error updating manifests: ${NO_JSON}`);
 const failure = async () => (await runRollout(cluster, { only: [] })).failure;
 
-describe("an apply fails with Talos' reason", () => {
-  test("for an inline manifest that it cannot read", async () => {
+describe("manifest errors in the Talos log", () => {
+  test("an unreadable inline manifest fails the apply with Talos' reason", async () => {
     cluster.urls = ["shop"];
     log(starting(LOADS), UNREAD, starting(LOADS));
     expect(await failure()).toBe(
@@ -36,7 +36,7 @@ describe("an apply fails with Talos' reason", () => {
     );
   });
 
-  test("for a download, without the credentials in its URL", async () => {
+  test("a failed manifest download fails the apply without printing the credentials in its URL", async () => {
     const url = "https://me:hunter2@example.org/a.yaml?token=hunter2";
     cluster.urls = [url];
     log(failed(LOADS, `error downloading "${url}": Get "${url.replace("hunter2", "***")}": no such host`));
@@ -45,7 +45,7 @@ describe("an apply fails with Talos' reason", () => {
     );
   });
 
-  test("for a manifest that an edit has made unreadable, whose old objects Talos keeps", async () => {
+  test("an edit that makes a manifest unreadable fails the apply, although Talos keeps the old objects", async () => {
     cluster.manifests["99-shop"] = [];
     expect(await failure()).toBeUndefined();
     log(UNREAD);
@@ -55,12 +55,12 @@ describe("an apply fails with Talos' reason", () => {
   test.each([
     'error creating /v1/ConfigMap/app: namespaces "shop" not found',
     'error creating mapping for object apps/v2/Deployment/app: no matches for kind "Deployment" in version "apps/v2"',
-  ])("for an object of a first apply: %s", async (error) => {
+  ])("an object that Talos cannot create fails the first apply: %s", async (error) => {
     log(failed(CREATES, error));
     expect(await failure()).toContain(`cannot install a manifest: ${error}. `);
   });
 
-  test("also if Talos is in the middle of another try", async () => {
+  test("a manifest error fails the apply even if Talos is in the middle of a retry", async () => {
     log(UNREAD, starting(LOADS));
     cluster.later(5, () => {
       log(UNREAD, starting(LOADS), UNREAD);
@@ -91,7 +91,7 @@ describe("an apply fails with Talos' reason", () => {
       `error creating /v1/Pod/db: ${reason}`,
       `error creating /v1/Pod/db${shown} ('talosctl logs controller-runtime' says more). `,
     ]),
-  ])("but not with what may be secret: %s, %s", async (controller, error, kept) => {
+  ])("a manifest error is reported without values that may be secret: %s, %s", async (controller, error, kept) => {
     log(failed(controller, error));
     const message = await failure();
     expect(message).toContain(kept);
@@ -100,19 +100,19 @@ describe("an apply fails with Talos' reason", () => {
 });
 
 test.each([
-  ["an error that a later try has overcome", [UNREAD, starting(LOADS)]],
+  ["an error that a retry has resolved", [UNREAD, starting(LOADS)]],
   ["an error of another controller", [failed("k8s.EndpointController", "error creating endpoints: refused")]],
   [
     "an object whose CRD comes later",
     [failed(CREATES, "error creating mapping for object example.org/v1/Thing/a: no matches")],
   ],
   ["an object whose webhook starts later", [failed(CREATES, "error creating /v1/Pod/a: failed calling webhook")]],
-])("an apply succeeds with %s", async (_, lines) => {
+])("an apply succeeds although the Talos log shows %s", async (_, lines) => {
   log(...lines);
   expect(await failure()).toBeUndefined();
 });
 
-test("an apply waits for Talos' next try with a corrected manifest", async () => {
+test("an apply waits for Talos to retry a corrected manifest", async () => {
   log(UNREAD);
   cluster.later(90, () => {
     log(UNREAD, starting(LOADS));
@@ -120,7 +120,7 @@ test("an apply waits for Talos' next try with a corrected manifest", async () =>
   expect(await failure()).toBeUndefined();
 });
 
-test("a log that cannot be read is no success", async () => {
+test("an apply fails if the Talos controller log cannot be read", async () => {
   cluster.answers.push(["logs controller-runtime", refusal("connection reset")]);
   expect(await failure()).toBe("the log of cp-0 cannot be read: connection reset. Apply again");
 });

@@ -43,7 +43,7 @@ const run = (what: typeof drain | typeof uncordon, name = "w-0") =>
   });
 const verbs = () => fake.changes.map((change) => change.split(" ")[0]);
 
-test("a drained node leaves the load balancers, and the apply waits for the update of each", async () => {
+test("a drained node is excluded from Service load balancers, and the apply waits for each update", async () => {
   // The first one has an event from an earlier node, which the controller repeats.
   const earlier = update("web", "7");
   fake.objects.push(service("web"), service("mail"), earlier);
@@ -60,7 +60,7 @@ test("a drained node leaves the load balancers, and the apply waits for the upda
   expect(fake.node("w-0").labels).toEqual({});
 });
 
-test("a controller that reports nothing delays the apply by a minute, and only once", async () => {
+test("a cloud controller that reports no update delays the drain by a minute, and only once", async () => {
   fake.objects.push(service("web"));
   const { said, failure } = await run(drain);
   expect([failure, fake.operator.seconds]).toEqual([undefined, 60]);
@@ -69,7 +69,7 @@ test("a controller that reports nothing delays the apply by a minute, and only o
   expect(fake.operator.seconds).toBe(60);
 });
 
-test("a node returns when kube-proxy and the pod network run on it, whatever its other pods do", async () => {
+test("a node rejoins Service load balancers once kube-proxy and the pod network are Ready on it", async () => {
   fake.node("w-0").labels[EXCLUDED] = "talos-openstack";
   const proxy = pod("kube-proxy-x", "False");
   fake.objects.push(
@@ -85,7 +85,7 @@ test("a node returns when kube-proxy and the pod network run on it, whatever its
   expect([fake.operator.seconds, fake.node("w-0").labels]).toEqual([8, {}]);
 });
 
-test("a pod that never gets Ready keeps its node out for a minute only", async () => {
+test("a pod that never becomes Ready keeps its node out of Service load balancers for only a minute", async () => {
   fake.node("w-0").labels[EXCLUDED] = "talos-openstack";
   fake.objects.push(pod("exporter-x", "False"));
   const { said } = await run(uncordon);
@@ -93,7 +93,7 @@ test("a pod that never gets Ready keeps its node out for a minute only", async (
   expect(said).toContain("w-0 returns to the load balancers of Services, although kube-system/exporter-x is not Ready");
 });
 
-test("a node that an administrator has cordoned returns to the load balancers, too", async () => {
+test("a node cordoned by an administrator also rejoins Service load balancers after a drain", async () => {
   fake.objects.push(service("web"));
   fake.node("w-0").unschedulable = true;
   await run(drain);
@@ -101,7 +101,7 @@ test("a node that an administrator has cordoned returns to the load balancers, t
   expect([verbs(), fake.node("w-0").labels]).toEqual([["drain", "label", "label"], {}]);
 });
 
-test.each(["", "true", "false"])('the label "%s" of somebody else stays as it is', async (value) => {
+test.each(["", "true", "false"])('an exclude-from-external-load-balancers label "%s" set by a user is left unchanged', async (value) => {
   fake.objects.push(service("web"));
   fake.node("w-0").labels[EXCLUDED] = value;
   await run(drain);
@@ -109,14 +109,14 @@ test.each(["", "true", "false"])('the label "%s" of somebody else stays as it is
   expect([verbs(), fake.operator.seconds]).toEqual([["cordon", "drain", "uncordon"], 0]);
 });
 
-test("a node stays in them while a budget keeps its pods", async () => {
+test("a node stays in Service load balancers if its drain fails", async () => {
   fake.objects.push(service("web"));
   fake.answers.push([" drain ", refusal("error: context deadline exceeded")]);
   expect((await run(drain)).failure).toContain("its pods have not moved");
   expect(verbs()).not.toContain("label");
 });
 
-test("the last node that takes connections stays in them", async () => {
+test("the last node that serves Service load balancers is not excluded from them", async () => {
   fake.objects.push(service("web"));
   fake.node("w-1").ready = ["False"];
   fake.node("w-2").labels[EXCLUDED] = "talos-openstack";
@@ -124,14 +124,14 @@ test("the last node that takes connections stays in them", async () => {
   expect(verbs()).not.toContain("label");
 });
 
-test("Services of other programs, former ones of the controller, and those without an address are not waited for", async () => {
+test("a drain does not wait for Services that have no working load balancer from the cloud controller", async () => {
   fake.objects.push(service("by-cilium", {}), service("former", SERVED, "ClusterIP"));
   fake.objects.push({ ...service("failed"), status: { loadBalancer: {} } });
   await run(drain);
   expect([verbs(), fake.operator.seconds]).toEqual([["cordon", "drain"], 0]);
 });
 
-test("Services that cannot be listed are not taken for none", async () => {
+test("a drain succeeds with a warning if Services cannot be listed", async () => {
   fake.answers.push([" get services ", refusal("connection refused")]);
   const { said, failure } = await run(drain);
   expect([failure, said]).toEqual([undefined, expect.stringContaining("connections to w-0: connection refused")]);

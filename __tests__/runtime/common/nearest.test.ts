@@ -7,6 +7,6 @@ test.each([
   ["zoens", "zones"],
   ["flvr", undefined],
   ["x", undefined],
-])("the word nearest to %s is %s", (word, expected) => {
+])("the spelling suggestion for %s is %s", (word, expected) => {
   expect(nearest(word, ["count", "flavor", "zones"])).toBe(expected);
 });

@@ -13,26 +13,26 @@ const HOSTNAME = "apiVersion: v1alpha1\nkind: HostnameConfig\nhostname: demo-gen
 const HOST = "apiVersion: v1alpha1\nkind: StaticHostConfig\nname: 10.0.0.5\nhostnames: [demo]\n";
 const running = [MAIN, HOSTNAME, HOST].join("---\n");
 
-test("a config that says the same in another order has no differences", () => {
+test("machine configs with the same documents in a different order have no differences", () => {
   expect(differences(running, [HOST, MAIN, HOSTNAME].join("---\n"))).toEqual([]);
 });
 
-test("a difference is the path of its key, and never a value", () => {
+test("a machine config difference is reported as a key path, never as a value", () => {
   const wanted = running.replace("secret-a", "secret-b").replace('"1024"', '"2048"');
   expect(differences(running, wanted)).toEqual(['machine.sysctls."net.core.somaxconn"', "machine.token"]);
 });
 
-test("a key of another document has its kind in front, and a document that is missing is named", () => {
+test("a difference in an extra document is prefixed with its kind, and a missing document is named", () => {
   const wanted = [MAIN, HOSTNAME.replace("general-0", "general-1")].join("---\n");
   expect(differences(running, wanted)).toEqual(["HostnameConfig: hostname", "StaticHostConfig 10.0.0.5"]);
 });
 
-test("what is to be left alone is no difference", () => {
+test("a document on the ignore list is not reported as a difference", () => {
   expect(differences(running, [MAIN, HOSTNAME].join("---\n"), ["StaticHostConfig 10.0.0.5"])).toEqual([]);
 });
 
 // Each talosctl writes its own version there, and a running node never reads it.
-test("the installer's image is no difference", () => {
+test("a changed installer image is not reported as a difference", () => {
   expect(differences(running, running.replace("installer:v1.13.9", "installer:v1.14.0"))).toEqual([]);
 });
 

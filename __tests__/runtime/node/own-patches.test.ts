@@ -13,11 +13,11 @@ const patches = (changes: Partial<NodeFacts>) => ownPatches({ ...FACTS, ...chang
 const kubeletAt = (address: string) => ({ machine: { kubelet: { nodeIP: { validSubnets: [`${address}/32`] } } } });
 const etcdAt = (address: string) => ({ cluster: { etcd: { advertisedSubnets: [`${address}/32`] } } });
 
-test("a node of which nothing is special has none", () => {
+test("a node with default settings gets no built-in patches", () => {
   expect(patches({})).toEqual([]);
 });
 
-test("a node finds the API's name by itself, at every load balancer that has an address of its own", () => {
+test("a node gets a static host entry for the API's name with each load balancer address", () => {
   expect(patches({ endpointAddresses: ["10.0.0.10", "10.0.0.11"] })).toEqual(
     ["10.0.0.10", "10.0.0.11"].map((name) => ({
       ...{ apiVersion: "v1alpha1", kind: "StaticHostConfig" },
@@ -26,13 +26,13 @@ test("a node finds the API's name by itself, at every load balancer that has an 
   );
 });
 
-test("a node and its pods are kept from the metadata service", () => {
+test("blocking the metadata service adds a blackhole route for its address", () => {
   expect(patches({ blocksMetadata: true })).toEqual([
     { apiVersion: "v1alpha1", kind: "BlackholeRouteConfig", name: "169.254.169.254/32", metric: 1 },
   ]);
 });
 
-test("a data volume is found by the serial number that Nova gives its disk, on every bus", () => {
+test("a data volume's disk is selected by the serial number from Nova, on every bus", () => {
   const volumes = [{ name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" }, { name: "cache", filesystem: "ext4", id: "0e9c1f52-aaaa-4bbb-8ccc-123456789abc" }];
   const [data, cache] = patches({ volumes });
   expect(data).toEqual({
@@ -52,7 +52,7 @@ test("a data volume is found by the serial number that Nova gives its disk, on e
   expect(cache).toMatchObject({ name: "cache", filesystem: { type: "ext4" } });
 });
 
-test("a node is told its own address, and nobody takes that of kube-vip for it", () => {
+test("kubelet and etcd are pinned to the node's own address, so that they never use kube-vip's", () => {
   const ownAddresses = [{ component: "kubelet", address: "10.0.0.10" }, { component: "etcd", address: "10.0.0.10" }] as const;
   expect(patches({ ownAddresses, interfaces: [{ kind: "address", address: "10.0.0.10" }] })).toEqual([
     kubeletAt("10.0.0.10"),
@@ -60,7 +60,7 @@ test("a node is told its own address, and nobody takes that of kube-vip for it",
   ]);
 });
 
-describe("a node whose interfaces are not as Talos would have them", () => {
+describe("a node with non-default interfaces", () => {
   const interfaces = [{ kind: "address", address: "10.0.0.5" }, { kind: "further", macAddress: "fa:16:3e:00:00:01" }] as const;
   const further = {
     deviceSelector: { hardwareAddr: "fa:16:3e:00:00:01" },
@@ -68,31 +68,31 @@ describe("a node whose interfaces are not as Talos would have them", () => {
   };
   const interfacePatch = (settings: object) => ({ machine: { network: { interfaces: [settings] } } });
 
-  test("is known to Kubernetes by its address in the cluster's network, and leaves by that", () => {
+  test("a node with an extra interface uses the cluster network for its nodeIP and its default route", () => {
     expect(patches({ interfaces })).toEqual([kubeletAt("10.0.0.5"), interfacePatch(further)]);
   });
 
-  test("and to etcd too, if it is a control plane", () => {
+  test("a control plane with an extra interface also advertises etcd on the cluster network", () => {
     expect(patches({ interfaces, machineType: "controlplane" })).toEqual([
       ...[kubeletAt("10.0.0.5"), etcdAt("10.0.0.5")],
       interfacePatch(further),
     ]);
   });
 
-  test("or shares an address with other control planes, which Talos moves", () => {
+  test("an address shared by control planes becomes a Talos VIP on the interface", () => {
     const shared = { deviceSelector: { hardwareAddr: "fa:16:3e:00:00:02" }, vip: { ip: "10.0.0.9" } };
     expect(patches({ interfaces: [{ kind: "shared", macAddress: "fa:16:3e:00:00:02", address: "10.0.0.9" }] })).toEqual([interfacePatch(shared)]);
   });
 });
 
-test("root disks are encrypted with a key of the server's own", () => {
+test("root disks are encrypted with a key derived from the node ID", () => {
   const disk = { provider: "luks2", keys: [{ slot: 0, nodeID: {} }] };
   expect(patches({ encryptsDisks: true })).toEqual([
     { machine: { systemDiskEncryption: { state: disk, ephemeral: disk } } },
   ]);
 });
 
-test("the volume of etcd is known by its size, of which encryption takes a little", () => {
+test("the disk for etcd is selected by its size, with a margin for encryption", () => {
   expect(patches({ etcdVolumeGiB: 20 })).toEqual([
     {
       apiVersion: "v1alpha1",
@@ -107,7 +107,7 @@ test("the volume of etcd is known by its size, of which encryption takes a littl
   ]);
 });
 
-test("images of Kubernetes have the version that is rendered, whatever registry they come from", () => {
+test("Kubernetes images from a custom registry are tagged with the rendered version", () => {
   const images = [{ component: "kubelet", image: "registry.example.org:5000/kubelet" }, { component: "apiServer", image: "registry.example.org/kube-apiserver" }];
   expect(patches({ images })).toEqual([
     { machine: { kubelet: { image: "registry.example.org:5000/kubelet:v1.36.3" } } },
@@ -120,7 +120,7 @@ describe("a data volume that a patch has changed", () => {
   const rendered = (more: object) =>
     `version: v1alpha1\n---\n${stringify({ kind: "UserVolumeConfig", name: "data", ...more })}`;
 
-  test("gets back the disk and the size, which Talos' merge has dropped", () => {
+  test("a patched data volume gets back the disk selector and minimum size that Talos' merge dropped", () => {
     const config = withOwnDisks(rendered({ provisioning: { maxSize: "1GiB" } }), facts);
     expect(parseAllDocuments(config).map((document) => document.toJS() as unknown)).toMatchObject([
       { version: "v1alpha1" },
@@ -134,12 +134,12 @@ describe("a data volume that a patch has changed", () => {
     ]);
   });
 
-  test("does not come back if the patch has deleted it", () => {
+  test("a data volume that a patch has deleted is not added back", () => {
     expect(withOwnDisks("version: v1alpha1\n", facts)).toBe("version: v1alpha1\n");
   });
 
   test.each([{ provisioning: { diskSelector: { match: "true" } } }, { name: "other" }, { kind: "RawVolumeConfig" }])(
-    "is unchanged with %j",
+    "withOwnDisks leaves a volume document with %j unchanged",
     (more) => {
       expect(withOwnDisks(rendered(more), facts)).toBe(rendered(more));
     },

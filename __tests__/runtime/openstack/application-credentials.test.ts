@@ -19,7 +19,7 @@ afterEach(() => {
 
 const login = () => OpenStack.login(credentials({}, stub.environment));
 
-test("a cluster's credentials are those of its name, project and region that an apply made", async () => {
+test("only credentials that an apply created for this cluster, project and region are listed", async () => {
   const mine = { project_id: "p1", secret: "never" };
   stub.answers.set(PATH, {
     application_credentials: [
@@ -39,7 +39,7 @@ test("a cluster's credentials are those of its name, project and region that an 
   expect(await applicationCredentials(cloud, "demo", ["cloud-controller"])).toHaveLength(1);
 });
 
-test("a new credential cannot make others, and has only the given roles and requests", async () => {
+test("a new application credential is restricted, and has only the requested roles and access rules", async () => {
   stub.answers.set(PATH, { application_credential: { id: "a", name: "n", secret: "s", user_id: "u1" } });
   const rules = [{ service: "compute", method: "GET", path: "/**" }];
   const made = await createApplicationCredential(await login(), "demo", "cinder-csi", { roles: ["r1"], rules });
@@ -55,14 +55,14 @@ test("a new credential cannot make others, and has only the given roles and requ
   });
 });
 
-test("Keystone is found in another region too", async () => {
+test("Keystone's endpoint is found even if the catalogue lists it in another region", async () => {
   const endpoints = [{ interface: "public", region_id: "global", url: `${stub.url}/identity/v3` }];
   stub.catalogue = [{ type: "identity", endpoints }];
   stub.answers.set(PATH, { application_credentials: [] });
   expect(await applicationCredentials(await login(), "demo")).toEqual([]);
 });
 
-test("a credential that is gone counts as deleted, and a refusal does not", async () => {
+test("deleting a missing application credential succeeds, but a 403 is an error", async () => {
   const cloud = await login();
   await expect(deleteApplicationCredential(cloud, "gone")).resolves.toBeUndefined();
   stub.answers.set(`${PATH}/kept`, 403);

@@ -13,7 +13,7 @@ afterEach(() => {
 const login = (choice: CloudChoice = {}, seconds?: number) =>
   OpenStack.login(credentials(choice, stub.environment), seconds);
 
-test("knows whose login it is, and how far the clocks are apart", async () => {
+test("an OpenStack login reports its project, its user and the clock skew", async () => {
   stub.clock = -120;
   const { project, user, clockAhead } = await login();
   expect([project.name, user.name]).toEqual(["prod", "ops"]);
@@ -23,11 +23,11 @@ test("knows whose login it is, and how far the clocks are apart", async () => {
 describe("a list", () => {
   test.each([
     ["things_links", [{ rel: "next", href: "http://elsewhere/v2.1/things?marker=a" }]],
-    // Cinder's link is called after one thing.
+    // Cinder uses the singular in the name of its link.
     ["thing_links", [{ rel: "next", href: "http://elsewhere/v2.1/things?marker=a" }]],
     ["links", { next: "http://elsewhere/v2/things?marker=a" }],
     ["next", "/v2/things?marker=a"],
-  ])("goes on where %s says so, with what was asked for", async (key, links) => {
+  ])("pagination follows the link in %s and keeps the original query", async (key, links) => {
     stub.answers.set("/compute/things", (url: string) =>
       url.includes("marker=a") ? { things: ["b"] } : { things: ["a"], [key]: links },
     );
@@ -37,7 +37,7 @@ describe("a list", () => {
   });
 });
 
-describe("what an answer means", () => {
+describe("error responses", () => {
   test("404 for a single object means that it does not exist; for a list, the result is unknown", async () => {
     const cloud = await login();
     expect(await cloud.find("compute", "/nothing")).toBeUndefined();
@@ -46,7 +46,7 @@ describe("what an answer means", () => {
     );
   });
 
-  test("a refusal is said in one line, and says nothing about what is there", async () => {
+  test("a 403 is a one-line error, and is not treated as a missing object", async () => {
     stub.answers.set("/compute/limits", 403);
     const cloud = await login();
     await expect(cloud.find("compute", "/limits")).rejects.toThrow(
@@ -54,7 +54,7 @@ describe("what an answer means", () => {
     );
   });
 
-  test("429 is repeated after the time that the cloud sets, within the time limit", async () => {
+  test("a request that gets 429 is retried after Retry-After, but only within the timeout", async () => {
     const answers = [429, 429, { limits: {} }];
     stub.headers = { "retry-after": "0" };
     stub.answers.set("/compute/limits", () => answers.shift());
@@ -65,7 +65,7 @@ describe("what an answer means", () => {
   });
 });
 
-test("a region without the service", async () => {
+test("a request fails if the region's catalogue lacks the service", async () => {
   const elsewhere = await login({ region: "south" });
   expect(elsewhere.has("compute")).toBe(false);
   await expect(elsewhere.get("compute", "/limits")).rejects.toThrow(
@@ -73,7 +73,7 @@ test("a region without the service", async () => {
   );
 });
 
-test("an address of the cluster file counts for more than the catalogue's, and has its version", async () => {
+test("an endpoint from the cluster file, including its API version, overrides the catalogue", async () => {
   stub.answers.set("/proxy/v2.0/networks", { networks: ["a"] });
   stub.answers.set("/nova/v2.1/flavors", { flavors: ["b"] });
   const endpoints = { network: `${stub.url}/proxy/v2.0/`, compute: `${stub.url}/nova/v2.1/` };
@@ -82,18 +82,18 @@ test("an address of the cluster file counts for more than the catalogue's, and h
   expect(await cloud.list("compute", "/flavors", "flavors")).toEqual(["b"]);
 });
 
-test("no answer: the message has the address, but nothing that was sent", async () => {
+test("a connection error at login names the URL, but nothing that was sent", async () => {
   const variables = { ...stub.environment, OS_AUTH_URL: "http://127.0.0.1:1/v3" };
   await expect(OpenStack.login(credentials({}, variables))).rejects.toThrow(
     /^POST http:\/\/127\.0\.0\.1:1\/v3\/auth\/tokens: connect ECONNREFUSED 127\.0\.0\.1:1: check OS_CLOUD/,
   );
 });
 
-describe("an answer that is not the one that was asked for", () => {
+describe("unexpected responses", () => {
   test.each([
     [300, /300 Multiple Choices, a list of the service's versions; .*openstack\.provider\.endpoints/],
     [301, /301 a redirect to \/elsewhere; .*openstack\.provider\.endpoints/],
-  ])("%i is named, and is neither an empty list nor a deletion", async (status, said) => {
+  ])("HTTP %i is reported as an error, not treated as an empty list or a deletion", async (status, said) => {
     stub.headers = { location: "/elsewhere?token=a" };
     stub.answers.set("/compute/things", status);
     const cloud = await login();
@@ -102,7 +102,7 @@ describe("an answer that is not the one that was asked for", () => {
     await expect(cloud.request("DELETE", "compute", "/things")).rejects.toThrow(said);
   });
 
-  test("308 is followed on the same host, but not in a circle, and a token goes to no other host", async () => {
+  test("a 308 redirect is followed on the same host, but not in a loop or to another host", async () => {
     stub.answers.set("/compute/things", 308).set("/moved", { things: ["a"] });
     const cloud = await login();
     stub.headers = { location: "/moved" };
@@ -113,7 +113,7 @@ describe("an answer that is not the one that was asked for", () => {
     }
   });
 
-  test("a redirected login names Keystone's address as the remedy", async () => {
+  test("a redirected login fails with advice to set auth_url", async () => {
     stub.headers = { location: "/keystone/v3/auth/tokens" };
     stub.answers.set("/identity/v3/auth/tokens", 301);
     await expect(login()).rejects.toThrow("301 a redirect to /keystone/v3/auth/tokens: set auth_url");
@@ -124,14 +124,14 @@ describe("an answer that is not the one that was asked for", () => {
     await expect((await login()).list("compute", "/things", "things")).rejects.toThrow("has no list things");
   });
 
-  test("a web page is named, and not quoted", async () => {
+  test("an HTML response is reported as a web page, without quoting it", async () => {
     const cloud = await login();
     jest.spyOn(stub, "respond").mockReturnValue({ status: 200, headers: {}, text: "<html>Sign in</html>" });
     await expect(cloud.get("compute", "/limits")).rejects.toThrow(/^GET compute\/limits: the answer is a web page/);
     await expect(login()).rejects.toThrow("the answer is a web page");
   });
 
-  test("a refusal that quotes the password is not passed on", async () => {
+  test("a Keystone error message that contains the password is not printed", async () => {
     const text = JSON.stringify({ error: { message: "Invalid input: {'password': 'a secret'}" } });
     jest.spyOn(stub, "respond").mockReturnValue({ status: 400, headers: {}, text });
     await expect(login()).rejects.toThrow(/tokens: 400 \(the reason quotes the secret\): check/);

@@ -23,16 +23,16 @@ const write = (name: string, text: string) => {
 };
 const AUTH = "auth_url: https://blue.example/v3, username: ops, project_name: prod, domain_name: Default";
 
-test("tofu is told where a clouds.yaml is that it does not find: it works in another directory", () => {
+test("OS_CLIENT_CONFIG_FILE is suggested for a clouds.yaml that tofu would not find from its directory", () => {
   expect(exportsForTofu({}, {})).toEqual([]);
   write("clouds.yaml", `clouds: { blue: { auth: { ${AUTH}, password: secret } } }`);
   expect(exportsForTofu({ cloud: "blue" }, {})).toEqual(['export OS_CLIENT_CONFIG_FILE="$PWD"/clouds.yaml']);
   expect(exportsForTofu({ cloud: "blue" }, { OS_CLIENT_CONFIG_FILE: join(directory, "clouds.yaml") })).toEqual([]);
-  // Variables say all of it.
+  // The environment holds the whole login.
   expect(exportsForTofu({}, { OS_AUTH_URL: "https://a" })).toEqual([]);
 });
 
-test("a home that is not the account's: tofu is told the file there", () => {
+test("OS_CLIENT_CONFIG_FILE is suggested for a clouds.yaml under a HOME that is not the account's", () => {
   const file = write("home/.config/openstack/clouds.yaml", `clouds: { blue: { auth: { ${AUTH}, password: secret } } }`);
   const variables = { HOME: join(directory, "home") };
   expect(credentials({ cloud: "blue" }, variables).url).toBe("https://blue.example/v3");
@@ -49,7 +49,7 @@ test("a secure.yaml that tofu does not find is ignored, and the failed login nam
   expect(credentials({ cloud: "blue" }, { ...variables, OS_PASSWORD: "secret" }).login).toHaveProperty("body");
 });
 
-test("a relative cacert starts from the stack's directory; for a file in this one, the message has the path", () => {
+test("a relative cacert is resolved from the stack's directory, and the error suggests the absolute path", () => {
   const file = write("clouds.yaml", `clouds: { blue: { auth: { ${AUTH}, password: secret }, cacert: ca.pem } }`);
   write("ca.pem", "-----BEGIN CERTIFICATE-----");
   const variables = { OS_CLIENT_CONFIG_FILE: file };
@@ -57,7 +57,7 @@ test("a relative cacert starts from the stack's directory; for a file in this on
   expect(credentials({ cloud: "blue" }, { ...variables, OS_CACERT: "../../../ca.pem" }).cacert).toMatch(/^-----BEGIN/);
 });
 
-test("a file that is no YAML is not quoted: the line may hold a password", () => {
+test("an invalid clouds.yaml is reported by line number only, since the line may hold a password", () => {
   const file = write("clouds.yaml", 'clouds:\n  blue: { auth: { password: "secret } }');
   expect(() => credentials({ cloud: "blue" }, { OS_CLIENT_CONFIG_FILE: file })).toThrow(
     /clouds\.yaml cannot be read: line 2 is not valid YAML$/,
@@ -76,7 +76,7 @@ const CREDENTIAL = { OS_APPLICATION_CREDENTIAL_ID: "a1", OS_APPLICATION_CREDENTI
 const FEDERATED = { OS_IDENTITY_PROVIDER: "campus", OS_PROTOCOL: "openid" };
 
 test.each(["*", "!", "@", "&", "#", "%", "`", "|", ">"])(
-  "a password that begins with %s gets its line, and the advice of quotes",
+  "an unquoted password that begins with %s fails with its line number and advice to quote it",
   (first) => {
     const keys = (password: string) =>
       ["auth:", ...AUTH.split(", "), `password: ${password}`, "project_id: p1"].join("\n      ");
@@ -86,13 +86,13 @@ test.each(["*", "!", "@", "&", "#", "%", "`", "|", ">"])(
 );
 
 describe.each(["v3oidcpassword", "v3oidcaccesstoken", "v3oidcdeviceauthz", "v3samlpassword", "v3kerberos", "v3totp"])(
-  "the type %s",
+  "the unsupported auth type %s",
   (type) => {
     const named = new RegExp(
       `is ${type}, and OpenTofu cannot log in that way: .*openstack application credential create`,
     );
 
-    test("is named with the way out, in clouds.yaml and in an openrc file", () => {
+    test("an unsupported auth type in clouds.yaml or an openrc file is refused with a workaround", () => {
       expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH}, password: a } }`)).toThrow(named);
       expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH} } }`)).toThrow(named);
       expect(ofEntry(`auth: { ${AUTH} }`, { ...FEDERATED, OS_AUTH_TYPE: type, OS_PASSWORD: "a" })).toThrow(named);
@@ -100,12 +100,12 @@ describe.each(["v3oidcpassword", "v3oidcaccesstoken", "v3oidcdeviceauthz", "v3sa
       expect(() => credentials({}, { ...OPENRC, OS_PASSWORD: "", OS_AUTH_TYPE: type })).toThrow(named);
     });
 
-    test("is ignored in a variable beside a password, if no variable names an identity provider or a protocol", () => {
+    test("an unsupported OS_AUTH_TYPE is ignored if there is a password and no identity provider or protocol", () => {
       expect(credentials({}, { ...OPENRC, OS_AUTH_TYPE: type }).login).toEqual(credentials({}, OPENRC).login);
       expect(ofEntry(`auth: { ${AUTH} }`, { OS_AUTH_TYPE: type, OS_PASSWORD: "a" })().login).toHaveProperty("body");
     });
 
-    test("gets the advice for a password of Keystone first, if there is a password", () => {
+    test("with a password, the error for an unsupported auth type first suggests removing the type", () => {
       for (const [name, value] of Object.entries(FEDERATED)) {
         expect(() => credentials({}, { ...OPENRC, OS_AUTH_TYPE: type, [name]: value })).toThrow(
           "that way: if the password is Keystone's own, unset OS_AUTH_TYPE; otherwise run",
@@ -115,7 +115,7 @@ describe.each(["v3oidcpassword", "v3oidcaccesstoken", "v3oidcdeviceauthz", "v3sa
       expect(ofEntry(`{ auth_type: ${type}, auth: { ${AUTH} } }`)).toThrow("that way: run");
     });
 
-    test("does no harm where OpenTofu has another way in", () => {
+    test("an unsupported OS_AUTH_TYPE is ignored if OpenTofu has other credentials to log in with", () => {
       const { OS_AUTH_URL } = OPENRC;
       expect(credentials({}, { OS_AUTH_URL, OS_AUTH_TYPE: type, ...CREDENTIAL }).login).toHaveProperty("body");
       expect(credentials({}, { ...OPENRC, OS_AUTH_TYPE: type, OS_TOKEN: "t" }).login.isToken).toBe(true);
@@ -124,7 +124,7 @@ describe.each(["v3oidcpassword", "v3oidcaccesstoken", "v3oidcdeviceauthz", "v3sa
   },
 );
 
-test("a profile that only the openstack command knows is to be removed, and the user's domain is suggested for the project", () => {
+test("login errors advise removing a vendor profile, and suggest the user's domain for the project", () => {
   const auth =
     "auth_url: https://blue.example/v3, username: ops, password: a, project_name: prod, user_domain_name: ACME";
   expect(ofEntry(`{ profile: otc, auth: { ${auth} } }`)).toThrow(/remove the key profile from the entry$/);
@@ -134,7 +134,7 @@ test("a profile that only the openstack command knows is to be removed, and the 
 });
 
 test.each([...Object.keys(OPENRC), "OS_IDENTITY_API_VERSION", "OS_REGION_NAME"])(
-  "Windows' line end in %s is named",
+  "a trailing carriage return in %s is reported",
   (name) => {
     const variables: NodeJS.ProcessEnv = { ...OPENRC, OS_IDENTITY_API_VERSION: "3", OS_REGION_NAME: "north" };
     expect(() => credentials({}, { ...variables, [name]: `${variables[name] ?? ""}\r` })).toThrow(
@@ -143,11 +143,11 @@ test.each([...Object.keys(OPENRC), "OS_IDENTITY_API_VERSION", "OS_REGION_NAME"])
   },
 );
 
-test("Windows' line end does no harm in a variable that the login does not use", () => {
+test("a trailing carriage return is ignored in a variable that the login does not use", () => {
   expect(ofEntry(`auth: { ${AUTH}, password: a }\r`, { OS_PASSWORD: "b\r" })().login).toHaveProperty("body");
 });
 
-test("a private key that is not in PEM is not printed as a path", () => {
+test("an OS_KEY that holds a non-PEM private key is not printed as a path in the error", () => {
   expect(() => credentials({}, { ...OPENRC, OS_KEY: "LS0tLS1CRUdJTi".repeat(9) })).toThrow(
     /^the file of key does not exist/,
   );
@@ -160,7 +160,7 @@ describe("a clouds.yaml from another editor", () => {
     return credentials({ cloud: "blue" }, { OS_CLIENT_CONFIG_FILE: "clouds.yaml" }).login;
   };
 
-  test("is read in UTF-16, and with any line ends", () => {
+  test("a clouds.yaml in UTF-16 or with CR or CRLF line endings is read correctly", () => {
     const saved = [Buffer.from(`\ufeff${TEXT}`, "utf16le"), ...["\r", "\r\n"].map((end) => TEXT.replaceAll("\n", end))];
     for (const bytes of saved) expect(read(bytes)).toEqual(read(TEXT));
   });
@@ -169,7 +169,7 @@ describe("a clouds.yaml from another editor", () => {
     ["tabs", TEXT.replaceAll("  ", "\t")],
     ["Markdown", `\`\`\`yaml\n${TEXT}\`\`\`\n`],
     ["no-break spaces", TEXT.replace("auth: ", "auth:\u00a0")],
-  ])("is refused for %s, which the message names", (cause, text) => {
+  ])("a clouds.yaml that contains %s is refused, and the error names that cause", (cause, text) => {
     expect(() => read(text)).toThrow(cause);
   });
 });

@@ -28,14 +28,14 @@ interface Asked {
   };
 }
 
-/** Rights that were asked for, one after the other. */
+/** The roles and access rules of each create request, in order. */
 const asked = () =>
   stub.bodies.flatMap((body) => {
     const { application_credential: one } = JSON.parse(body || "{}") as Asked;
     return one?.roles === undefined ? [] : [{ roles: one.roles.map(({ id }) => id), rules: one.access_rules }];
   });
 
-test("a credential has no role of administrators, and only the requests of its program", async () => {
+test("the Cinder CSI credential has no admin role, and only the access rules that it needs", async () => {
   await leastCredential(await login(), "demo", "cinder-csi");
   const [first, ...rest] = asked();
   expect([first?.roles, rest]).toEqual([["r1"], []]);
@@ -56,7 +56,7 @@ const rolesCalled = (...names: readonly string[]) => names.map((name) => ({ id: 
 const deletions = () => stub.requests.filter((request) => request === `DELETE ${PATH}/a`).length;
 
 // keystonemiddleware answers 401 if the service does not know its own type.
-test("where a service refuses access rules, the credential has none, and a warning names the service", async () => {
+test("if a service rejects access rules, the credential is created without them, with a warning", async () => {
   stub.answers.set("/volume/volumes", () => (asked().at(-1)?.rules === undefined ? { volumes: [] } : 401));
   expect((await make()).said).toMatch(
     /^warning: n has no access rules, .* deleting servers\. With them, it was refused: GET volumev3\/volumes.*: 401 .*\n$/,
@@ -64,20 +64,20 @@ test("where a service refuses access rules, the credential has none, and a warni
   expect([asked().at(-1), deletions()]).toEqual([{ roles: ["r1"], rules: undefined }, 1]);
 });
 
-test("where the usual roles are not enough, it keeps its rules and gets the others but admin, with a warning", async () => {
+test("if the usual roles are not enough, a credential gets all non-admin roles, with a warning", async () => {
   stub.roles = rolesCalled("admin", "member", "storage");
   stub.answers.set("/volume/volumes", () => (asked().at(-1)?.roles.includes("storage") ? { volumes: [] } : 403));
   expect((await make()).said).toMatch(/^warning: n has the roles member, storage: GET volumev3\/volumes.*: 403 .*\n$/);
   expect(asked().at(-1)).toEqual({ roles: ["member", "storage"], rules: expect.any(Array) as unknown });
 });
 
-test("a login without the usual roles hands on its others, with a warning", async () => {
+test("a login without the usual roles gives the credential its other non-admin roles, with a warning", async () => {
   stub.roles = rolesCalled("admin", "tenant");
   expect((await make()).said).toBe("warning: n has the roles tenant: the login has none of the usual ones\n");
 });
 
 test.each(["admin", "Admin", "load-balancer_admin"])(
-  "where only %s would do, no credential is left, and the missing role is named",
+  "if only the role %s would work, no credential is kept and the error names the missing role",
   async (admin) => {
     stub.roles = rolesCalled(admin, "member", "reader");
     stub.answers.set("/lb/v2.0/lbaas/loadbalancers", () => (asked().at(-1)?.roles.includes(admin) ? undefined : 403));
@@ -89,7 +89,7 @@ test.each(["admin", "Admin", "load-balancer_admin"])(
   },
 );
 
-test.each([[["admin"]], [["admin", "reader"]]])("a login with only the roles %j makes no credential", async (names) => {
+test.each([[["admin"]], [["admin", "reader"]]])("a login with only the roles %j creates no credential", async (names) => {
   stub.roles = rolesCalled(...names);
   expect((await make()).failure).toMatch(/^this login has only the roles admin.* for the role member in project prod/);
   expect(asked()).toEqual([]);
@@ -101,13 +101,13 @@ test("a credential whose role implies admin is deleted", async () => {
   expect(deletions()).toBe(asked().length);
 });
 
-test("a service that fails costs no access rules", async () => {
+test("a 503 from a service fails the credential check instead of dropping the access rules", async () => {
   stub.answers.set("/volume/volumes", 503);
   expect((await make()).failure).toContain(": 503 ");
   expect([asked().length, deletions()]).toEqual([1, 1]);
 });
 
-test("a credential that Keystone refuses no longer works; without an answer, that is unknown", async () => {
+test("stillWorks is false if Keystone rejects the credential, and throws if Keystone fails", async () => {
   const cloud = await login();
   expect(await stillWorks(cloud, { id: "a", secret: "s" })).toBe(true);
   stub.answers.set("/identity/v3/auth/tokens", 401);
@@ -117,7 +117,7 @@ test("a credential that Keystone refuses no longer works; without an answer, tha
 });
 
 test.each(["cinder-csi", "cloud-controller"] as const)(
-  "%s gets reader, which Keystone may not add to member",
+  "the %s credential gets the reader role explicitly, since member may not imply it",
   async (consumer) => {
     stub.roles = rolesCalled("member", "reader", "other");
     expect((await make(consumer)).said).toBe("");
@@ -125,35 +125,35 @@ test.each(["cinder-csi", "cloud-controller"] as const)(
   },
 );
 
-test("reader is not tried alone, although it would pass every test", async () => {
+test("a credential never gets only the reader role, although that would pass every check", async () => {
   stub.roles = rolesCalled("reader", "tenant");
   expect((await make()).said).toBe("warning: n has the roles reader, tenant: the login lacks the role member\n");
 });
 
-test("Nova may ask Neutron for the security groups of a server with the credential of Cinder CSI", async () => {
+test("the Cinder CSI credential may list security groups, which Nova does on its behalf", async () => {
   await make();
   expect(asked()[0]?.rules).toContainEqual({ service: "network", method: "GET", path: "/**/security-groups" });
 });
 
-describe("a credential is tested with a node", () => {
+describe("checking a credential against a node", () => {
   const isCredential = () => JSON.stringify(stub.logins.at(-1)).includes("application_credential");
   const withNode = (consumer: "cinder-csi" | "cloud-controller") =>
     operator.run(async () => {
       await leastCredential(await login(), "demo", consumer, { id: "port", device_id: "node" });
     });
 
-  test("whose server Nova refuses to show without reader", async () => {
+  test("a credential that cannot read a node's server fails with advice to get the reader role", async () => {
     stub.answers.set("/compute/servers/node", () => (isCredential() ? 403 : {}));
     expect((await withNode("cinder-csi")).failure).toMatch(/GET compute\/servers\/node: 403 .* for the role reader in/);
   });
 
-  test("whose port Neutron hides from it, and shows to the operator", async () => {
+  test("a credential that cannot see a node's existing port fails the check", async () => {
     let asks = 0;
     stub.answers.set("/network/v2.0/ports/port", () => (++asks % 2 === 1 ? 404 : {}));
     expect((await withNode("cloud-controller")).failure).toContain("ports/port: 404, although it exists");
   });
 
-  test("unless its server is gone", async () => {
+  test("the credential check passes if the node's server no longer exists", async () => {
     expect(await withNode("cinder-csi")).toEqual({ said: "", failure: undefined });
   });
 });

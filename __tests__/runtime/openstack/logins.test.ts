@@ -8,7 +8,7 @@ import { ROOT } from "../../support/root";
 
 const { provider, outcomes } = readRecording();
 
-/** What is asked of each service; the recording asks the same. */
+/** The path requested from each service, as in the recording. */
 const QUESTIONS = {
   compute: "/os-availability-zone",
   network: "/v2.0/networks",
@@ -29,7 +29,7 @@ async function play({ directory, variables }: Stage, choice: object | undefined)
   return cloud.has("identity") ? undefined : NO_KEYSTONE;
 }
 
-test("the recording has every case, and is of the provider that is installed", () => {
+test("the login recording covers every case and comes from the installed provider version", () => {
   const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
     dependencies: Record<string, string>;
   };
@@ -37,8 +37,8 @@ test("the recording has every case, and is of the provider that is installed", (
   expect(Object.keys(outcomes).sort()).toEqual(Object.keys(LOGIN_CASES).sort());
 });
 
-describe("the commands log in as the provider did, and ask the same addresses", () => {
-  test.each(Object.entries(LOGIN_CASES))("%s", async (name, { choice, says, ...one }) => {
+describe("logins compared with the recording of the provider", () => {
+  test.each(Object.entries(LOGIN_CASES))("the client logs in and picks endpoints like the provider: %s", async (name, { choice, says, ...one }) => {
     await onStage(one, async (stage) => {
       const said = await play(stage, choice).catch((error: unknown) => (error as Error).message);
       const { error, ...done } = outcomes[name] ?? {};

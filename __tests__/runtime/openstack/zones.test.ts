@@ -42,13 +42,13 @@ async function judge(one: ReturnType<typeof classIn>, ofNodes: readonly string[]
 }
 
 test.each([[["az1", "az2"]], [["az1"]]])(
-  "a class binds its volumes to the zone of a pool without nodes, with nodes in %j",
+  "a StorageClass may use the zone of a pool that has no nodes yet, with nodes in %j",
   async (ofNodes) => {
     expect(await judge(classIn("az3"), ofNodes, [...ofNodes, "az3"])).toEqual({ said: "", settings: BOUND });
   },
 );
 
-test("a new class gets a warning if Nova may choose its zone for a node, and is refused if Nova lacks it", async () => {
+test("a new StorageClass in a zone without nodes gets a warning if Nova has the zone, else is refused", async () => {
   expect((await judge(classIn("az3"), ["az1", "az2"], [""])).failure).toMatch(/^no pod could use/);
   stub.answers.set("/compute/os-availability-zone", zones("az1", "az2", "az3"));
   const { said, settings } = await judge(classIn("az3"), ["az1", "az2"], [""]);
@@ -58,7 +58,7 @@ test("a new class gets a warning if Nova may choose its zone for a node, and is 
 test.each([
   ["az3", "no pod could use"],
   ["tape", "Cinder has no zone tape"],
-])("a useless class in %s gets a warning if it is installed, and is refused if it changes", async (zone, text) => {
+])("an unusable StorageClass in zone %s gets a warning if unchanged, and is refused if it changes", async (zone, text) => {
   cluster.objects.push(classIn(zone));
   const { said, settings } = await judge(classIn(zone), ["az1", "az2"]);
   expect([said, settings]).toEqual([expect.stringContaining(`warning: ${text}`), BOUND]);

@@ -29,17 +29,17 @@ const during = (words: string, happen: () => void) => {
 };
 
 describe("a rollout on Ready nodes that need no change", () => {
-  test("fails, and names the node, if a pod of the pod network crashes", async () => {
+  test("a rollout fails and names the node if a pod of the pod network crashes", async () => {
     cluster.node("w-1").agent = "crashes";
     expect((await runRollout(cluster)).failure).toMatch(/^the pod network does not run .*: on w-1, kube-flannel-w-1 /);
   });
 
-  test("fails if the pod network crashes on a node that it does not compare", async () => {
+  test("a rollout fails if the pod network crashes even on a node that it does not compare", async () => {
     cluster.node("w-1").agent = "crashes";
     expect((await runRollout(cluster, { only: ["w-0"] })).failure).toMatch(/^the pod network does not run/);
   });
 
-  test("fails if a crashing pod of the pod network is Ready at the first look", async () => {
+  test("a rollout fails if a crashing pod of the pod network is briefly Ready at the first check", async () => {
     cluster.node("w-1").agent = "runs";
     during("k8s-app in (", () => {
       cluster.later(1, () => (cluster.node("w-1").agent = "crashes"));
@@ -47,29 +47,29 @@ describe("a rollout on Ready nodes that need no change", () => {
     expect((await runRollout(cluster)).failure).toMatch(/^the pod network does not run/);
   });
 
-  test("does not wait for the pod network of another node that is down", async () => {
+  test("a rollout does not wait for the pod network of another node that is down", async () => {
     Object.assign(cluster.node("w-1"), { agent: "runs", ready: ["Unknown"] });
     expect((await runRollout(cluster, { only: ["w-0"] })).failure).toBeUndefined();
   });
 
-  test.each(NAMES)("fails with the reason if no pod of %s becomes ready", async (name) => {
+  test.each(NAMES)("a rollout fails with the reason if no pod of %s becomes ready", async (name) => {
     setStatus(name, {});
     expect((await runRollout(cluster)).failure).toMatch(new RegExp(`^${name} does not run .*-x: CrashLoopBackOff`));
   });
 
-  test.each(NAMES)("fails if only the outdated pod of %s is ready", async (name) => {
+  test.each(NAMES)("a rollout fails if only the outdated pod of %s is ready", async (name) => {
     setStatus(name, { ...AVAILABLE, replicas: 2 });
     expect((await runRollout(cluster)).failure).toMatch(new RegExp(`^${name} does not run`));
   });
 
-  test.each(NAMES)("waits until a pod of %s is ready", async (name) => {
+  test.each(NAMES)("a rollout waits until a pod of %s is ready", async (name) => {
     setStatus(name, {});
     during(`app=${name}`, () => setStatus(name, AVAILABLE));
     const { failure, said } = await runRollout(cluster);
     expect([failure, said]).toEqual([undefined, expect.stringContaining(`${name}: done after`)]);
   });
 
-  test.each([METRICS, APPROVER])("does not wait for metrics-server if %s is not in the manifests", async (name) => {
+  test.each([METRICS, APPROVER])("a rollout does not wait for metrics-server if %s is not in the manifests", async (name) => {
     Reflect.deleteProperty(cluster.manifests, `99-${name}`);
     setStatus(METRICS, {});
     expect((await runRollout(cluster)).failure).toBeUndefined();
@@ -90,7 +90,7 @@ describe("a rollout on Ready nodes that need no change", () => {
     ["coredns", "node.kubernetes.io/unschedulable"],
     [METRICS, "node-role.kubernetes.io/control-plane"],
     [METRICS, "node.cloudprovider.kubernetes.io/uninitialized"],
-  ])("only warns if %s is kept off every node by the taint %s", async (name, key) => {
+  ])("a rollout only warns if %s is kept off every node by the taint %s", async (name, key) => {
     const { failure, said } = await runWithTaint(name, key);
     expect([failure, said]).toEqual([undefined, expect.stringContaining(`warning: no pod of ${name} can start`)]);
   });
@@ -100,7 +100,7 @@ describe("a rollout on Ready nodes that need no change", () => {
     ["coredns", "node.cilium.io/agent-not-ready"],
     [APPROVER, "node-role.kubernetes.io/control-plane"],
     [METRICS, "node.kubernetes.io/not-ready"],
-  ])("fails without %s although every node has the taint %s", async (name, key) => {
+  ])("a rollout fails if %s does not run, even if every node has the taint %s", async (name, key) => {
     expect((await runWithTaint(name, key)).failure).toMatch(new RegExp(`^${name} does not run`));
   });
 });

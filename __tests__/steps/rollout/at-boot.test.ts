@@ -16,7 +16,7 @@ const isolation = (value: string) => `---\nkind: SecurityProfileConfig\nworkload
 const moduleDocument = (value: string) =>
   `---\nkind: KernelModuleConfig\nname: nbd\nparameters:\n    - max_part=${value}\n`;
 
-// What counts at once is in the sources of each version.
+// The Talos sources of each version show which settings take effect without a reboot.
 test.each([
   ["v1.12.11", registry, ["the password of a registry"]],
   ["v1.13.9", registry, ["the password of a registry"]],
@@ -31,12 +31,12 @@ test.each([
   ["v1.14.1", isolation, ["workload isolation"]],
   ["v1.13.9", mirror, []],
   ["v1.13.9", advertised, []],
-])("what a node would run without until it boots: Talos %s, %p: %s", (version, config, what) => {
+])("on Talos %s, a change made by %p needs a reboot for: %s", (version, config, what) => {
   expect(waitsForBoot(version, config("1"), config("2"))).toEqual(what);
   expect(waitsForBoot(version, config("1"), config("1"))).toEqual([]);
 });
 
-test("a kernel module that is loaded gets its first parameter when the node boots, a new one has it at once", () => {
+test("adding a parameter to a loaded kernel module needs a reboot, but adding a new module does not", () => {
   const nbd = "machine:\n    kernel:\n        modules:\n            - name: nbd\n";
   const given = `${nbd}              parameters:\n                - max_part=16\n`;
   expect(waitsForBoot("v1.14.1", nbd, given)).toEqual(["parameters of kernel modules"]);

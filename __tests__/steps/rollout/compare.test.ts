@@ -36,21 +36,21 @@ async function compare(name: string, settings: Partial<WantedNode> = {}) {
 
 const renderedFor = () => cluster.operator.calls.flatMap((call) => /--kubernetes-version (\S+)/.exec(call)?.[1] ?? []);
 
-describe("a dry run without an answer", () => {
+describe("a dry run that gives no result", () => {
   const SILENCES: readonly (readonly [string, Partial<Ended>])[] = [
     ["fails", UNAVAILABLE],
-    ["is late", { status: "late", stderr: "+ token: error.8rqsnr" }],
-    ["ends without an error", { status: 1, stderr: "Config diff:\n+ token: error.8rqsnr" }],
-    ["meets another one", refusal("rpc error: code = FailedPrecondition desc = another apply configuration is")],
+    ["times out", { status: "late", stderr: "+ token: error.8rqsnr" }],
+    ["exits without an error message", { status: 1, stderr: "Config diff:\n+ token: error.8rqsnr" }],
+    ["collides with another apply", refusal("rpc error: code = FailedPrecondition desc = another apply configuration is")],
   ];
 
-  test.each(SILENCES)("is repeated if it %s once", async (_, silence) => {
+  test.each(SILENCES)("a machine config dry run is retried if it %s once", async (_, silence) => {
     let calls = 0;
     cluster.answers.push(["--dry-run", () => (calls++ === 0 ? silence : undefined)]);
     expect((await compare("w-0")).missing).toEqual({ config: { config: CHANGED, reboots: false } });
   });
 
-  test.each(SILENCES)("is no refusal, and quotes no config, if it %s every time", async (_, silence) => {
+  test.each(SILENCES)("a dry run that %s every time is reported as unchecked, without quoting the config", async (_, silence) => {
     cluster.answers.push(["--dry-run", silence]);
     const { failure, said } = await compare("w-0");
     expect(failure).toMatch(/^w-0 has not checked its machine config after 60s/);
@@ -64,7 +64,7 @@ test("a config that Talos refuses is not sent again", async () => {
   expect(cluster.operator.calls.filter((call) => call.includes("--dry-run"))).toHaveLength(1);
 });
 
-test("a config that is applied without an answer may have arrived", async () => {
+test("if apply-config gets no response, the error says that the config may or may not have arrived", async () => {
   cluster.answers.push(["--mode auto", UNAVAILABLE]);
   expect((await runRollout(cluster, { only: ["w-0"] })).failure).toMatch(/^w-0 has not answered, and may or may not/);
 });
@@ -75,17 +75,17 @@ describe("a node with a newer Kubernetes than the cluster's, while no API server
     cluster.isApiDown = true;
   });
 
-  test("gets the version that the other control planes have in Talos", async () => {
+  test("with the Kubernetes API down, a newer node gets the Kubernetes version of the other control planes", async () => {
     expect((await compare("cp-0", { followsCluster: true })).failure).toBeUndefined();
     expect(renderedFor()).toEqual(["1.35.9"]);
   });
 
-  test("is not called up to date if it is a worker and a control plane does not answer", async () => {
+  test("a worker's Kubernetes version cannot be decided while the API and a control plane are down", async () => {
     cluster.node("cp-1").isDown = true;
     expect((await compare("w-0", { followsCluster: true })).failure).toMatch(/^the version of Kubernetes that w-0/);
   });
 
-  test("keeps its version if it is a control plane, whose config may be the repair", async () => {
+  test("a control plane keeps its Kubernetes version while the API and another control plane are down", async () => {
     cluster.node("cp-1").isDown = true;
     const { missing, said } = await compare("cp-0", { followsCluster: true });
     expect([missing?.config?.config, said]).toEqual([CHANGED, expect.stringContaining("It keeps v1.36.3")]);
@@ -98,23 +98,23 @@ describe("a node that is too old for an upgrade", () => {
     cluster.node("w-0").release = ["v1.12.11", "old"];
   };
 
-  test("is to be replaced if the version in between would be a downgrade for the others", async () => {
+  test("the error advises replacing an old node if the intermediate Talos would downgrade the others", async () => {
     others("v1.14.1");
     expect((await compare("w-0", { version: "v1.14.1" })).failure).toContain("replace: { w-0: 1 }");
   });
 
-  test("is to get the version in between if the others can have it too", async () => {
+  test("the error advises the intermediate Talos version for an old node if the others can run it too", async () => {
     others("v1.13.9");
     expect((await compare("w-0", { version: "v1.14.1" })).failure).toContain("Write the newest v1.13 first");
   });
 
-  test("is to be replaced if its Kubernetes is too old for the Talos that the others run", async () => {
+  test("the error advises replacing a node whose Kubernetes is too old for the others' Talos", async () => {
     others("v1.13.9");
     const { failure } = await compare("w-0", { version: "v1.13.9", oldestKubernetes: 36 });
     expect(failure).toMatch(/^w-0 runs Kubernetes v1\.35\.9.* replace: \{ w-0: 1 \}/);
   });
 
-  test("is to be replaced if its kubelet is two minors behind the others", async () => {
+  test("the error advises replacing a node whose kubelet is two minors behind the others", async () => {
     cluster.rendered = CONFIG;
     cluster.node("w-0").kubelet = "v1.33.4";
     const { failure } = await runRollout(cluster, { kubernetes: "v1.35.9" });

@@ -49,12 +49,12 @@ function change(running: string, wanted: string, changes: RolloutChanges = {}) {
 describe.each([
   ["alone", {}],
   ["with an upgrade of Talos", { wanted: { version: "v1.14.1" } }],
-])("a change that a disk cannot follow is refused before any node is touched, %s", (_, changes) => {
+])("disk changes that a running node cannot make, %s", (_, changes) => {
   test.each([
     ["STATE encrypted by a document", "", state(typed(0)), /^STATE of w-0 is not encrypted.* replace: \{ w-0: 1 \}/],
     ["STATE encrypted in the main document", "", legacy, /^STATE of w-0 is not encrypted/],
     ["EPHEMERAL encrypted", legacy, legacy + system("EPHEMERAL", luks(BY_ID)), /^EPHEMERAL of w-0 is not encrypted/],
-    ["encryption taken out", state(typed(0)), "", /^the root disk of w-0 is encrypted.* in the same apply/],
+    ["encryption removed", state(typed(0)), "", /^the root disk of w-0 is encrypted.* in the same apply/],
     ["another passphrase", state(typed(0)), state(typed(0, `${PASSPHRASE}2`)), /would keep no key/],
     ["a key in another slot", state(typed(0)), state(typed(1)), /would keep no key/],
     ["a key locked to STATE", data(luks(BY_ID)), data(luks({ ...BY_ID, lockToState: true })), /would keep no key/],
@@ -74,7 +74,7 @@ describe.each([
     ["swap decrypted", document("SwapVolumeConfig", "s", luks(BY_ID)), document("SwapVolumeConfig", "s"), /is encr/],
     ["partitions in another order", disk(A, B), disk(B), /^\/var\/mnt\/b of w-0 is on partition 2 of \/dev\/vdb/],
     ["a full disk divided", disk({ mountpoint: A.mountpoint }), disk(A, B), /cannot get another size/],
-  ])("%s", async (_, running, wanted, message) => {
+  ])("an impossible disk change is refused before any node is touched: %s", async (_, running, wanted, message) => {
     const { failure, said } = await change(running, wanted, { allowReboots: true, ...changes });
     expect(failure).toMatch(message);
     expect(`${failure}${said}`).not.toContain(PASSPHRASE);
@@ -85,17 +85,17 @@ describe.each([
 test.each([
   ["the same key by a document", legacy, state(BY_ID)],
   ["keys in another order", state(BY_ID, typed(1)), state(typed(1), BY_ID)],
-  ["a key taken out beside one that stays", state(BY_ID, typed(1)), state(BY_ID)],
+  ["one of two keys removed", state(BY_ID, typed(1)), state(BY_ID)],
   ["a new encrypted volume", "", data(luks(BY_ID))],
   ["the default filesystem by its name", data(), data({ filesystem: { type: "xfs" }, volumeType: "partition" })],
   ["options of a directory's mount", "", system("ETCD", { mount: { secure: true } })],
   ["one more partition", disk(A), disk(A, B)],
-])("a running node gets %s", async (_, running, wanted) => {
+])("a running node accepts this disk change: %s", async (_, running, wanted) => {
   expect((await change(running, wanted)).failure).toBeUndefined();
   expect(cluster.node("w-0").config).toBe(CONFIG + wanted);
 });
 
-test("the apply says what a node keeps of its first boot", async () => {
+test("the apply reports disk settings that take effect only when the node is replaced", async () => {
   const { said } = await change("", system("EPHEMERAL", OWN), { wanted: { encryptsDisks: true, etcdVolumeGiB: 20 } });
   expect(said).toContain("w-0 keeps the disks of its first boot: it gets talos.diskEncryption when you replace it");
   expect(said).toContain("it gets controlPlane.etcdVolume when you replace it");
@@ -107,27 +107,27 @@ test("talos.diskEncryption takes over from a patch with the same keys", async ()
   expect(cluster.patches).toContain("systemDiskEncryption");
 });
 
-describe("a key reaches the disk at a boot", () => {
-  test("so a new one needs no reboot now", async () => {
+describe("disk encryption keys, which are written at boot", () => {
+  test("adding a disk encryption key needs no reboot, and takes effect at the next boot", async () => {
     onDisk("STATE", opened("nodeID"));
     const { failure, said } = await change(state(BY_ID), state(BY_ID, typed(1)));
     expect([failure, said]).toEqual([undefined, expect.stringContaining("the keys of STATE at its next boot")]);
   });
 
   test.each([
-    ["before that boot", opened("nodeID")],
-    ["if Talos could not write it", { ...opened("nodeID", "static"), encryptionFailedSyncs: ["adding key slot 1 *"] }],
-  ])("and the old one must stay %s", async (_, status) => {
+    ["before a boot has written the new one", opened("nodeID")],
+    ["if Talos could not write the new one", { ...opened("nodeID", "static"), encryptionFailedSyncs: ["adding key slot 1 *"] }],
+  ])("the old disk encryption key cannot be removed %s", async (_, status) => {
     onDisk("STATE", status);
     expect((await change(state(BY_ID, typed(1)), state(typed(1)))).failure).toMatch(/reboot the node, then remove/);
   });
 
-  test("and the old one can go after that boot", async () => {
+  test("the old disk encryption key can be removed after a boot has written the new one", async () => {
     onDisk("STATE", opened("nodeID", "static"));
     expect((await change(state(BY_ID, typed(1)), state(typed(1)))).failure).toBeUndefined();
   });
 
-  test("so a second key of a kind, which Talos does not report, reboots the node", async () => {
+  test("adding a second encryption key of the same kind needs a reboot, since Talos does not report it", async () => {
     onDisk("STATE", opened("static"));
     const both = state(typed(0), typed(1, "other"));
     expect((await change(state(typed(0)), both)).failure).toMatch(/would reboot .*\(keys of STATE\)/);
@@ -136,17 +136,17 @@ describe("a key reaches the disk at a boot", () => {
   });
 });
 
-describe("a node that has taken a config which its disk cannot follow", () => {
-  test("is named", async () => {
+describe("a node whose config does not match its disk", () => {
+  test("a node whose config encrypts an unencrypted STATE partition fails the apply", async () => {
     onDisk("STATE", {});
     expect((await change(state(BY_ID), state(BY_ID))).failure).toMatch(/^STATE of w-0 is not encrypted/);
   });
 
   test.each([
-    ["loses the encryption that it never had", "STATE", {}, state(BY_ID), ""],
-    ["gets its encryption back", "STATE", opened("nodeID"), "", state(BY_ID)],
-    ["gets its filesystem back", "u-data", { phase: "failed" }, data({ filesystem: { type: "ext4" } }), data()],
-  ])("%s", async (_, id, status, running, wanted) => {
+    ["removing encryption that the disk never had", "STATE", {}, state(BY_ID), ""],
+    ["restoring the encryption", "STATE", opened("nodeID"), "", state(BY_ID)],
+    ["restoring the filesystem", "u-data", { phase: "failed" }, data({ filesystem: { type: "ext4" } }), data()],
+  ])("a config that does not match the disk can be corrected by %s", async (_, id, status, running, wanted) => {
     onDisk(id, status);
     expect((await change(running, wanted, { allowReboots: true })).failure).toBeUndefined();
     expect(cluster.node("w-0").config).toBe(CONFIG + wanted);
@@ -159,14 +159,14 @@ test("a node that does not list its volumes is not changed", async () => {
   expect(cluster.changes).toEqual([]);
 });
 
-describe("a volume that loses its filesystem", () => {
-  test("is unmounted by a reboot, after the node's pods have moved", async () => {
+describe("a data volume that is removed from the config", () => {
+  test("a removed data volume is unmounted by a reboot, after the node is drained", async () => {
     expect((await change(data(), "", { allowReboots: true })).failure).toBeUndefined();
     const order = cluster.changes.flatMap((call) => /^(drain|apply-config|reboot)/.exec(call)?.[1] ?? []);
     expect([order, cluster.node("w-0").config]).toEqual([["drain", "apply-config", "reboot"], CONFIG]);
   });
 
-  test("stays mounted without talos.allowReboots", async () => {
+  test("removing a mounted data volume is refused without talos.allowReboots", async () => {
     expect((await change(data(), "")).failure).toMatch(/would reboot .*\(unmounting the volume data\)/);
     expect(cluster.changes).toEqual([]);
   });
@@ -190,22 +190,22 @@ describe("talos.diskEncryption with a volume for etcd", () => {
     return config;
   };
 
-  test("encrypts it on a new node, and no other volume", async () => {
+  test("talos.diskEncryption encrypts the etcd volume of a new node, but no data volume", async () => {
     expect(await renderNew(plain + data())).toBe(CONFIG + encrypted(BY_ID) + data());
   });
 
-  test("leaves it to a patch that has keys for it", async () => {
+  test("talos.diskEncryption keeps the keys that a patch sets for the etcd volume", async () => {
     expect(etcdKeys(await renderNew(encrypted(typed(0))))).toEqual(["static"]);
   });
 
-  test("is needed for that", async () => {
+  test("the etcd volume is not encrypted without talos.diskEncryption", async () => {
     expect(etcdKeys(await renderNew(plain, { ...wanted, encryptsDisks: false }))).toEqual([]);
   });
 
   test.each([
     ["in use", {}],
     ["missing", { phase: "missing" }],
-  ])("leaves a running node its plain volume (%s), without a refusal or a reboot", async (_, status) => {
+  ])("talos.diskEncryption leaves a running node's unencrypted etcd volume (%s) alone, without a reboot", async (_, status) => {
     onDisk("ETCD", status);
     const { failure, said } = await change(plain, SYSCTL + plain, { wanted });
     expect([failure, cluster.node("w-0").config, cluster.node("w-0").boots]).toEqual([
@@ -216,7 +216,7 @@ describe("talos.diskEncryption with a volume for etcd", () => {
     expect(said).toContain("it gets talos.diskEncryption when you replace it");
   });
 
-  test("keeps it encrypted on a node that was born so", async () => {
+  test("the etcd volume stays encrypted on a node that was created with encryption", async () => {
     onDisk("ETCD", opened("nodeID"));
     const { failure, said } = await change(encrypted(BY_ID), SYSCTL + plain, { wanted });
     expect([failure, cluster.node("w-0").config]).toEqual([undefined, CONFIG + SYSCTL + encrypted(BY_ID)]);

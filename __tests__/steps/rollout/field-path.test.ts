@@ -12,7 +12,7 @@ are the ways you can resolve this warning:
   command with the \`--force-conflicts\` flag.
 `;
 
-test("conflicts are read with their managers", () => {
+test("server-side apply conflicts are parsed into field paths and their managers", () => {
   expect(conflictsIn(SAID)).toEqual([
     { manager: "kubectl", path: ".spec.replicas" },
     { manager: "kubectl-edit", path: '.spec.template.spec.containers[name="ms"].args' },
@@ -40,11 +40,11 @@ test.each([
   [".spec.list[1]", "y"],
   [".spec.missing", undefined],
   [".spec.ports[port=1].port", undefined],
-])("%s is found", (path, value) => {
+])("the field path %s resolves to its value, or to undefined if there is none", (path, value) => {
   expect(fieldOf(OBJECT, path)).toBe(value);
 });
 
-test("fields are left out of a copy", () => {
+test("withoutFields removes fields from a copy and leaves the original unchanged", () => {
   expect(withoutFields(OBJECT, [".metadata", ".spec.ports[port=443]", ".spec.list[0]", ".spec.missing"])).toEqual({
     spec: { ports: [{ port: 80 }], list: ["y"] },
   });

@@ -16,7 +16,7 @@ jest.mock("../../../runtime/supervisor", () => ({
 }));
 
 const CHANGED = `${CONFIG}  sysctls: {}\n`;
-/** Calls after which something is another than before. */
+/** Calls that change the cluster. */
 const CHANGES = / (annotate|cordon|uncordon|drain|create|replace|delete|upgrade|reboot|apply-config (?!.*--dry-run))/;
 
 /** A rollout that ends before its nth change as if the machine had lost its power, and then another apply. */
@@ -61,9 +61,9 @@ async function killed(changes: RolloutChanges, nth: number) {
 
 test.each([
   ["a machine config", ["cp-0", "w-0"], "v1.13.9", {}],
-  ["another Talos", ["w-0"], "v1.13.10", { wanted: { version: "v1.13.10" } }],
+  ["a Talos upgrade", ["w-0"], "v1.13.10", { wanted: { version: "v1.13.10" } }],
 ])(
-  "an apply that is killed anywhere is finished by another one, the ill node first: %s",
+  "an apply killed at any point is finished by the next one, with one node down at a time: %s",
   async (_, only, version, more) => {
     const well = { config: CHANGED, version, installed: undefined, staged: undefined, unschedulable: false };
     const node = { ...well, cordoned: undefined, mark: MARK };

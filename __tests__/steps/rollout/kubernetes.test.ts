@@ -40,13 +40,13 @@ const mark = () => cluster.node("cp-0").annotations[MARK];
 const versions = () => new Set(cluster.nodes.flatMap(({ kubelet, apiServer }) => [kubelet, apiServer]));
 /** Has the upgrade end with this output. */
 const end = (stdout: string, status = 0) => cluster.answers.push([" upgrade-k8s --to ", { status, stdout }]);
-/** Says what Talos has applied. */
+/** Creates Talos' inventory of applied objects. */
 const apply = (...keys: readonly string[]) => {
   const data = Object.fromEntries(keys.map((key) => [key, ""]));
   cluster.objects.push({ ...object("v1", "ConfigMap", INVENTORY, "kube-system"), data });
 };
 
-test("a cluster gets the version of the file while the first control plane has the lock", async () => {
+test("Kubernetes is upgraded to the cluster file's version through the first control plane", async () => {
   expect((await upgrade()).failure).toBeUndefined();
   expect(upgrades()).toEqual([
     expect.stringMatching(
@@ -60,7 +60,7 @@ test.each([
   ["v1.12.7", false],
   ["v1.13.0", true],
   ["v1.14.1", true],
-])("talosctl %s upgrades Kubernetes on Talos 1.13: %s", async (client, isNewEnough) => {
+])("upgrading Kubernetes on Talos 1.13 needs talosctl 1.13 or newer (%s accepted: %s)", async (client, isNewEnough) => {
   // talosctl version --client
   cluster.answers.push([" version --client", `Client:\n\tTag:         ${client}\n\tSHA:         2a1b3c4d\n`]);
   const { failure } = await upgrade();
@@ -68,7 +68,7 @@ test.each([
   if (!isNewEnough) expect(failure).toContain(`talosctl on this machine is ${client}, and cp-0 runs Talos v1.13.`);
 });
 
-test("each step is told by the node's name, with how many there are", async () => {
+test("a Kubernetes upgrade logs each step with the node's name and a progress count", async () => {
   end(SAID);
   expect((await upgrade()).said.match(/.* runs v1\.36\.4 .*/g)).toEqual([
     "kube-apiserver of cp-0 runs v1.36.4 (1/15)",
@@ -77,7 +77,7 @@ test("each step is told by the node's name, with how many there are", async () =
   ]);
 });
 
-test("a cluster that runs it is left alone", async () => {
+test("a cluster that already runs the desired Kubernetes version is left alone", async () => {
   expect((await upgrade("v1.36.3")).said).toContain("every node runs Kubernetes v1.36.3 already");
   expect([upgrades(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
 });
@@ -85,7 +85,7 @@ test("a cluster that runs it is left alone", async () => {
 test.each([
   ["one kubelet is behind", "v1.36.3", undefined],
   ["every version is the new one, but the manifests were not reached", "v1.36.4", "v1.36.4"],
-])("a killed upgrade is resumed: %s", async (_, kubelet, left) => {
+])("a killed Kubernetes upgrade is resumed: %s", async (_, kubelet, left) => {
   for (const node of cluster.nodes) node.kubelet = node.apiServer = "v1.36.4";
   cluster.node("w-2").kubelet = kubelet;
   if (left !== undefined) cluster.node("cp-0").annotations[MARK] = left;
@@ -102,18 +102,18 @@ test.each([
 test.each([
   ["v1.38.0", /runs Kubernetes v1\.36\.3, and kubernetes\.version is v1\.38\.0: .* Write the newest v1\.37 first/],
   ["v1.35.9", /kubernetes\.version is v1\.35\.9, an older minor: .* Write v1\.36\.3 or newer/],
-])("nothing is touched when the version is not the next one: %s", async (version, said) => {
+])("a Kubernetes version that skips a minor or goes back one is refused before any change: %s", async (version, said) => {
   expect((await upgrade(version)).failure).toMatch(said);
   expect([upgrades(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
 });
 
-test.each(["cp-0", "cp-2"])("nor while the control plane is not healthy: %s", async (name) => {
+test.each(["cp-0", "cp-2"])("Kubernetes is not upgraded while etcd is unhealthy on %s", async (name) => {
   cluster.node(name).services["etcd"] = ILL;
   expect((await upgrade()).failure).toMatch(/^Kubernetes is not upgraded while the control plane is not healthy: etcd/);
   expect(upgrades()).toEqual([]);
 });
 
-test("when it stops, why is said, and the next apply knows that it has not ended", async () => {
+test("a failed Kubernetes upgrade prints the reason and stays marked as unfinished", async () => {
   end(`${SAID}error: unsupported APIs are in use\n`, 1);
   const { failure, said } = await upgrade();
   expect(said).toContain("unsupported APIs are in use");
@@ -121,7 +121,7 @@ test("when it stops, why is said, and the next apply knows that it has not ended
   expect([changedNodes(cluster), mark()]).toEqual([[["cp-0", true]], "v1.36.4"]);
 });
 
-test("no content of a manifest is printed when an upgrade stops", async () => {
+test("a failed Kubernetes upgrade prints no manifest content", async () => {
   const difference = "--- a/v1.Secret\n+++ b/v1.Secret\n@@ -1 +1 @@\n+  token: 8rqsnr\n   kind: Secret\n";
   end(`${SAID} < configured Secret/kube-system/bootstrap\n${difference}error: not ready\n`, 1);
   const { said } = await upgrade();
@@ -129,18 +129,18 @@ test("no content of a manifest is printed when an upgrade stops", async () => {
   expect(said).not.toContain("8rqsnr");
 });
 
-describe("an upgrade deletes nothing that users have made", () => {
+describe("pruning during an upgrade", () => {
   test.each([
-    ["a talosctl that would", "      --manifests-no-prune   whether", true],
-    ["one that never does", "      --pre-pull-images      pre-pull images before upgrade", false],
-    ["one that does not say", "", true],
-  ])("%s", async (_, help, told) => {
+    ["its help lists the option", "      --manifests-no-prune   whether", true],
+    ["its help lacks the option", "      --pre-pull-images      pre-pull images before upgrade", false],
+    ["its help is empty", "", true],
+  ])("talosctl upgrade-k8s gets --manifests-no-prune unless it is known not to prune: %s", async (_, help, told) => {
     cluster.answers.push(["upgrade-k8s --help", `${help}\n`]);
     expect((await upgrade()).failure).toBeUndefined();
     expect(upgrades()[0]?.includes(" --manifests-no-prune")).toBe(told);
   });
 
-  test("objects that have left the manifests are named, and removed from Talos' list before it can delete them", async () => {
+  test("objects removed from the manifests are reported and dropped from Talos' inventory, not deleted", async () => {
     apply("kube-system_coredns__ConfigMap", "_storage-system__Namespace");
     cluster.objects.push(object("v1", "Namespace", "storage-system"));
     let known: unknown;
@@ -154,14 +154,14 @@ describe("an upgrade deletes nothing that users have made", () => {
     expect(cluster.object("namespace", "storage-system")).toBeDefined();
   });
 
-  test("nothing has left the manifests while Talos has not fetched them all, as after a boot", async () => {
+  test("no object counts as removed from the manifests until Talos has fetched them all", async () => {
     apply("_storage-system__Namespace");
     cluster.urls = ["https://example.org/a.yaml", "https://example.org/b.yaml"];
     expect((await upgrade()).said).not.toContain("these objects are no longer in the manifests");
     expect(cluster.object("configmap", INVENTORY)).toMatchObject({ data: { "_storage-system__Namespace": "" } });
   });
 
-  test("the Job of another version of Cilium belongs to the program, and is deleted", async () => {
+  test("a Kubernetes upgrade deletes the install Job of another Cilium version", async () => {
     const jobs = ["cilium-install-0", "cilium-install-1"].map((name) => object("batch/v1", "Job", name, "kube-system"));
     const status = { conditions: [{ type: "Complete", status: "True" }] };
     cluster.objects.push(...jobs.map((job) => ({ ...job, status })));
@@ -171,7 +171,7 @@ describe("an upgrade deletes nothing that users have made", () => {
     expect([0, 1].map((n) => cluster.object("job", `cilium-install-${n}`) !== undefined)).toEqual([false, true]);
   });
 
-  test("nothing begins while Talos does not say which manifests it has fetched", async () => {
+  test("no Kubernetes upgrade starts while Talos does not report which manifests it has fetched", async () => {
     apply("_storage-system__Namespace");
     cluster.answers.push(["get extramanifestsconfig", refusal("connection refused")]);
     expect((await upgrade()).failure).toMatch(
@@ -180,7 +180,7 @@ describe("an upgrade deletes nothing that users have made", () => {
     expect(upgrades()).toEqual([]);
   });
 
-  test("no upgrade starts while Talos does not list its manifests", async () => {
+  test("no Kubernetes upgrade starts while Talos lists no manifests", async () => {
     for (const name of Object.keys(cluster.manifests)) cluster.manifests[name] = [];
     expect((await upgrade()).failure).toMatch(/the control planes have no manifests.* Nothing is touched/);
     expect([upgrades(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
@@ -192,7 +192,7 @@ describe("an edit in Kubernetes is reset only on request", () => {
   const conflict = (manager: string) =>
     `error: Apply failed with 1 conflict: conflict with "${manager}" using v1: .data.Corefile\nPlease review the fields above`;
 
-  test("the upgrade stops before any change, and names what it would reset", async () => {
+  test("a Kubernetes upgrade that would reset an edited object is refused without FORCE_MANIFESTS", async () => {
     refuse(conflict("kubectl-edit"));
     expect((await upgrade()).failure).toMatch(
       /these were edited in the cluster: ConfigMap\/kube-system\/coredns \(by kubectl-edit\)\. Nothing is touched\..* FORCE_MANIFESTS="ConfigMap\/kube-system\/coredns" tofu apply$/,
@@ -203,7 +203,7 @@ describe("an edit in Kubernetes is reset only on request", () => {
     expect(upgrades()).toHaveLength(1);
   });
 
-  test("an API that does not answer does not mean that there are no edits", async () => {
+  test("a Kubernetes upgrade is refused if the API is unreachable for the check of edited objects", async () => {
     refuse("The connection to the server 192.0.2.10:6443 was refused - did you specify the right host or port?");
     expect((await upgrade()).failure).toMatch(
       /edits that an upgrade would reset cannot be checked: .* Nothing is touched/,
@@ -211,7 +211,7 @@ describe("an edit in Kubernetes is reset only on request", () => {
     expect(upgrades()).toEqual([]);
   });
 
-  test("changes by Talos itself are not edits", async () => {
+  test("a field conflict with Talos itself does not block a Kubernetes upgrade", async () => {
     refuse(conflict("talos"));
     expect((await upgrade()).failure).toBeUndefined();
   });

@@ -38,8 +38,8 @@ const running = () => {
 };
 const NAME = "Deployment.apps/kube-system/metrics";
 
-describe("what is installed follows the manifests of the control planes", () => {
-  test("an object that has changed is applied once, as Talos does it, and no other", async () => {
+describe("syncing installed objects with the control planes' manifests", () => {
+  test("only a changed manifest object is applied, once, with Talos' field manager and annotation", async () => {
     await roll();
     expect(applied()).toEqual([]);
     ship("v0.9.1");
@@ -53,7 +53,7 @@ describe("what is installed follows the manifests of the control planes", () => 
     expect(applied()).toHaveLength(1);
   });
 
-  test("in a cluster of an older release, too: what was there before the first rollout counts as applied", async () => {
+  test("in a cluster from an older release, manifests from before the first rollout count as applied", async () => {
     cluster.rendered = `${cluster.rendered}  sysctls: {}\n`;
     cluster.after = () => {
       ship("v0.9.1");
@@ -62,7 +62,7 @@ describe("what is installed follows the manifests of the control planes", () => 
     expect([running()[0], applied().length]).toEqual(["example.org/metrics:v0.9.1", 1]);
   });
 
-  test("an apply that was killed before the end is finished by the next one", async () => {
+  test("a manifest sync that was killed before it saved its record is finished by the next apply", async () => {
     await roll();
     ship("v0.9.1");
     cluster.operator.before = (call) => {
@@ -75,7 +75,7 @@ describe("what is installed follows the manifests of the control planes", () => 
     expect([running()[0], applied().length]).toEqual(["example.org/metrics:v0.9.1", 2]);
   });
 
-  test("definitions and namespaces come before what needs them", async () => {
+  test("a CRD is applied and established before its custom resources", async () => {
     await roll();
     cluster.manifests["99-new"] = [
       object("example.org/v1", "Thing", "thing"),
@@ -89,14 +89,14 @@ describe("what is installed follows the manifests of the control planes", () => 
     expect(cluster.operator.calls.join("\n")).toContain("wait --for=condition=Established");
   });
 
-  test("what Talos itself installs changes with Kubernetes only", async () => {
+  test("a rollout does not sync Talos' built-in manifests, such as CoreDNS", async () => {
     await roll();
     cluster.manifests["11-core-dns"] = [object("v1", "ConfigMap", "coredns", { data: { Corefile: "new" } })];
     await roll();
     expect(applied()).toEqual([]);
   });
 
-  test("a record that would be too large has hashes instead", async () => {
+  test("changes to a manifest too large for the record are still detected, by hashes", async () => {
     cluster.manifests["99-large"] = [object("v1", "ConfigMap", "large", { data: { a: "b".repeat(40_000) } })];
     await roll();
     await roll();
@@ -113,7 +113,7 @@ describe("a cluster without a record of its manifests", () => {
     });
 
   test.each(["get secret", "--field-manager=talos-openstack"])(
-    "gets what a killed rollout has changed while kubectl failed for %s, and nothing else",
+    "without a manifest record, only a killed rollout's changes are applied after kubectl failed for %s",
     async (words) => {
       cluster.answers.push([words, refusal("connection refused")]);
       expect([(await remember()).failure, cluster.operator.seconds]).toEqual([undefined, 0]);
@@ -126,7 +126,7 @@ describe("a cluster without a record of its manifests", () => {
     },
   );
 
-  test("gets all objects if Talos did not list them before the rollout", async () => {
+  test("without a manifest record, a changed object is applied if Talos listed no manifests before the rollout", async () => {
     cluster.answers.push(["get extramanifestsconfig", refusal("no route to host")]);
     await remember();
     cluster.answers.pop();
@@ -140,7 +140,7 @@ describe("a cluster without a record of its manifests", () => {
       "cannot fetch it; 'talosctl logs controller-runtime' says why. Correct manifests.extra",
     ],
     ["shop", "cannot read it; 'talosctl logs controller-runtime' says why"],
-  ])("does not count %s as applied, which Talos has never loaded", async (name, reason) => {
+  ])("the manifest %s, which Talos has never loaded, fails the apply", async (name, reason) => {
     cluster.urls = [name];
     expect((await roll()).failure).toContain(`does not follow its manifest: control planes ${reason}`);
   });
@@ -163,7 +163,7 @@ describe("an object that Talos before 1.13 has created or updated", () => {
     ship("v0.9.1");
   });
 
-  test("has the fields of Talos recorded as applied first, so that it loses those that have left its manifest", async () => {
+  test("fields that Talos before 1.13 set by Update are migrated to Apply before the object is applied", async () => {
     let before: unknown;
     cluster.refusals["metrics"] = () => {
       before = cluster.object("deployment", "metrics")?.metadata;
@@ -174,14 +174,14 @@ describe("an object that Talos before 1.13 has created or updated", () => {
     expect(before).toHaveProperty("managedFields", [EDIT, entry("talos", "Apply", fields)]);
   });
 
-  test.each(["get Deployment.apps", "patch Deployment.apps"])("is not applied while %s fails", async (words) => {
+  test.each(["get Deployment.apps", "patch Deployment.apps"])("an object created by Talos before 1.13 is not applied while %s fails", async (words) => {
     cluster.answers.push([words, refusal("connection refused")]);
     expect([(await roll()).failure, applied()]).toEqual([expect.stringContaining("refused. Resolve that"), []]);
   });
 });
 
-describe("what was edited in Kubernetes", () => {
-  /** Somebody has set the number of replicas, which kubectl tells in these words. */
+describe("objects edited in Kubernetes", () => {
+  /** Simulates kubectl scale, and the conflict that a later apply reports. */
   const scale = (replicas: number) => {
     const live = deployment("v0.9.0", replicas);
     cluster.objects.splice(0, 1, live);
@@ -192,14 +192,14 @@ describe("what was edited in Kubernetes", () => {
     };
   };
 
-  test("stays while its manifest is the same", async () => {
+  test("an edit made in Kubernetes is kept while the object's manifest is unchanged", async () => {
     await roll();
     scale(2);
     await roll();
     expect([running()[1], applied()]).toEqual([2, []]);
   });
 
-  test("stays when something else changes in the manifest, which is applied", async () => {
+  test("an edit made in Kubernetes is kept when another field of the manifest changes", async () => {
     await roll();
     scale(2);
     ship("v0.9.1");
@@ -210,7 +210,7 @@ describe("what was edited in Kubernetes", () => {
     expect(running()).toEqual(["example.org/metrics:v0.9.1", undefined]);
   });
 
-  test("is lost only on request when the manifest changes at the same place; the others are applied", async () => {
+  test("an edit that conflicts with a manifest change is overwritten only with FORCE_MANIFESTS", async () => {
     await roll();
     scale(2);
     ship("v0.9.0", 3);
@@ -224,7 +224,7 @@ describe("what was edited in Kubernetes", () => {
   });
 });
 
-describe("a manifest that cannot be applied is named, with the reason", () => {
+describe("a manifest that cannot be applied", () => {
   beforeEach(() => roll());
 
   test.each([
@@ -236,7 +236,7 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
       'Error from server (NotFound): namespaces "nowhere" not found',
       'Error from server (NotFound): namespaces "nowhere" not found. Correct the manifest, then apply again',
     ],
-  ])("%s", async (answer, reason) => {
+  ])("a rejected manifest fails with its reason, and the next apply retries it: %s", async (answer, reason) => {
     cluster.refusals["metrics"] = ({ kind }) => (kind === "Deployment" ? answer : undefined);
     ship("v0.9.1");
     expect((await roll()).failure).toBe(`${NAME} does not follow its manifest: ${reason}`);
@@ -260,7 +260,7 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
       'admission webhook "gate" denied the request',
     ],
     ["Error from server (BadRequest): hunter2 is no quantity", "(BadRequest)"],
-  ])("without the value, which may be secret: %s", async (answer, kept) => {
+  ])("a rejected manifest is reported without the value, which may be secret: %s", async (answer, kept) => {
     cluster.refusals["metrics"] = ({ kind }) => (kind === "Deployment" ? answer : undefined);
     ship("v0.9.1");
     const { failure = "", said } = await roll();
@@ -270,7 +270,7 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
     expect(failure + said).not.toContain("hunter2");
   });
 
-  test("a new URL that no control plane can fetch fails, and one that has stopped to answer does not", async () => {
+  test("a new manifest URL that cannot be fetched fails the apply, but a known one only warns", async () => {
     const url = "https://ci:token@example.org/v2.yaml?key=secret";
     cluster.urls = [url];
     ship("v0.9.1");
@@ -301,7 +301,7 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
     ["that exists in another version", "example.org/v1beta1", "Deployment", "metrics"],
     ["that is new, of a group of Kubernetes itself", "policy/v1beta1", "PodDisruptionBudget", "new"],
     ["that is new, of a kind that has other versions", "networking.k8s.io/v1beta1", "Ingress", "new"],
-  ])("an object %s fails in a version that the cluster lacks, each time", async (_, apiVersion, kind, name) => {
+  ])("an object %s fails every apply if its apiVersion is not served", async (_, apiVersion, kind, name) => {
     cluster.refusals[name] = () => `error: no matches for kind "${kind}" in version "${apiVersion}"`;
     cluster.manifests["99-metrics"] = [object(apiVersion, kind, name)];
     for (const { said, failure } of [await roll(), await roll()]) {
@@ -320,7 +320,7 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
       cluster.refusals["new"] = () => (cluster.operator.seconds < end ? DOWN : undefined);
     };
 
-    test("is waited for once for all objects, and named", async () => {
+    test("a broken admission webhook is waited for once for all objects, and is named in the error", async () => {
       const start = cluster.operator.seconds;
       downFor(1000);
       expect((await roll()).failure).toMatch(
@@ -329,28 +329,28 @@ describe("a manifest that cannot be applied is named, with the reason", () => {
       expect(cluster.operator.seconds - start).toBeLessThan(150);
     });
 
-    test("fails nothing if it returns in time", async () => {
+    test("the apply succeeds if a broken admission webhook recovers in time", async () => {
       downFor(60);
       expect([(await roll()).failure, cluster.object("service", "new")]).toEqual([undefined, expect.anything()]);
     });
   });
 
-  test("a definition that Kubernetes does not serve is not applied", async () => {
+  test("a CRD that is never established fails the apply", async () => {
     cluster.answers.push(["condition=Established", refusal("error: timed out waiting for the condition")]);
     cluster.manifests["99-new"] = [object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "a.example.org")];
     expect((await roll()).failure).toContain("See 'kubectl describe crd a.example.org'");
   });
 
-  test("while Kubernetes does not answer, the apply fails and the next one has it again", async () => {
+  test("the apply fails if the record of applied manifests cannot be read", async () => {
     cluster.answers.push(["get secret", refusal("connection refused")]);
     expect((await roll()).failure).toMatch(/^the manifests that were applied last cannot be read: connection refused/);
   });
 });
 
-describe("what leaves the cluster file", () => {
+describe("a manifest removed from the cluster file", () => {
   const INVENTORY = "talos-bootstrap-manifests-inventory";
 
-  test("stays in the cluster, as if kubectl had applied it, so that Flux takes it over", async () => {
+  test("objects of a removed manifest stay and are handed to kubectl's field manager, so Flux can adopt them", async () => {
     const entry = (manager: string, subresource?: string) => ({
       ...{ manager, operation: "Apply", apiVersion: "apps/v1", fieldsV1: {} },
       ...(subresource === undefined ? {} : { subresource }),
@@ -375,7 +375,7 @@ describe("what leaves the cluster file", () => {
   });
 });
 
-describe("another value or version of Cilium", () => {
+describe("a change of Cilium's values or version", () => {
   const JOB = "cilium-install-0a1b2c3d";
   const job = (type: string) =>
     object("batch/v1", "Job", JOB, {
@@ -400,14 +400,14 @@ describe("another value or version of Cilium", () => {
   const restarts = () => cluster.operator.calls.filter((call) => call.includes("rollout restart")).length;
 
   test.each([
-    ["read by agents that are older than their options: they restart", "2026-12-22T09:00:00Z", 1],
-    ["known to agents that have started since", "2026-12-22T10:00:09Z", 0],
-  ])("is %s", async (_, started, count) => {
+    ["restart if they are older than their config", "2026-12-22T09:00:00Z", 1],
+    ["do not restart if they started after their config changed", "2026-12-22T10:00:09Z", 0],
+  ])("after a Cilium change, the agents %s", async (_, started, count) => {
     expect([(await install("Complete", started)).failure, restarts()]).toEqual([undefined, count]);
   });
 
   test.each([{ updatedNumberScheduled: 5 }, { numberUnavailable: 1 }])(
-    "fails the apply while its agents have %j, unless that node is down",
+    "a Cilium change fails the apply while its DaemonSet has %j, unless a node is down",
     async (agents) => {
       const { failure } = await install("Complete", "2026-12-22T10:00:09Z", agents);
       expect(failure).toContain("5 of 6 agents of Cilium are new and ready. See 'kubectl -n kube-system get pods");
@@ -416,7 +416,7 @@ describe("another value or version of Cilium", () => {
     },
   );
 
-  test("fails the apply if Helm refuses it, in the words of Helm", async () => {
+  test("a Cilium change that Helm rejects fails the apply with Helm's message", async () => {
     expect((await install("Failed", "2026-12-22T09:00:00Z")).failure).toBe(
       `Job.batch/kube-system/${JOB} does not follow its manifest: Error: UPGRADE FAILED: values don't meet the specifications. Correct cni.cilium, then apply again`,
     );

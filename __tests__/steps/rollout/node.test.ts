@@ -18,7 +18,7 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-/** A rollout that has something for one node. */
+/** Runs a rollout for one node. */
 const apply = ({ node = "w-0", ...changes }: RolloutChanges & { readonly node?: string } = {}) =>
   runRollout(cluster, { only: [node], ...changes });
 const worker = () => cluster.node("w-0");
@@ -26,7 +26,7 @@ const lease = () => cluster.object("lease", "talos-openstack-turn");
 /** Versions of Kubernetes that machine configs were made for. */
 const versions = () => cluster.operator.calls.flatMap((call) => /--kubernetes-version (\S+)/.exec(call)?.[1] ?? []);
 
-test("a running node of a Talos that cannot block the metadata service gets the rest of its config", async () => {
+test("a node whose Talos cannot block the metadata service still gets the rest of its config", async () => {
   worker().release = ["v1.12.11", "old"];
   const { failure, said } = await apply();
   expect([failure, worker().config]).toEqual([undefined, CHANGED]);
@@ -43,7 +43,7 @@ describe("a data volume that is not mounted", () => {
   });
 
   test.each([CONFIG, CHANGED])(
-    "ends the apply with Talos' reason, whether the config changes or not",
+    "an unmounted data volume fails the apply with Talos' reason, whether or not the config changes",
     async (config) => {
       cluster.rendered = config;
       expect((await apply({ wanted })).failure).toMatch(
@@ -53,7 +53,7 @@ describe("a data volume that is not mounted", () => {
   );
 
   test.each(TALOSCTL_VERSIONS)(
-    "does not hide what pods have written to its place: talosctl $version",
+    "a data volume is not mounted over files that pods wrote to its mount point: talosctl $version",
     async (output) => {
       cluster.output = output;
       worker().files["/var/mnt/data"] = ["a file"];
@@ -64,7 +64,7 @@ describe("a data volume that is not mounted", () => {
     },
   );
 
-  test("is mounted where nothing lies", async () => {
+  test("a data volume is mounted if its mount point is empty", async () => {
     worker().files["/var/mnt/data"] = [];
     touched = noteTouched(cluster, ({ unmounted }) => delete unmounted["data"]);
     expect((await apply({ wanted })).failure).toBeUndefined();
@@ -72,18 +72,18 @@ describe("a data volume that is not mounted", () => {
   });
 });
 
-describe("the disks of a running node stay as its first boot made them", () => {
+describe("the disk layout of a running node", () => {
   const wanted = { encryptsDisks: true, etcdVolumeGiB: 20 };
   const DISKS = "  systemDiskEncryption:\n    state: {}\n";
   const ETCD = "---\napiVersion: v1alpha1\nkind: VolumeConfig\nname: ETCD\nprovisioning: { grow: true }\n";
   const given = () => ["systemDiskEncryption", '"ETCD"'].map((text) => cluster.patches.includes(text));
 
-  test("so that newer settings of the file apply to its next server", async () => {
+  test("new disk encryption and etcd volume settings are left out of a running node's config", async () => {
     expect((await apply({ wanted })).failure).toBeUndefined();
     expect(given()).toEqual([false, false]);
   });
 
-  test("and its config still describes them", async () => {
+  test("a running node's config keeps the disk encryption and etcd volume that it was created with", async () => {
     worker().config = CONFIG + DISKS + ETCD;
     cluster.rendered = CHANGED + DISKS + ETCD;
     expect((await apply({ wanted })).failure).toBeUndefined();
@@ -93,32 +93,32 @@ describe("the disks of a running node stay as its first boot made them", () => {
   test.each([
     [DISKS, /^the root disk of w-0 is encrypted, .*: set talos\.diskEncryption to true again/],
     [ETCD, /^etcd has a separate volume on w-0, .*: restore controlPlane\.etcdVolume/],
-  ])("or nothing is applied: %j", async (running, message) => {
+  ])("removing disk settings that a running node was created with is refused: %j", async (running, message) => {
     worker().config = CONFIG + running;
     expect((await apply()).failure).toMatch(message);
     expect(touched).toEqual([]);
   });
 });
 
-describe("a node that has its config", () => {
+describe("a node whose config is up to date", () => {
   beforeEach(() => {
     cluster.rendered = CONFIG;
   });
 
-  test("is left alone, and takes no lock", async () => {
+  test("a node whose config is up to date is left alone, and no lock is taken", async () => {
     const { failure, said } = await apply();
     expect([failure, said]).toEqual([undefined, expect.stringContaining("w-0 has this machine config already")]);
     expect([touched, cluster.changes, lease()]).toEqual([[], [], undefined]);
   });
 
-  test("fails when it is not healthy with it", async () => {
+  test("an unhealthy node fails the apply even if its config is up to date", async () => {
     worker().services["kubelet"] = ILL;
     expect((await apply()).failure).toMatch(
       /^w-0 is not healthy after 60s .*: kubelet on 10\.0\.0\.20 is Running, health Fail/,
     );
   });
 
-  test("may lack a pod network if none is expected", async () => {
+  test("a node that is NotReady only for lack of a pod network passes if none is expected", async () => {
     const noNetwork = "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady";
     worker().ready = ["False", noNetwork];
     expect((await apply({ podNetwork: false })).failure).toBeUndefined();
@@ -127,7 +127,7 @@ describe("a node that has its config", () => {
     expect((await apply({ podNetwork: false })).failure).toMatch(/^w-0 is not healthy/);
   });
 
-  test("frees the lock that an earlier apply has left to it, once it stays healthy", async () => {
+  test("the lock that an earlier apply left on a node is released once the node is healthy", async () => {
     leaveChanged(cluster, "w-0");
     worker().services["kubelet"] = ILL;
     expect((await apply()).failure).toMatch(/^w-0 is not healthy after 60s/);
@@ -139,36 +139,36 @@ describe("a node that has its config", () => {
 });
 
 describe("a node whose config has changed", () => {
-  test("gets it, and frees the lock", async () => {
+  test("a changed machine config is applied to the node, and the lock is released", async () => {
     const { failure, said } = await apply();
     expect([failure, worker().config]).toEqual([undefined, CHANGED]);
     expect(said).toContain("w-0 is changed now (node 1 of 1)\n");
     expect([touched, changedNodes(cluster)]).toEqual([["w-0"], []]);
   });
 
-  test("keeps its Kubernetes version, since talosctl upgrade-k8s changes it", async () => {
+  test("a config change keeps the node's Kubernetes version, which only upgrade-k8s changes", async () => {
     await apply();
     expect(new Set(versions())).toEqual(new Set(["1.35.9"]));
   });
 
-  test("during such an upgrade keeps the new API server, and the old kubelet until it is upgraded too", async () => {
+  test("a config change during a Kubernetes upgrade keeps the new API server and the old kubelet", async () => {
     cluster.node("cp-1").apiServer = "v1.36.4";
     expect((await apply({ node: "cp-1" })).failure).toBeUndefined();
     expect(new Set(versions())).toEqual(new Set(["1.36.4"]));
     expect(cluster.patches).toContain('{"machine":{"kubelet":{"image":"ghcr.io/siderolabs/kubelet:v1.35.9"}}}');
   });
 
-  test("is not betrayed: nothing of the difference is printed, which has secrets in it", async () => {
+  test("the machine config diff, which contains secrets, is not printed", async () => {
     expect((await apply()).said).not.toContain("8rqsnr");
   });
 
-  test("leaves no file behind", async () => {
+  test("a config change leaves no rendered file on disk", async () => {
     await apply();
     const left = readdirSync(join(cluster.operator.directory, "talos"), { recursive: true });
     expect(left.sort()).toEqual([".gitignore", ".work", "secrets.yaml"]);
   });
 
-  test("is not touched when it would reboot and the file does not allow it", async () => {
+  test("a config change that needs a reboot is refused without talos.allowReboots", async () => {
     cluster.dryRun = "Applied configuration with a reboot\n";
     expect((await apply()).failure).toMatch(
       /^w-0 would reboot for this change .*config; set talos\.allowReboots: true/,
@@ -176,7 +176,7 @@ describe("a node whose config has changed", () => {
     expect([cluster.changes, cluster.objects]).toEqual([[], []]);
   });
 
-  test("nor when a service reads its new settings only at its next start", async () => {
+  test("a change of the services' environment is refused without talos.allowReboots", async () => {
     cluster.rendered = `${CONFIG}  env:\n    https_proxy: http://proxy.example.org\n`;
     expect((await apply()).failure).toContain(
       "w-0 would reboot for this change of its machine config (the environment of services); set",
@@ -184,7 +184,7 @@ describe("a node whose config has changed", () => {
     expect(cluster.changes).toEqual([]);
   });
 
-  test("reboots with it when the file allows it, after its pods have left", async () => {
+  test("with talos.allowReboots, a node is drained and rebooted into its new config", async () => {
     cluster.dryRun = "Applied configuration with a reboot\n";
     expect((await apply({ allowReboots: true })).failure).toBeUndefined();
     expect(cluster.changes.map((change) => change.replace(/ --file \S+/, ""))).toEqual([
@@ -197,7 +197,7 @@ describe("a node whose config has changed", () => {
     expect([worker().config, worker().boots, changedNodes(cluster)]).toEqual([CHANGED, 1, []]);
   });
 
-  test("fails when it does not come back", async () => {
+  test("the apply fails if a node does not come back from its reboot", async () => {
     cluster.dryRun = "Applied configuration with a reboot\n";
     noteTouched(cluster, (node) => {
       node.isDown = true;
@@ -206,7 +206,7 @@ describe("a node whose config has changed", () => {
     expect(changedNodes(cluster)).toEqual([["w-0", true]]);
   });
 
-  test("may refuse it, of which only the error is said", async () => {
+  test("when a node rejects its config, only the error line is printed, without secrets", async () => {
     const refused = "token: 8rqsnr.i6vqzvx9kuww2dnc\nerror: unknown keys found\ntoken: 8rqsnr.i6vqzvx9kuww2dnc";
     cluster.answers.push(["apply-config", refusal(refused)]);
     expect(await apply()).toEqual({
@@ -215,7 +215,7 @@ describe("a node whose config has changed", () => {
     });
   });
 
-  test("fails when it does not become healthy, and keeps the lock", async () => {
+  test("a node that is unhealthy after a config change fails the apply and stays locked", async () => {
     noteTouched(cluster, ({ services }) => {
       services["kubelet"] = ILL;
     });
@@ -224,7 +224,7 @@ describe("a node whose config has changed", () => {
   });
 });
 
-describe("a new node takes an older Kubernetes of its cluster when the file names none", () => {
+describe("the Kubernetes version of a new node when the cluster file sets none", () => {
   const serve = (...servers: readonly string[]) => {
     servers.forEach((version, n) => {
       cluster.node(`cp-${n}`).apiServer = version;
@@ -235,20 +235,20 @@ describe("a new node takes an older Kubernetes of its cluster when the file name
     [["v1.34.2", "v1.34.2", "v1.34.2"], "1.34.2"],
     [["v1.34.2", "v1.34.2", "v1.35.9"], "1.35.9"],
     [["v1.36.4", "v1.36.4", "v1.36.4"], "1.35.9"],
-  ])("%j", async (servers, version) => {
+  ])("a new node's Kubernetes is no newer than the newest API server: %j", async (servers, version) => {
     serve(...servers);
     expect((await apply({ wanted: { followsCluster: true } })).failure).toBeUndefined();
     expect(new Set(versions())).toEqual(new Set([version]));
   });
 
   // `upgrade-k8s` changes the API servers before any kubelet.
-  test("a control plane goes by the other API servers", async () => {
+  test("a new control plane takes its Kubernetes version from the other API servers", async () => {
     serve("v1.35.9", "v1.34.2", "v1.34.2");
     expect((await apply({ node: "cp-0", wanted: { followsCluster: true } })).failure).toBeUndefined();
     expect(new Set(versions())).toEqual(new Set(["1.34.2"]));
   });
 
-  test("and the only one by itself", async () => {
+  test("the only control plane keeps its own Kubernetes version if the cluster file sets none", async () => {
     cluster.nodes.splice(1, 2);
     expect((await apply({ node: "cp-0", wanted: { followsCluster: true } })).failure).toBeUndefined();
     expect(new Set(versions())).toEqual(new Set(["1.35.9"]));
@@ -272,7 +272,7 @@ describe("the quorum", () => {
     expect(touched).toEqual([]);
   });
 
-  test("a control plane counts as healthy only with its new settings, however late its kubelet takes them over", async () => {
+  test("a control plane counts as healthy only once kube-apiserver runs with its new settings", async () => {
     const node = cluster.node("cp-0");
     node.isBusy = true;
     expect((await apply({ node: "cp-0" })).failure).toMatch(
@@ -294,7 +294,7 @@ describe("the quorum", () => {
     expect(touched).toEqual(["cp-1"]);
   });
 
-  test("the first control plane can be repaired too, although it returns no kubeconfig", async () => {
+  test("the first control plane can be repaired even if it returns no kubeconfig", async () => {
     cluster.answers.push(["--nodes 10.0.0.10 kubeconfig", refusal("connection refused")]);
     expect((await apply({ node: "cp-0" })).failure).toBeUndefined();
     expect(touched).toEqual(["cp-0"]);
@@ -310,7 +310,7 @@ describe("the quorum", () => {
     expect([touched, changedNodes(cluster)]).toEqual([["cp-0"], []]);
   });
 
-  test("a single control plane whose API server runs is not touched when only the way to it fails", async () => {
+  test("a single control plane is not changed if its API server runs but kubectl cannot reach it", async () => {
     cluster.nodes.splice(1, 2);
     cluster.answers.push(["kubectl", refusal("i/o timeout")]);
     expect([(await apply({ node: "cp-0" })).failure, touched]).toEqual([
@@ -319,7 +319,7 @@ describe("the quorum", () => {
     ]);
   });
 
-  test("of several control planes none is touched while the lock cannot be seen", async () => {
+  test("with several control planes, none is changed while the lock cannot be read", async () => {
     cluster.isApiDown = true;
     expect((await apply({ node: "cp-1" })).failure).toMatch(
       /^the Kubernetes API does not answer, .*connection refused/,

@@ -26,7 +26,7 @@ afterEach(() => {
 const apply = (changes?: RolloutChanges) => runRollout(cluster, changes);
 const marks = () => cluster.nodes.flatMap(({ name, annotations }) => (annotations[APPLIED] === MARK ? [name] : []));
 
-/** Adds workers, so that there are so many. */
+/** Adds workers up to the given count. */
 function withWorkers(count: number): void {
   for (let n = 3; n < count; n++) {
     const { services, annotations, labels, ...others } = cluster.node("w-0");
@@ -35,7 +35,7 @@ function withWorkers(count: number): void {
   }
 }
 
-test("control planes are changed first, then the workers, each after the one before is healthy", async () => {
+test("a rollout changes control planes before workers, each node after the previous one is healthy", async () => {
   const before: (readonly string[])[] = [];
   const touched = noteTouched(cluster, (node) => {
     before.push(unavailable(cluster));
@@ -47,8 +47,8 @@ test("control planes are changed first, then the workers, each after the one bef
   expect([marks(), changedNodes(cluster)]).toEqual([[...touched], []]);
 });
 
-describe("nodes that are not compared", () => {
-  test("are those whose annotation says that they have everything", async () => {
+describe("which nodes are compared", () => {
+  test("a rollout skips nodes whose annotation shows that they are up to date", async () => {
     for (const { name, annotations } of cluster.nodes) if (name !== "w-1") annotations[APPLIED] = MARK;
     cluster.node("w-0").isDown = true;
     const touched = noteTouched(cluster);
@@ -57,7 +57,7 @@ describe("nodes that are not compared", () => {
     expect(marks()).toHaveLength(6);
   });
 
-  test("are none if every annotation matches: the resource was replaced by hand", async () => {
+  test("a rollout compares all nodes if every annotation matches, as after a manual -replace", async () => {
     for (const { annotations } of cluster.nodes) annotations[APPLIED] = MARK;
     cluster.node("w-2").config = CHANGED;
     const touched = noteTouched(cluster);
@@ -65,7 +65,7 @@ describe("nodes that are not compared", () => {
     expect(touched).toEqual(["cp-0", "cp-1", "cp-2", "w-0", "w-1"]);
   });
 
-  test("do not include those that an earlier apply has left unhealthy", async () => {
+  test("a rollout changes a node that an earlier apply left unhealthy, even if its annotation matches", async () => {
     for (const { annotations } of cluster.nodes) annotations[APPLIED] = MARK;
     leaveChanged(cluster, "w-1");
     const touched = noteTouched(cluster);
@@ -74,14 +74,14 @@ describe("nodes that are not compared", () => {
   });
 });
 
-test("a node that has everything already is noted, and left alone", async () => {
+test("a node that is already up to date is annotated and otherwise left alone", async () => {
   cluster.node("w-0").config = CHANGED;
   const touched = noteTouched(cluster);
   expect((await apply({ only: ["w-0"] })).said).toContain("w-0 has this machine config already");
   expect([touched, marks(), cluster.changes]).toEqual([[], ["w-0"], []]);
 });
 
-test("a node that cannot be annotated is looked at again, and fails nothing", async () => {
+test("a node that cannot be annotated does not fail the apply, and is compared again next time", async () => {
   cluster.answers.push([`annotate node w-0 --overwrite ${APPLIED}=${MARK}`, refusal("connection refused")]);
   const { failure, said } = await apply({ only: ["w-0"] });
   expect([failure, said]).toEqual([
@@ -97,14 +97,14 @@ describe("no node is touched if one of them cannot get its settings", () => {
     }
   };
 
-  test("and the reason is the last one", async () => {
+  test("if the last node rejects its config, no node is changed and its reason is the error", async () => {
     refuses("10.0.0.22");
     const touched = noteTouched(cluster);
     expect((await apply()).failure).toBe("w-2 refuses its machine config: error: unknown keys found");
     expect([touched, cluster.changes, cluster.objects]).toEqual([[], [], []]);
   });
 
-  test("or each of them is said", async () => {
+  test("if several nodes reject their config, no node is changed and each reason is logged", async () => {
     refuses("10.0.0.20", "10.0.0.22");
     const { said, failure } = await apply();
     expect(said.match(/error: w-\d refuses .*/g)).toHaveLength(2);
@@ -112,7 +112,7 @@ describe("no node is touched if one of them cannot get its settings", () => {
     expect(cluster.changes).toEqual([]);
   });
 
-  test("as one that does not answer", async () => {
+  test("if one node is unreachable, no node is changed", async () => {
     cluster.node("w-2").isDown = true;
     expect((await apply()).failure).toMatch(/^the Talos API of w-2 does not answer after 60s: .*no node is touched$/);
     expect(cluster.changes).toEqual([]);
@@ -120,7 +120,7 @@ describe("no node is touched if one of them cannot get its settings", () => {
 });
 
 describe("workers of a pool", () => {
-  /** The largest number of nodes that were ill or empty at once. */
+  /** The largest number of nodes that were unhealthy or drained at once. */
   const most = async (changes: RolloutChanges) => {
     const counts: number[] = [];
     const touched = noteTouched(cluster, (node) => {
@@ -131,7 +131,7 @@ describe("workers of a pool", () => {
     return { failure, touched, most: Math.max(...counts) };
   };
 
-  test.each([1, 2, 3])("are changed at once, but no more than the file allows: %i", async (atOnce) => {
+  test.each([1, 2, 3])("workers of a pool are changed in parallel, up to maxUnavailable: %i", async (atOnce) => {
     withWorkers(5);
     expect(await most({ maxUnavailable: { w: atOnce } })).toMatchObject({ failure: undefined, most: atOnce });
     expect(cluster.nodes.map(({ config }) => config)).toEqual(cluster.nodes.map(() => CHANGED));
@@ -146,14 +146,14 @@ describe("workers of a pool", () => {
     return { failure, touched: touched.filter((name) => name.startsWith("w")) };
   };
 
-  test("go on beside one that has failed, if as many may be missing", async () => {
+  test("with maxUnavailable 2, a rollout continues after one worker has failed", async () => {
     const { failure, touched } = await failing("w-1");
     expect(failure).toMatch(/^w-1 is not healthy after 60s/);
     expect([...touched].sort()).toEqual(["w-0", "w-1", "w-2", "w-3", "w-4", "w-5"]);
     expect([marks().includes("w-1"), changedNodes(cluster)]).toEqual([false, [["w-1", true]]]);
   });
 
-  test("stop when as many have failed", async () => {
+  test("with maxUnavailable 2, a rollout stops after two workers have failed", async () => {
     const { failure, touched } = await failing("w-1", "w-2");
     expect(failure).toMatch(/^2 nodes have failed, see above/);
     expect(touched).not.toContain("w-5");
@@ -170,7 +170,7 @@ describe("a node that an earlier apply has left unhealthy", () => {
     cluster.node("w-2").services["kubelet"] = ILL;
   });
 
-  test("is repaired before any other worker", async () => {
+  test("a worker that an earlier apply left unhealthy is repaired before any other worker is changed", async () => {
     const touched = noteTouched(cluster, ({ services }) => {
       services["kubelet"] = WELL;
     });
@@ -178,7 +178,7 @@ describe("a node that an earlier apply has left unhealthy", () => {
     expect(touched).toEqual(["cp-0", "cp-1", "cp-2", "w-2", "w-0", "w-1"]);
   });
 
-  test("blocks the others while it is unhealthy, and every apply ends with it", async () => {
+  test("a worker that stays unhealthy blocks the other workers and fails every apply", async () => {
     const touched = noteTouched(cluster);
     const failures = [await apply(), await apply(), await apply()].map(({ failure }) => failure);
     expect(failures).toEqual(failures.map(() => expect.stringMatching(/^w-2 is not healthy after 60s/) as string));
@@ -187,7 +187,7 @@ describe("a node that an earlier apply has left unhealthy", () => {
   });
 });
 
-test("the only control plane gets its config again, since it has no lock that could name it", async () => {
+test("the only control plane gets its config again to clear a staged one, since no lock records it", async () => {
   cluster.nodes.splice(1, 2);
   cluster.node("cp-0").config = CHANGED;
   cluster.node("cp-0").staged = "of an apply that was killed";

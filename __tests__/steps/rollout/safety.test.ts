@@ -23,14 +23,14 @@ const during = (words: string, happen: () => void) => {
   };
 };
 
-describe("a disruption budget that allows nothing keeps a worker from rebooting", () => {
+describe("a disruption budget that allows no eviction", () => {
   beforeEach(() => {
     cluster.workloads.deploy(1, [cluster.node("w-0")]);
   });
 
   test.each([
     [
-      "when a list of nodes fails once after the pull",
+      "listing nodes fails once after the image pull",
       () => {
         const failures: ReturnType<typeof refusal>[] = [];
         during("image pull", () => failures.push(refusal("Error from server (TooManyRequests)")));
@@ -38,14 +38,14 @@ describe("a disruption budget that allows nothing keeps a worker from rebooting"
       },
     ],
     [
-      "when every pool has a taint",
+      "every pool has a taint",
       () => WORKERS.map((name) => Object.assign(cluster.node(name), { taints: ["NoSchedule"] })),
     ],
     [
-      "when the other workers are cordoned",
+      "the other workers are cordoned",
       () => ["w-1", "w-2"].map((name) => (cluster.node(name).unschedulable = true)),
     ],
-  ])("%s", async (_, arrange) => {
+  ])("a disruption budget keeps a worker from rebooting even if %s", async (_, arrange) => {
     arrange();
     expect([(await upgrade("w-0")).failure, rebooted()]).toEqual([
       expect.stringContaining("a disruption budget keeps shop/db-0"),
@@ -54,12 +54,12 @@ describe("a disruption budget that allows nothing keeps a worker from rebooting"
   });
 });
 
-describe("a control plane does not reboot", () => {
+describe("etcd's quorum before a reboot", () => {
   beforeEach(() => {
     withBackup(cluster);
   });
 
-  test("while etcd has a fourth member that is gone, and the error names the command that removes it", async () => {
+  test("a control plane does not reboot while etcd has a stale member, and the error says how to remove it", async () => {
     cluster.members = [...cluster.members, ["10.0.0.99"]];
     expect([(await upgrade("cp-0")).failure, rebooted()]).toEqual([
       expect.stringContaining("talosctl etcd remove-member id-10.0.0.99"),
@@ -67,12 +67,12 @@ describe("a control plane does not reboot", () => {
     ]);
   });
 
-  test("when another member has failed during its drain", async () => {
+  test("a control plane does not reboot if another etcd member fails during its drain", async () => {
     during(" drain ", () => (cluster.node("cp-1").services["etcd"] = ILL));
     expect([(await upgrade("cp-0")).failure, rebooted()]).toEqual([expect.stringContaining("etcd on 10.0.0.11"), []]);
   });
 
-  test("while etcd has two members, although the file has one", async () => {
+  test("a control plane does not reboot while etcd has two members, even if the cluster file has one", async () => {
     cluster.members = cluster.members.slice(0, 2);
     const nodes = cluster.input.nodes.filter(({ name }) => !["cp-1", "cp-2"].includes(name));
     const { failure } = await runRollout(cluster, { only: ["cp-0"], wanted: UPGRADE, nodes });
@@ -96,7 +96,7 @@ test("a node does not reboot after another apply has taken its lock over during 
   ]);
 });
 
-test("a control plane that is about to get a data volume does not count as broken, and waits for the others", async () => {
+test("a control plane with a pending data volume does not count as broken, and waits for the others", async () => {
   cluster.rendered = CHANGED;
   cluster.node("cp-0").unmounted["data"] = "not configured yet";
   cluster.node("cp-1").isApiBroken = true;
@@ -105,9 +105,9 @@ test("a control plane that is about to get a data volume does not count as broke
 });
 
 test.each([
-  ["has not arrived", false],
-  ["has lost its answer", true],
-])("a node reboots once if the first call for it %s", async (_, hasArrived) => {
+  ["never arrived", false],
+  ["arrived but its response was lost", true],
+])("a node reboots exactly once if the first reboot request %s", async (_, hasArrived) => {
   const failures = [refusal("EOF")];
   cluster.answers.push([
     " reboot ",
@@ -132,7 +132,7 @@ test("an apply that loses its lock while it waits for the end of a boot does not
   ]);
 });
 
-test("an apply of the old file takes back what a killed one has staged, also after the Lease was deleted", async () => {
+test("applying the old cluster file clears a config staged by a killed apply, even without the Lease", async () => {
   await runRollout(cluster);
   cluster.rendered = CHANGED;
   cluster.dryRun = "Applied configuration with a reboot\n";
@@ -159,7 +159,7 @@ test("of two nodes in the Lease, the one whose pod network has failed is changed
 });
 
 describe("a change that breaks nodes", () => {
-  test("stops at the first worker on which the pod network crashes, in the next apply too", async () => {
+  test("a rollout stops at the first worker whose pod network crashes, and so does the next apply", async () => {
     for (const name of WORKERS) cluster.node(name).agent = "runs";
     cluster.after = (node) => (node.agent = "crashes");
     for (const { failure } of [await upgrade(...WORKERS), await upgrade(...WORKERS)]) {
@@ -168,13 +168,13 @@ describe("a change that breaks nodes", () => {
     expect(rebooted()).toEqual(["w-0"]);
   });
 
-  test("is not assumed where the pod network was crashing before: all nodes are changed, and only then the apply fails", async () => {
+  test("if the pod network was already crashing, a rollout changes all nodes and fails only at the end", async () => {
     for (const name of WORKERS) cluster.node(name).agent = "crashes";
     const { failure } = await upgrade(...WORKERS);
     expect([failure, rebooted()]).toEqual([expect.stringMatching(/^the pod network does not run/), WORKERS]);
   });
 
-  test("is noticed on a worker whose pod network was still starting before the change", async () => {
+  test("a rollout stops at a worker whose pod network was starting before the change and crashes after it", async () => {
     cluster.node("w-0").agent = "crashes";
     cluster.later(8, () => (cluster.node("w-0").agent = "runs"));
     cluster.after = (node) => (node.agent = "crashes");
@@ -182,7 +182,7 @@ describe("a change that breaks nodes", () => {
     expect(rebooted()).toEqual(["w-0"]);
   });
 
-  test("stops at the first worker that is NotReady 50 seconds later", async () => {
+  test("a rollout stops at the first worker that becomes NotReady 50 seconds after its change", async () => {
     cluster.rendered = CHANGED;
     const touched = noteTouched(cluster, (node) => {
       cluster.later(50, () => (node.ready = ["Unknown"]));
@@ -193,7 +193,7 @@ describe("a change that breaks nodes", () => {
     ]);
   });
 
-  test("fails the apply when a node becomes unhealthy after it was done, and the next apply begins there", async () => {
+  test("a node that becomes unhealthy after its change has finished fails the apply and is locked again", async () => {
     cluster.rendered = CHANGED;
     cluster.node("w-0").agent = "runs";
     noteTouched(cluster, ({ name }) => {
@@ -211,14 +211,14 @@ describe("a worker that is NotReady", () => {
     cluster.node("w-2").ready = ["False"];
   });
 
-  test("is changed first, and counts against maxUnavailable", async () => {
+  test("a NotReady worker is changed first, and counts against maxUnavailable", async () => {
     expect([(await upgrade(...WORKERS)).failure, rebooted()]).toEqual([
       expect.stringMatching(/^w-2 is not healthy/),
       ["w-2"],
     ]);
   });
 
-  test("counts against maxUnavailable when it needs no change", async () => {
+  test("a NotReady worker counts against maxUnavailable even if it needs no change", async () => {
     expect([(await upgrade("w-0")).failure, rebooted()]).toEqual([
       expect.stringMatching(/^w-0 is not touched, since maxUnavailable .*: w-2\. /),
       [],
@@ -232,7 +232,7 @@ describe("in a large pool", () => {
     return cluster.nodes.flatMap(({ name, machineType }) => (machineType === "worker" ? [name] : []));
   };
 
-  test("a worker that dies during the rollout is noticed, and changed before no other one", async () => {
+  test("a worker that dies during a rollout stops it before the next worker is changed", async () => {
     const names = withWorkers(30);
     noteTouched(cluster, ({ name }) => {
       if (name === "w-2") cluster.miss(cluster.node("w-25"));
@@ -250,7 +250,7 @@ describe("in a large pool", () => {
   });
 });
 
-test("a Kubernetes that skips a minor version is refused before a node reboots", async () => {
+test("a Kubernetes version that skips a minor is refused before any node reboots", async () => {
   const { failure } = await runRollout(cluster, { only: WORKERS, wanted: UPGRADE, kubernetes: "v1.37.3" });
   expect([failure, rebooted()]).toEqual([expect.stringMatching(/Nothing is touched$/), []]);
 });
@@ -262,39 +262,39 @@ describe("while a machine config keeps every API server from starting", () => {
     cluster.after = (node) => (node.isApiBroken = false);
   });
 
-  test("the error comes within two minutes, and names FORCE_NODES", async () => {
+  test("if no API server starts, the rollout fails within two minutes and suggests FORCE_NODES", async () => {
     const { failure } = await runRollout(cluster, { seconds: 1200 });
     expect([clock.now(), failure]).toEqual([120, expect.stringMatching(/FORCE_NODES="cp-0 cp-1 cp-2" tofu apply$/)]);
   });
 
-  test("FORCE_NODES gives the control planes their corrected configs", async () => {
+  test("if no API server starts, FORCE_NODES lets the control planes get corrected configs", async () => {
     cluster.operator.export({ FORCE_NODES: "cp-0 cp-1 cp-2" });
     expect((await runRollout(cluster)).failure).toBeUndefined();
     expect(cluster.nodes.map(({ config }) => config)).toEqual(cluster.nodes.map(() => CHANGED));
   });
 });
 
-describe("a node that the cloud has sent back to its first boot", () => {
+describe("a node that the cloud has rebuilt", () => {
   beforeEach(async () => {
     await runRollout(cluster);
     // The next apply adds a node.
     Reflect.deleteProperty(cluster.node("w-2").annotations, "talos-openstack/applied");
   });
 
-  test("is upgraded again, although its annotation says that it is up to date", async () => {
+  test("a rebuilt node is upgraded again, although its annotation says that it is up to date", async () => {
     cluster.node("w-0").release = ["v1.13.2", "old"];
     const { said } = await runRollout(cluster, { wanted: { version: "v1.13.9" } });
     expect([said, rebooted()]).toEqual([expect.stringContaining("w-0 is not as the last apply left it"), ["w-0"]]);
   });
 
-  test("gets its config again, although its versions are the same", async () => {
+  test("a rebuilt node gets its config again, although its versions are unchanged", async () => {
     Object.assign(cluster.node("w-0"), { config: CHANGED, machineId: "another" });
     expect((await runRollout(cluster)).failure).toBeUndefined();
     expect(cluster.node("w-0")).toMatchObject({ config: CONFIG, annotations: { "talos-openstack/applied": MARK } });
   });
 });
 
-test("a node whose data volume is not mounted after its reboot stays cordoned, also when the next node has its turn", async () => {
+test("a node whose data volume is not mounted after a reboot stays cordoned and blocks the next node", async () => {
   cluster.after = ({ unmounted }) => (unmounted["data"] = "no disks matched selector for volume");
   const wanted = { ...UPGRADE, volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" }] };
   expect((await runRollout(cluster, { only: ["w-0"], wanted })).failure).toContain("is not mounted");
@@ -302,7 +302,7 @@ test("a node whose data volume is not mounted after its reboot stays cordoned, a
   expect(cluster.node("w-0").unschedulable).toBe(true);
 });
 
-describe("after an installation whose end was not seen", () => {
+describe("after a Talos installation whose result was lost", () => {
   const installations = () => cluster.changes.filter((change) => change.startsWith("upgrade ")).length;
   beforeEach(async () => {
     cluster.answers.push([" upgrade ", refusal("rpc error: code = Unavailable desc = error reading from server: EOF")]);
@@ -312,7 +312,7 @@ describe("after an installation whose end was not seen", () => {
     cluster.after = ({ services }) => (services["kubelet"] = ILL);
   });
 
-  test("a node whose log says that it is complete only reboots, and can roll back", async () => {
+  test("a node whose log shows a completed installation is not reinstalled, and is offered a rollback", async () => {
     cluster.node("w-0").log = [
       'starting upgrade {"installer_image": "factory.talos.dev/openstack-installer/old:v1.13.10", "disk": "/dev/vda"}',
       'upgrade completed {"exit_code": 0}',
@@ -323,7 +323,7 @@ describe("after an installation whose end was not seen", () => {
     ]);
   });
 
-  test("any other node installs again, and is offered a replacement instead of a rollback", async () => {
+  test("a node whose log shows no completed installation is reinstalled, and is not offered a rollback", async () => {
     expect([(await upgrade("w-0")).failure, installations()]).toEqual([
       expect.stringContaining("revert the change and replace the node"),
       2,

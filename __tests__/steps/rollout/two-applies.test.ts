@@ -31,7 +31,7 @@ function random(seed: number): () => number {
 }
 
 test.each([1, 2, 3, 4, 5])(
-  "two applies without a state lock never have more nodes ill than one may: seed %i",
+  "two concurrent applies without a state lock never exceed the limit of unavailable nodes: seed %i",
   async (seed) => {
     const cluster = new FakeCluster();
     try {

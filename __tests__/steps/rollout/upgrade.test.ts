@@ -32,7 +32,7 @@ const EMPTIED = ["cordon", "drain"];
 const UPGRADED = ["image pull", ...EMPTIED, "upgrade", "reboot"];
 const FINISHED = ["apply-config", "uncordon"];
 
-test("a node gets the version of the file: pods leave, it reboots, and pods may come back", async () => {
+test("a Talos upgrade drains the node, installs the new version, reboots and uncordons it", async () => {
   expect((await apply()).failure).toBeUndefined();
   expect([done(), worker().release]).toEqual([
     [...UPGRADED, ...FINISHED],
@@ -41,14 +41,14 @@ test("a node gets the version of the file: pods leave, it reboots, and pods may 
   expect([worker().unschedulable, changedNodes(cluster)]).toEqual([false, []]);
 });
 
-test("a Talos before 1.13 reboots by itself", async () => {
+test("a node on Talos before 1.13 reboots by itself during an upgrade, without a reboot command", async () => {
   worker().release = ["v1.12.11", "old"];
   expect((await apply()).failure).toBeUndefined();
   expect([worker().release, worker().boots, done().includes("reboot")]).toEqual([["v1.13.10", "old"], 1, false]);
 });
 
 describe("a snapshot of etcd is stored before a control plane is upgraded", () => {
-  test("by the cluster's own backup", async () => {
+  test("the cluster's etcd backup runs before a control plane is drained for an upgrade", async () => {
     withBackup(cluster);
     expect((await apply({}, { node: "cp-0" })).failure).toBeUndefined();
     const { calls } = cluster.operator;
@@ -57,7 +57,7 @@ describe("a snapshot of etcd is stored before a control plane is upgraded", () =
     expect(backup).toBeLessThan(calls.findIndex((call) => call.includes(" drain ")));
   });
 
-  test("and nothing is touched without it", async () => {
+  test("a control plane is not upgraded if the etcd snapshot fails", async () => {
     cluster.answers.push(["etcd snapshot", refusal("no space left on device")]);
     expect((await apply({}, { node: "cp-1" })).failure).toMatch(
       /^there is no snapshot of etcd after 60s: no space left/,
@@ -66,23 +66,23 @@ describe("a snapshot of etcd is stored before a control plane is upgraded", () =
   });
 });
 
-test("another schematic alone keeps the version that runs", async () => {
+test("changing only the schematic keeps the running Talos version", async () => {
   expect((await apply({ version: "", schematic: "new" })).failure).toBeUndefined();
   expect(worker().release).toEqual(["v1.13.9", "new"]);
 });
 
-describe("an installer of no factory", () => {
+describe("a custom installer image", () => {
   const elsewhere = (installer: string) => apply({ installer, imageSchematic: "" });
   const installed = () => cluster.changes.flatMap((change) => /upgrade --image (\S+)/.exec(change)?.[1] ?? []);
 
-  test("has no schematic in its name", async () => {
+  test("a custom installer image gets the version as its tag, and no schematic in its name", async () => {
     worker().release = ["v1.13.9", ""];
     cluster.operator.export({ FORCE_INSTALLER: "" });
     await elsewhere("registry.example.org/installer");
     expect(installed()).toEqual(["registry.example.org/installer:v1.13.10"]);
   });
 
-  test("must name the schematic of a node that has one, or the node would lose its extensions", async () => {
+  test("a custom installer must name the node's schematic, or the node would lose its extensions", async () => {
     expect((await elsewhere("registry.example.org/installer")).failure).toMatch(
       /^w-0 has extensions .* schematic old, and would lose them .* The node is not touched$/,
     );
@@ -91,7 +91,7 @@ describe("an installer of no factory", () => {
     expect(installed()).toEqual(["registry.example.org/openstack-installer/old:v1.13.10"]);
   });
 
-  test("may have them under any name, if the operator says so", async () => {
+  test("FORCE_INSTALLER, but not FORCE_NODES, allows a custom installer that does not name the schematic", async () => {
     cluster.operator.export({ FORCE_NODES: "w-0" });
     expect((await elsewhere("registry.example.org/installer")).failure).toMatch(/^w-0 has extensions/);
     cluster.operator.export({ FORCE_INSTALLER: "registry.example.org/installer:v1.13.10" });
@@ -99,14 +99,14 @@ describe("an installer of no factory", () => {
     expect(installed()).toEqual(["registry.example.org/installer:v1.13.10"]);
   });
 
-  test("names none for an image that has nothing but Talos", async () => {
+  test("a custom installer need not name a schematic that has no extensions", async () => {
     worker().release = ["v1.13.9", schematicId({ extensions: [], kernelArgs: [] })];
     await elsewhere("registry.example.org/openstack-installer");
     expect(installed()).toEqual(["registry.example.org/openstack-installer:v1.13.10"]);
   });
 
   test.each(["ghcr.io/siderolabs/installer", "factory.talos.dev/metal-installer/old"])(
-    "is not one for bare metal: %s",
+    "an installer for bare metal is refused: %s",
     async (installer) => {
       expect((await elsewhere(installer)).failure).toMatch(/ is for bare metal, .* The node is not touched$/);
       expect(done()).toEqual([]);
@@ -115,14 +115,14 @@ describe("an installer of no factory", () => {
 });
 
 test.each([
-  ["has both already", { version: "v1.13.9", schematic: "old" }],
-  ["is asked for neither", { version: "" }],
-])("a node that %s is left alone", async (_, wanted) => {
+  ["already has the desired version and schematic", { version: "v1.13.9", schematic: "old" }],
+  ["has no desired version or schematic", { version: "" }],
+])("a node that %s is not upgraded", async (_, wanted) => {
   expect((await apply(wanted)).failure).toBeUndefined();
   expect([done(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
 });
 
-test("its machine config comes after the new version, which may be the only one to understand it", async () => {
+test("a new machine config is applied after the Talos upgrade, since it may need the new version", async () => {
   cluster.rendered = `${CONFIG}  sysctls: {}\n`;
   cluster.dryRun = "Applied configuration with a reboot\n";
   expect((await apply()).failure).toBeUndefined();
@@ -130,29 +130,29 @@ test("its machine config comes after the new version, which may be the only one 
   expect([worker().release, worker().config]).toEqual([["v1.13.10", "old"], cluster.rendered]);
 });
 
-test("the pods of the only node for pods stay", async () => {
+test("the only node that can run pods is upgraded without a drain", async () => {
   cluster.nodes.splice(4, 2);
   expect((await apply()).said).toContain("the pods of w-0 stay there");
   expect(done()).toEqual(["image pull", "upgrade", "reboot", "apply-config"]);
 });
 
-describe("nothing is touched", () => {
+describe("an upgrade that is refused", () => {
   test.each([
     ["v1.15.1", /runs Talos v1\.13\.9, and talos\.version is v1\.15\.1: .* Write the newest v1\.14 first/],
     ["v1.12.3", /talos\.version is v1\.12\.3, an older minor: .* Write v1\.13\.9 or newer/],
-  ])("when the version is not the next one: %s", async (version, said) => {
+  ])("a Talos version that skips a minor or goes back one is refused before any change: %s", async (version, said) => {
     expect((await apply({ version })).failure).toMatch(said);
     expect([done(), cluster.objects]).toEqual([[], []]);
   });
 
-  test("when the new Talos would not run the Kubernetes that is there", async () => {
+  test("a Talos upgrade is refused if the new version does not support the running Kubernetes", async () => {
     expect((await apply({ oldestKubernetes: 36 })).failure).toMatch(
       /runs Kubernetes v1\.35\.9, and Talos v1\.13\.10 needs v1\.36/,
     );
     expect(done()).toEqual([]);
   });
 
-  test("when the installer cannot be pulled", async () => {
+  test("a node is neither drained nor upgraded if the installer cannot be pulled", async () => {
     cluster.answers.push(["image pull", refusal("not found")]);
     expect((await apply()).failure).toMatch(
       /^w-0 cannot pull factory\S+v1\.13\.10: not found\. The node is not touched\./,
@@ -160,20 +160,20 @@ describe("nothing is touched", () => {
     expect(new Set(done())).toEqual(new Set(["image pull"]));
   });
 
-  test("when its pods do not leave", async () => {
+  test("a node whose drain fails is not upgraded, and is uncordoned", async () => {
     cluster.answers.push([" drain ", refusal("connection refused")]);
     expect((await apply()).failure).toMatch(/^w-0 is not touched, its pods have not moved/);
     expect([done().includes("upgrade"), worker().unschedulable]).toEqual([false, false]);
   });
 
-  test("when the control plane would not be healthy without it", async () => {
+  test("a worker is not upgraded while the control plane is unhealthy", async () => {
     cluster.node("cp-2").services["etcd"] = ILL;
     expect((await apply()).failure).toMatch(/^w-0 is not touched while the control plane is not healthy/);
     expect(done()).toEqual([]);
   });
 });
 
-test("the way back from another etcd begins with its downgrade", async () => {
+test("the rollback advice starts with an etcd downgrade if the Talos upgrade changed etcd's version", async () => {
   withBackup(cluster);
   noteTouched(cluster, ({ services }) => {
     services["kubelet"] = ILL;
@@ -183,12 +183,12 @@ test("the way back from another etcd begins with its downgrade", async () => {
   );
 });
 
-describe("a node that is not well afterwards keeps the lock", () => {
+describe("a node whose upgrade fails stays locked", () => {
   afterEach(() => {
     expect(changedNodes(cluster)).toEqual([["w-0", true]]);
   });
 
-  test("when its pods do not run, and the way back is said", async () => {
+  test("a node that is unhealthy after its upgrade stays cordoned, and the error says how to roll back", async () => {
     noteTouched(cluster, ({ services }) => {
       services["kubelet"] = ILL;
     });
@@ -198,7 +198,7 @@ describe("a node that is not well afterwards keeps the lock", () => {
     expect(worker().unschedulable).toBe(true);
   });
 
-  test("when Talos has rolled back by itself", async () => {
+  test("an upgrade fails, and the node stays locked, if Talos rolls back by itself", async () => {
     noteTouched(cluster, (node) => {
       node.release = ["v1.13.9", "old"];
     });
@@ -207,7 +207,7 @@ describe("a node that is not well afterwards keeps the lock", () => {
     );
   });
 
-  test("when the installer fails, which leaves the node as it was, with pods", async () => {
+  test("a failed installer leaves the node on its old version, uncordoned and still locked", async () => {
     cluster.answers.push([" upgrade ", refusal("exit code 1")]);
     expect((await apply()).failure).toMatch(
       /^w-0 cannot install factory\S+: exit code 1\. It keeps its current version/,
@@ -216,9 +216,9 @@ describe("a node that is not well afterwards keeps the lock", () => {
   });
 });
 
-describe("an apply that was killed is finished", () => {
+describe("resuming a killed upgrade", () => {
   const INSTALLED = "talos-openstack/installed";
-  /** Has an installer run on the node, whose version it boots next time. */
+  /** Simulates a finished installation: the node boots this version next. */
   const install = (version: string) => {
     worker().installed = [version, "old"];
     worker().annotations[INSTALLED] = `boot-0 factory.talos.dev/openstack-installer/old:${version}`;
@@ -233,7 +233,7 @@ describe("an apply that was killed is finished", () => {
     expect([worker().unschedulable, changedNodes(cluster)]).toEqual([false, []]);
   });
 
-  test("after the installation: the node only reboots, or a rollback would find the new version twice", async () => {
+  test("an upgrade killed after the installation resumes with a reboot, without installing again", async () => {
     install("v1.13.10");
     expect((await apply()).failure).toBeUndefined();
     expect([done(), worker().release]).toEqual([
@@ -242,20 +242,20 @@ describe("an apply that was killed is finished", () => {
     ]);
   });
 
-  test("after an installation of something else, which no boot ever runs", async () => {
+  test("if a killed upgrade installed another version, the next apply installs the desired one", async () => {
     install("v1.13.11");
     expect((await apply()).failure).toBeUndefined();
     expect([done().includes("upgrade"), worker().release]).toEqual([true, ["v1.13.10", "old"]]);
   });
 
-  test("after an installation that the file has taken back: the next boot would run it", async () => {
+  test("if a killed upgrade is reverted in the cluster file, the old version is reinstalled without a reboot", async () => {
     install("v1.13.10");
     expect((await apply({ version: "v1.13.9" })).failure).toBeUndefined();
     expect([worker().boots, worker().installed]).toEqual([0, ["v1.13.9", "old"]]);
     expect(worker().annotations[INSTALLED]).toBeUndefined();
   });
 
-  test("after an installation that was not seen to end: the next boot may run it", async () => {
+  test("if an installation timed out and is reverted, the old version is reinstalled without a reboot", async () => {
     cluster.answers.push([" upgrade ", refusal("context deadline exceeded")]);
     expect((await apply()).failure).toMatch(/^w-0 cannot install /);
     cluster.answers.pop();
@@ -263,14 +263,14 @@ describe("an apply that was killed is finished", () => {
     expect([worker().boots, worker().installed]).toEqual([0, ["v1.13.9", "old"]]);
   });
 
-  test("after the reboot: pods may come back, and nothing else is done", async () => {
+  test("an upgrade killed after the reboot resumes by only applying the config and uncordoning the node", async () => {
     worker().release = ["v1.13.10", "old"];
     expect((await apply()).failure).toBeUndefined();
     expect([done(), worker().boots]).toEqual([FINISHED, 0]);
   });
 });
 
-test("an installation that fails says the installer's reason, which talosctl prints before its own lines", async () => {
+test("a failed Talos installation reports the installer's reason in a short message", async () => {
   const lines = [
     ...Array<string>(200).fill("10.0.0.20: copying the boot assets"),
     "failed to install bootloader: write /boot/B/initramfs.xz: no space left on device",
@@ -290,7 +290,7 @@ test.each([
   ["v1.13.7", true],
   ["v1.13.10", true],
   ["v1.14.0", true],
-])("talosctl %s upgrades Talos: %s; otherwise no node is drained for it", async (client, works) => {
+])("a Talos upgrade needs talosctl v1.13.7 or newer before any drain (%s accepted: %s)", async (client, works) => {
   cluster.answers.push([" version --client", `Client:\n\tTag:         ${client}\n`]);
   const { failure } = await apply();
   expect([failure, cluster.changes.length > 0]).toEqual(

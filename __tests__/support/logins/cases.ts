@@ -1,6 +1,6 @@
 import { type Catalogue, CATALOGUE, PKI } from "./cloud";
 
-/** What somebody has, and what the commands say where a login fails. `$URL` and `$DIR` are the cloud and the directory of the stack. */
+/** A user's files and variables, and the error if the login fails. `$URL` is the cloud, and `$DIR` the stack's directory. */
 export interface LoginCase {
   /** Files where OpenTofu works, by name. */
   readonly files?: Readonly<Record<string, string>>;
@@ -50,7 +50,7 @@ const secure = (rest: object, variables: object = {}): LoginCase => ({
   isSecure: true,
 });
 const openrc = (changes: object = {}): LoginCase => ({ variables: { ...OPENRC, ...changes } });
-/** An entry as somebody writes it. */
+/** A clouds.yaml as raw text. */
 const yaml = (text: string): LoginCase => ({ files: { "clouds.yaml": text }, variables: OS_CLOUD });
 
 const TWO_REGIONS: Catalogue = {

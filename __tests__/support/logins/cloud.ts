@@ -5,7 +5,7 @@ import type { TLSSocket } from "node:tls";
 import { LoopbackServer } from "../loopback";
 import { ROOT } from "../root";
 
-/** An authority that nobody knows, and a certificate of it for 127.0.0.1, with its key. */
+/** An untrusted CA, and a certificate that it has issued for 127.0.0.1, with its key. */
 export const PKI = Object.fromEntries(
   ["authority", "certificate", "key"].map((name) => {
     const path = join(ROOT, "__tests__", "fixtures", "cloud", `${name}.pem`);
@@ -85,7 +85,7 @@ export class LoginCloud extends LoopbackServer {
     }
   }
 
-  /** Whether somebody asks about the token that was made here. */
+  /** Whether a request carries the token that this server has issued. */
   private readonly hasToken = ({ headers }: IncomingMessage): boolean => headers["x-auth-token"] === "made-here";
 
   private tokenFor(body: string): object | undefined {

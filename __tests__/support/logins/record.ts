@@ -32,7 +32,7 @@ export interface Stage {
   readonly seen: () => Seen;
 }
 
-/** Lays out a case for whoever plays it, and clears up. */
+/** Sets up a case, runs a function in it, and cleans up. */
 export async function onStage<T>(
   { files = {}, variables = {}, catalogue, isSecure }: LoginCase,
   play: (stage: Stage) => Promise<T>,

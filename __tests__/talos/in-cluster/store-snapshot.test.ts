@@ -42,14 +42,14 @@ const store = (changes: Readonly<Record<string, string>> = {}) =>
 const stored = () => shell.runText("ls store", {}).stdout.trimEnd().split("\n");
 const NAME = /^etcd-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ\.snapshot$/;
 
-test("a snapshot is stored under its time, and read back", () => {
+test("an etcd snapshot is stored under a timestamped name and read back", () => {
   const { status, stdout } = store();
   expect([status, stdout]).toEqual([0, expect.stringMatching(/^stored and read back etcd-\S+, +8 bytes\n$/)]);
   expect(stored()).toEqual([expect.stringMatching(NAME), "readme.txt"]);
   expect(shell.read("report")).toBe(stdout);
 });
 
-test("variables that an operator has for something else reach no store", () => {
+test("the backup script does not pass unrelated AWS and rclone variables on to rclone", () => {
   const names = ["AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_KEY", "AWS_PROFILE", "AWS_WEB_IDENTITY_TOKEN_FILE"];
   const others = ["AWS_ENDPOINT_URL_S3", "AWS_ROLE_ARN", "RCLONE_S3_ACCESS_KEY_ID", "RCLONE_S3_PROFILE"];
   const foreign = Object.fromEntries([...names, ...others].map((name) => [name, "somebody else's\nAWS_X=1"]));
@@ -60,20 +60,20 @@ test("variables that an operator has for something else reach no store", () => {
   ]);
 });
 
-test("with a password it is stored encrypted, and its name says so", () => {
+test("with an encryption key, a snapshot is stored encrypted under a name ending in .encrypted", () => {
   shell.write("key", "password");
   expect(store({ ENCRYPTION_KEY: "key" }).status).toBe(0);
   expect(stored()[0]).toMatch(/\.snapshot\.encrypted$/);
 });
 
-test("the newest stay, encrypted or not, and what is no snapshot stays too", () => {
+test("pruning keeps the newest snapshots, encrypted or not, and leaves other files alone", () => {
   for (const day of ["01", "02", "03"]) shell.write(`store/etcd-2020-01-${day}T00-00-00Z.snapshot`, "");
   shell.write("store/etcd-2020-01-04T00-00-00Z.snapshot.encrypted", "");
   expect(store().status).toBe(0);
   expect(stored()).toEqual(["etcd-2020-01-04T00-00-00Z.snapshot.encrypted", expect.stringMatching(NAME), "readme.txt"]);
 });
 
-test("what cannot be read back as it was written is an error and no backup, and no older one goes for it", () => {
+test("a snapshot that reads back differently fails the backup, and no older snapshot is pruned", () => {
   for (const day of ["01", "02", "03"]) shell.write(`store/etcd-2020-01-${day}T00-00-00Z.snapshot`, "");
   shell.write("damaged", "other content\n");
   const { status, last } = store();
@@ -85,7 +85,7 @@ test("what cannot be read back as it was written is an error and no backup, and 
   expect(stored().filter((name) => name.startsWith("etcd-2020"))).toHaveLength(3);
 });
 
-test("a store that takes nothing is an error", () => {
+test("the backup fails when the store rejects the upload", () => {
   shell.write("refuses", "");
   expect(store()).toMatchObject({ status: 1, last: expect.stringContaining("cannot be stored in backups") as string });
 });

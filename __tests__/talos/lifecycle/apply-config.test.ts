@@ -32,17 +32,17 @@ function applied(changes: Partial<ClusterFile> = {}, allowReboots = false) {
   return only(json, "null_resource", "config_applied");
 }
 
-test("comes after what it waits for, in a block beside the rendered config", () => {
+test("ApplyConfig's resource sits beside the machine config and has the given dependencies", () => {
   expect(applied()["depends_on"]).toEqual(["null_resource.ready"]);
 });
 
-test("a changed config comes to the node, and only if it concerns it", () => {
+test("ApplyConfig runs again only when a patch for its own node changes", () => {
   const patch = [{ machine: { env: { A: "b" } } }];
   expect(applied({ patches: { worker: patch } })["triggers"]).not.toEqual(applied()["triggers"]);
   expect(applied({ patches: { controlPlane: patch } })["triggers"]).toEqual(applied()["triggers"]);
 });
 
-test("a new Talos comes to a running node when the file says it, not when this program has another default", () => {
+test("ApplyConfig upgrades Talos when the cluster file sets a version, not when the default changes", () => {
   expect(Object.keys(applied()["triggers"] as object)).toEqual(["inputs", "sans", "server"]);
   expect(applied({ talos: { version: "v1.13.8" }, image: { schematic: {} } })["triggers"]).toMatchObject({
     talos: "v1.13.8",
@@ -50,16 +50,16 @@ test("a new Talos comes to a running node when the file says it, not when this p
   });
 });
 
-test("another Kubernetes version is nothing that it brings", () => {
+test("ApplyConfig does not run again when the Kubernetes version changes", () => {
   const triggers = (version: string) => applied({ kubernetes: { version } })["triggers"];
   expect(triggers("v1.36.2")).toEqual(triggers("v1.36.3"));
 });
 
-test("a server that is replaced is looked at again", () => {
+test("ApplyConfig runs again when the node's server is replaced", () => {
   expect(applied()["triggers"]).toMatchObject({ server: "demo-general-0-id" });
 });
 
-test("the step changes this node alone, knows all the others, and whether a reboot is allowed", () => {
+test("ApplyConfig's step gets one node to change, the node table, allowReboots and the timeouts", () => {
   expect(inputOf(applied(), "roll-out")).toMatchObject({
     // The config is rendered for the nodes' way to the API, the step takes the operator's.
     changes: [{ node: "demo-general-0", machineType: "worker", endpoint: "api.example.org", mark: "" }],

@@ -19,7 +19,7 @@ const [controlPlanes, workers, server, whole] = ["members_89", "workers-3", "gen
 ) as [Body, Body, Body, Body];
 const addressOf = (name: string) => `terraform_data.${nameOf(json, "terraform_data", name)}`;
 
-test("each node is an instance of a block that outlives a name that leaves", () => {
+test("each member is a for_each instance, so its leave step still runs when the node is removed", () => {
   expect(controlPlanes["for_each"]).toEqual({
     "demo-control-plane-0": expect.objectContaining({ machine_type: "controlplane" }) as object,
   });
@@ -37,7 +37,7 @@ test("each node is an instance of a block that outlives a name that leaves", () 
   }
 });
 
-test("servers are replaced control planes first, then workers in four queues of whole blocks", () => {
+test("control planes are replaced first, then workers in four queues that never split a block", () => {
   const workers = Array.from({ length: 24 }, (_, index) => node("general", index));
   const queued = synth((stack) => {
     const controlPlanes = [0, 1].map((index) => node("control-plane", index));
@@ -75,7 +75,7 @@ test("a worker leaves when its server is replaced, before its volumes are detach
   expect([server["triggers_replace"], server["depends_on"]]).toEqual(["demo-general-3-id", ["null_resource.volume"]]);
 });
 
-test("its node comes back, and as many others of its pool may be ill as the file allows", () => {
+test("the leave step for a replaced server gets the timeouts and the pool's limit of unavailable nodes", () => {
   expect(inputOf(server, "leave-cluster")).toMatchObject({
     node: "demo-general-3",
     returns: true,
@@ -89,19 +89,19 @@ test("its node comes back, and as many others of its pool may be ill as the file
   expect(inputOf(controlPlane, "leave-cluster").besides).toBe(0);
 });
 
-test("a control plane that leaves for good goes before any server is replaced, a worker before its own", () => {
+test("a removed control plane leaves before any replacement, and a removed worker before its block's", () => {
   const servers = ["control-plane_0", "general_3", "general_6"].map(addressOf);
   expect(controlPlanes["depends_on"]).toEqual(expect.arrayContaining(servers));
   expect(controlPlanes["depends_on"]).toHaveLength(servers.length);
   expect(workers["depends_on"]).toEqual([addressOf("general_3")]);
 });
 
-test("before all members goes the whole", () => {
+test("the cluster's marker resource depends on all member blocks, so it is destroyed first", () => {
   const blocks = ["members_89", ...Array.from({ length: 8 }, (_, block) => `workers-${block}`)];
   expect(whole["depends_on"]).toEqual(["null_resource.bootstrap", ...blocks.map(addressOf)]);
 });
 
-test("a worker of an earlier version does not leave its block, but moves", () => {
+test("a worker's member instance from an earlier release is moved to its new block, not destroyed", () => {
   const instance = '["demo-general-3"]';
   expect(json.moved).toContainEqual({
     from: `${addressOf("members_89")}${instance}`,
@@ -109,7 +109,7 @@ test("a worker of an earlier version does not leave its block, but moves", () =>
   });
 });
 
-test("steps are told of nothing but their own resource, as OpenTofu wants it at a destroy", () => {
+test("destroy-time steps refer only to self and each.key, as OpenTofu requires", () => {
   for (const body of [controlPlanes, workers, server, whole]) {
     const { when, environment } = localExecOf(body);
     const expressions = Object.values(environment).flatMap((value) => value.match(/\$\{(?!base64gzip)[^}]*\}/g) ?? []);
@@ -119,7 +119,7 @@ test("steps are told of nothing but their own resource, as OpenTofu wants it at 
   expect(inputOf(server, "leave-cluster").whole).toBe(addressOf("whole"));
 });
 
-test("the names of the file's nodes are joined to ranges, from which a step gets them back", () => {
+test("nodeNames compresses node names into ranges that a step expands again", () => {
   const nodes = [
     "demo-db-0",
     "demo-db-1",

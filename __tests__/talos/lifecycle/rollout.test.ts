@@ -30,14 +30,14 @@ const changedBy = (changes: Partial<ClusterFile>) => {
   return Object.keys(triggers).filter((name) => triggers[name] !== unchanged.triggers[name]);
 };
 
-test("is one resource for all nodes, which a plan names by a hash each, after the cluster is ready", () => {
+test("the rollout is one resource with a hash trigger per node, and runs after the nodes are ready", () => {
   expect(Object.keys(unchanged.triggers)).toEqual(NAMES);
   expect(unchanged.body["depends_on"]).toEqual(["null_resource.ready"]);
   const marks = Object.values(unchanged.json.locals ?? {}).filter((text) => /sha256\(/.test(text));
   expect(marks).toEqual([expect.stringMatching(/^\$\{\{for name, state in local\.\S+ : name => substr\(sha256\(/)]);
 });
 
-test("a changed config comes to the node, and only to those that it concerns", () => {
+test("a worker patch changes the rollout triggers of workers only", () => {
   const patches = { worker: [{ machine: { env: { A: "b" } } }] };
   expect(changedBy({ patches })).toEqual(["demo-general-0", "demo-general-1"]);
 });
@@ -45,12 +45,12 @@ test("a changed config comes to the node, and only to those that it concerns", (
 test.each<[string, ClusterFile["manifests"]]>([
   ["another version in a URL", { extra: ["https://example.org/v1.4.1/crds.yaml"] }],
   ["another checksum", { pinned: [{ url: "https://example.org/a.yaml", sha256: "0a".repeat(32) }] }],
-  ["one that is switched off", { metricsServer: false }],
-])("manifests come to the control planes: %s", (_, manifests) => {
+  ["a disabled manifest", { metricsServer: false }],
+])("a manifest change triggers the rollout for control planes only: %s", (_, manifests) => {
   expect(changedBy({ manifests })).toEqual(NAMES.slice(0, 3));
 });
 
-test("a new Talos comes to running nodes when the file says it, not when this program has another default", () => {
+test("the rollout upgrades Talos when the cluster file sets a version, not when the default changes", () => {
   expect(unchanged.told.roles.worker).toMatchObject({ version: "", schematic: "" });
   const said = { talos: { version: "v1.13.8" }, image: { schematic: {} } };
   expect(changedBy(said)).toEqual(NAMES);
@@ -59,17 +59,17 @@ test("a new Talos comes to running nodes when the file says it, not when this pr
 });
 
 // Nodes keep what they have of it, until all of them are upgraded together.
-test("another Kubernetes version changes no node by itself, but comes last", () => {
+test("a new Kubernetes version changes only the rollout's kubernetes trigger, not those of nodes", () => {
   expect(changedBy({ kubernetes: { version: "v1.36.2" } })).toEqual(["kubernetes"]);
   expect(rollout({ kubernetes: { version: "v1.36.2" } }).told.kubernetes).toBe("v1.36.2");
   expect(unchanged.told.kubernetes).toBe("");
 });
 
-test("a server that is replaced is looked at again", () => {
+test("a node's rollout trigger includes its server ID, so a replaced server is checked again", () => {
   expect(unchanged.triggers["demo-general-0"]).toContain("demo-general-0-id");
 });
 
-test("the step knows each node and its mark, and what the nodes of a role have in common once", () => {
+test("the rollout step gets each node's hash, and the values shared by a role only once", () => {
   const { changes, roles, endpoint } = unchanged.told;
   expect(changes.map(({ node, mark }) => [node, mark])).toEqual(
     NAMES.map((name) => [name, expect.stringMatching(new RegExp(`^\\$\\{local\\..*\\["${name}"\\]\\}$`)) as string]),
@@ -79,14 +79,14 @@ test("the step knows each node and its mark, and what the nodes of a role have i
   expect(changes.filter((change) => "endpoint" in change || "rolePatches" in change)).toEqual([]);
 });
 
-test("the step knows its bounds: reboots, time, and how many nodes of a pool may be changed at once", () => {
+test("the rollout step gets allowReboots, the timeouts and each pool's maxUnavailable", () => {
   expect(unchanged.told).toMatchObject({ allowReboots: false, maxUnavailable: { general: 1 } });
   const workers = { general: pool({ count: 4, maxUnavailable: "50%" }) };
   const { told } = rollout({ workers, talos: { allowReboots: true }, timeouts: { nodesReady: 5, drain: 7 } });
   expect(told).toMatchObject({ allowReboots: true, maxUnavailable: { general: 2 }, seconds: 5, drainSeconds: 7 });
 });
 
-test("what earlier versions had for each node, and for Kubernetes, is forgotten and not destroyed", () => {
+test("the per-node and Kubernetes resources of earlier releases leave the state without a destroy", () => {
   const { removed = [] } = unchanged.json;
   expect(removed.map(({ from }) => from.replace(/_[0-9A-F]{8}$/, ""))).toEqual([
     ...["control-plane_0", "control-plane_1", "control-plane_2", "general_0", "general_1"].map(

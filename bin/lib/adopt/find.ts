@@ -26,7 +26,7 @@ export interface CloudResource {
 /** Resources in OpenStack, by how they are handled. */
 export interface Found {
   readonly adopted: readonly CloudResource[];
-  /** Namesakes of adopted ones, without a relation to the cluster. */
+  /** Resources with the same name as adopted ones, but without a relation to the cluster. */
   readonly superfluous: readonly CloudResource[];
   /** Matches by name only, of an unknown owner. */
   readonly unproven: readonly CloudResource[];

@@ -6,7 +6,7 @@ import { clock, insist } from "../../../runtime/wait";
 
 const LABEL = "talos-openstack/check";
 
-/** Age in milliseconds from which a namespace is that of a killed check: none runs so long. */
+/** Age in milliseconds from which a namespace counts as left by a killed check; no check runs that long. */
 const OLD = 30 * 60_000;
 
 /** Patch of a volume that is deleted with its claim. */
@@ -24,7 +24,7 @@ interface Volume extends KubernetesObject {
   };
 }
 
-/** Repeats a question until it has an answer or the clock reaches `end`; then the last reason counts. */
+/** Repeats a probe until it succeeds or the clock reaches `end`; then returns its last failure. */
 export async function until<T>(end: number, ask: () => Promise<Answer<T>>): Promise<Answer<T>> {
   for (;;) {
     const answer = await ask();
@@ -87,7 +87,7 @@ export class TestNamespace {
     return warnings.at(-1)?.replace("Warning ", "");
   }
 
-  /** Deletes the namespace, and waits up to `seconds` until everything in it is gone. */
+  /** Deletes the namespace, and waits up to `timeoutSeconds` until everything in it is gone. */
   public async remove(seconds: number): Promise<Yes> {
     this.#isRemoved = true;
     // Otherwise the namespace could be created after its deletion.

@@ -20,7 +20,7 @@ busybox nslookup "kubernetes.default.svc.$domain" 2>&1 | mark cluster &
 [ -z "$3" ] || { busybox nc -w 5 "$3" "$4" -e busybox true 2>&1 && echo connected; } | mark egress &
 wait`;
 
-/** Number of pods that are asked in parallel, and how often until all is well: a new Service reaches nodes after its pods. */
+/** Number of pods that are probed in parallel, and attempts for each: a new Service reaches nodes after its pods. */
 const [LANES, TRIES] = [16, 3];
 
 /** Answer of a new kubelet whose serving certificate has not been approved yet, which may take a minute. */
@@ -34,10 +34,10 @@ const hasAddress = (said: string) => /^Name:.*\nAddress/m.test(said);
 
 interface NetworkCheck {
   readonly name: string;
-  /** What pods do if all is well. */
+  /** What pods do if the check passes. */
   readonly does: string;
   readonly remedy: string;
-  /** Question of the probe, and whether an answer to it is right. */
+  /** Name of the probe, and a test of its output. */
   readonly probe?: readonly [question: string, isRight: (said: string) => boolean];
 }
 
@@ -71,7 +71,7 @@ function checksOf(answer: string, targets: Targets): readonly NetworkCheck[] {
   ];
 }
 
-/** Reasons of failed checks of a pod; empty for those that are well, missing for those that were not made. */
+/** Reasons of failed checks of a pod; empty for those that passed, missing for those that did not run. */
 type Reasons = Readonly<Record<string, string>>;
 
 /** Checks from a pod of each node: its log, commands in it, and the network as it sees it. */
@@ -114,7 +114,7 @@ export async function checkNetwork(
   });
 }
 
-/** Asks a pod until all is well, a few times at most after its kubelet has a certificate. */
+/** Probes a pod until all checks pass. Attempts count only once its kubelet has a certificate. */
 async function ask(
   namespace: TestNamespace,
   { metadata: { name } }: TestPod,
@@ -149,7 +149,7 @@ async function ask(
   }
 }
 
-/** Lines of the probe's output that answer a question. */
+/** Lines of the output that belong to one probe. */
 const answerTo = (question: string, output: string): string =>
   output
     .split("\n")

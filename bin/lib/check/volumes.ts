@@ -122,7 +122,7 @@ async function nodeOf(
   });
   if (pod === undefined) return unknown(ended.known ? "the pod was deleted" : ended.reason);
   if (pod.status.phase === "Succeeded") return known(pod.spec.nodeName ?? "");
-  // What the claim waits for says more than that the pod waits for the claim.
+  // The claim's warning explains more than that of the pod, which only waits for the claim.
   const ofClaim =
     pod.spec.nodeName === undefined ? await namespace.warning(`persistentvolumeclaim/${claim}`) : undefined;
   return unknown(ofClaim ?? (await podReason(namespace, pod)));

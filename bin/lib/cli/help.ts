@@ -41,7 +41,7 @@ export interface CommandHelp {
   readonly flags?: Readonly<Record<string, string>>;
 }
 
-/** The text of `--help`, with commands as npm scripts: see `asCalled`. */
+/** The text of `--help`, with commands as npm scripts: see `adaptCommands`. */
 export function helpText({ usage, does, example, clusterFile, options, flags, environment }: CommandHelp): string {
   const file = clusterFile && { file: "the cluster file, also as -f (default: what CLUSTER_FILE names)" };
   const all = { ...file, ...options, ...flags, help: "prints this help" };

@@ -17,5 +17,5 @@ export interface Trouble {
 /** Result of a check: a short text if there is no problem, otherwise all problems. */
 export type Verdict = string | readonly Trouble[];
 
-/** Makes a result: the problems, or the text `well` if there are none. */
+/** Returns the problems, or `successText` if there are none. */
 export const verdict = (troubles: readonly Trouble[], well: string): Verdict => (troubles.length > 0 ? troubles : well);

@@ -9,7 +9,7 @@ import { say } from "../../../runtime/log";
 import { all, type Answer, Failure, known, orFail, unknown, YES, type Yes } from "../../../runtime/result";
 import { clock, waitFor } from "../../../runtime/wait";
 
-/** Unused part of a database from which it is worth to block its member. */
+/** Minimum unused share of a database that justifies blocking its member. */
 const WORTH = 0.1;
 
 /** Time limit in seconds for one member, which copies at most 8 GB. */
@@ -30,7 +30,7 @@ const MORE_SPACE = 'raise the quota: see "etcd is full" in docs/backup.md';
  * If this is killed, the member at work finishes by itself. The next run waits for it, and skips those that are done unless
  * etcd is full.
  *
- * @param seconds - time limit for a member to become healthy again
+ * @param timeoutSeconds - time limit for a member to become healthy again
  */
 export async function defragmentEtcd(input: ClusterInput, seconds: number): Promise<void> {
   const cluster = await Cluster.open(input);
@@ -118,7 +118,7 @@ async function hasNoOtherMember(cluster: Cluster): Promise<Yes> {
       );
 }
 
-/** Has etcd accept changes again, if all databases are smaller than their quotas. */
+/** Disarms the alarm so that etcd accepts changes again, if all databases are smaller than their quotas. */
 async function endAlarm(cluster: Cluster): Promise<void> {
   const { talos, controlPlanes } = cluster;
   const stays = (reason: string) => `etcd keeps the alarm NOSPACE and refuses changes: ${reason}`;

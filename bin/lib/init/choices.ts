@@ -12,7 +12,7 @@ export interface Choice {
 /** Makes a choice. */
 export const choice = (value: string, about = ""): Choice => ({ value, about });
 
-/** Objection to an answer that is not among the choices. */
+/** Error for an answer that is not among the choices. */
 export function notAmong(choices: readonly Choice[], answer: string): readonly string[] {
   const values = choices.map(({ value }) => value);
   return values.includes(answer) ? [] : [`there is no ${answer}${didYouMean(answer, values)}`];

@@ -9,7 +9,7 @@ import type { Terminal } from "./terminal";
 const SHOWN = 12;
 
 /**
- * Asks for every answer that is not given and has more than one possible value. `objections` returns the problems of the resulting
+ * Asks for every answer that is not given and has more than one possible value. `validateAnswers` returns the problems of the resulting
  * cluster file, so that an invalid answer is asked again at once.
  */
 export async function interview(

@@ -113,7 +113,7 @@ export const isOpen = (name: keyof Answers, offer: Offer): boolean => {
   return list === undefined || offer[list] === undefined;
 };
 
-/** Objections to answers that are not in the cloud's lists. */
+/** Errors for answers that are not in the cloud's lists. */
 export const unknownAnswers = (given: Partial<Answers>, offer: Offer): readonly string[] =>
   NAMES.flatMap((name) => {
     const [answer, choices] = [given[name], QUESTIONS[name].choices(offer, complete(given, offer))];

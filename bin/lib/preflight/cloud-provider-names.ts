@@ -123,7 +123,7 @@ export async function classNames(cloud: OpenStack, config: ResolvedClusterConfig
 export async function uselessClasses(cloud: OpenStack, config: ResolvedClusterConfig): Promise<readonly Trouble[]> {
   const classes = (config.cloudProvider.volumes?.classes ?? []).filter(({ zone }) => zone !== undefined);
   const ofPools = poolZones(config);
-  // Where Nova chooses the zone, the judgement is left to the apply.
+  // If Nova chooses the zone, only the apply can check this.
   if (classes.length === 0 || classes.some(({ nodeZones }) => nodeZones !== undefined) || ofPools.includes(""))
     return [];
   const ofNodes = distinct(allNodes(config).map(({ zone = "" }) => withoutHost(zone)));

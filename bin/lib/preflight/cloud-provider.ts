@@ -40,7 +40,7 @@ export const cloudProviderCheck: CloudCheck = {
   ask: async (context, cloud) => {
     const parts = PARTS.filter(({ key }) => context.config.cloudProvider[key] !== undefined);
     const troubles = await Promise.all(parts.map((part) => troublesOf(part, context, cloud).catch(asTrouble)));
-    // A later question without an answer must not hide these.
+    // A later query that fails must not hide these problems.
     if (troubles.flat().length > 0) return troubles.flat();
     const useless = await uselessClasses(cloud, context.config);
     if (useless.length > 0 && !mayBeInstalled(context)) return useless;

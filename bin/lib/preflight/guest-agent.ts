@@ -29,7 +29,7 @@ async function find(request: string, cloud: OpenStack): Promise<readonly Image[]
 
 /**
  * Checks that existing images with the guest agent have its property. Glance does not know the extensions of an image, so only its
- * texts and the installer can tell of the agent.
+ * texts and the installer can show that it has the agent.
  */
 export const guestAgentCheck: CloudCheck = {
   name: "guest agent",

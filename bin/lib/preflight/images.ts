@@ -93,7 +93,7 @@ const UNLISTED = [
 const imagesWith = (filter: Readonly<Record<string, string>>, cloud: OpenStack) =>
   cloud.list<Image>("image", filtered("/v2/images", filter), "images");
 
-/** Explains a name that is there although the provider does not find it. Anybody can publish an image, so the owner is named. */
+/** Explains why the provider does not find an existing image. Anybody can publish an image, so the owner is named. */
 async function unlisted(name: string, cloud: OpenStack): Promise<Trouble | undefined> {
   for (const [what, filter] of UNLISTED) {
     // An old Glance refuses some of these filters.

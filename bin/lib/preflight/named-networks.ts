@@ -52,7 +52,7 @@ function once(networks: readonly NamedNetwork[]): readonly NamedNetwork[] {
 export const byNameOrId = (text: string): Pick<NamedNetwork, "name" | "id"> =>
   isUuid(text) ? { id: text } : { name: text };
 
-/** Networks that a name or an ID matches: exactly one, if all is well. */
+/** Networks that a name or an ID matches: normally exactly one. */
 export const meantBy = (
   { name, id, external }: Omit<NamedNetwork, "ports">,
   networks: readonly Network[],

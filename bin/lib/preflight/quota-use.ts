@@ -22,7 +22,7 @@ export const exceeded = (uses: readonly QuotaUse[]): readonly Trouble[] =>
     ];
   });
 
-/** Verdict on several quotas. */
+/** Checks several quotas. */
 export const quotaVerdict = (uses: readonly QuotaUse[]): Verdict =>
   verdict(
     exceeded(uses),

@@ -31,7 +31,7 @@ function notesFor({ state, config: { talos, kubernetes } }: Pick<CheckContext, "
   return [...notes("Talos", talos), ...notes("Kubernetes", kubernetes)];
 }
 
-/** Tells what an upgrade to another minor changes, before anybody applies it. */
+/** Lists what an upgrade to another minor version changes, before the apply. */
 export const upgradeCheck: Check = {
   name: "upgrade",
   needed: (context) => notesFor(context).length > 0,

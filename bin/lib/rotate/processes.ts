@@ -1,4 +1,4 @@
-/** The processes of a rotation, noted beside secrets.yaml, so that no two of them work at once. */
+/** The processes of a rotation, recorded beside secrets.yaml, so that no two of them work at once. */
 import {
   existsSync,
   mkdirSync,
@@ -23,7 +23,7 @@ const NOTE = "rotate-ca.pid";
 
 const nameOf = (pid: number): string => `${pid}.${startOf(pid)}.${hostname()}`;
 
-/** PID of the process with this name, which `path` has; undefined if it has ended. */
+/** PID of the process with this name, read from `path`; undefined if it has ended. */
 function runningAs(name: string, path: string): number | undefined {
   const [, pid, start, host = ""] = /^(\d+)\.(\w+)\.(.*)$/.exec(name) ?? [];
   if (pid === undefined) return undefined;
@@ -63,7 +63,7 @@ function isTaken(change: () => void): boolean {
   }
 }
 
-/** Runs a talosctl that may outlive this command, and notes it for the next one. */
+/** Runs a talosctl that may outlive this command, and records its PID for the next one. */
 export async function runNoted(directory: string, call: Call): Promise<Ended> {
   const note = join(directory, NOTE);
   const onStart = (pid: number) => {

@@ -123,7 +123,7 @@ const printedIn = (log: string): string | undefined =>
     .match(/^context: .*\ncontexts:\n(?: .+\n)+/gm)
     ?.at(-1);
 
-/** True if a talosctl whose success nobody saw has given every node its CA of the Kubernetes API in place of the old one. */
+/** True if the talosctl of an interrupted run has already replaced the CA of the Kubernetes API on every node. */
 async function hasRotatedKubernetes({ nodes }: Cluster, talos: Talos, log: string, old: Authorities): Promise<boolean> {
   const printed = [...readFileSync(log, "utf8").matchAll(/^> New Kubernetes CA:\n +crt: (\S+)$/gm)].at(-1)?.[1];
   if (printed === undefined) return false;

@@ -19,7 +19,7 @@ export interface EtcdStatus {
   readonly alarms: readonly string[] | null;
 }
 
-/** Combines the answers of all members; null if none has told the size of its database. */
+/** Combines the answers of all members; null if none has reported the size of its database. */
 export function etcdStatus({ nodes, alarm }: ClusterAnswers): EtcdStatus | null {
   const databases = [...nodes.values()].flatMap(({ database }) => database ?? []);
   const [largest] = databases.sort((a, b) => b.size / b.quota - a.size / a.quota);

@@ -13,7 +13,7 @@ import {
 } from "../../../runtime/openstack/made-by-kubernetes";
 import { examine, livingClusters, mayPredate, NOWHERE } from "../../../runtime/openstack/ownership";
 
-/** What Kubernetes has made in the cloud for a cluster, which the state does not have. */
+/** Cloud resources that Kubernetes has created for a cluster; they are not in the state. */
 export interface MadeByKubernetes {
   readonly loadBalancers: readonly {
     readonly id: string;
@@ -31,11 +31,11 @@ interface StoredInCinder {
   readonly name: string;
   readonly status: string;
   readonly sizeGiB: number;
-  /** Namespace and name in Kubernetes; null if the storage driver does not note them. */
+  /** Namespace and name in Kubernetes; null if the storage driver does not record them. */
   readonly claim: string | null;
 }
 
-/** Asks OpenStack what Kubernetes has made for a cluster, and not for another one of its name; null if it does not tell. */
+/** Lists what Kubernetes has created for this cluster, but not for another one with the same name; null if that is unknown. */
 export async function askMadeByKubernetes(
   login: Promise<OpenStack>,
   cluster: string,

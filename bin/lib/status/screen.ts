@@ -49,7 +49,7 @@ const row = (node: NodeStatus): string[] => [
   node.server === null ? "?" : [node.server.status, node.server.flavor, node.server.zone].filter(Boolean).join(" "),
 ];
 
-/** Number of rows for what Kubernetes has made; the JSON has everything. */
+/** Number of rows for what Kubernetes has created; the JSON has everything. */
 const MOST = 20;
 
 /** What a destroy deletes, then what it may keep. */

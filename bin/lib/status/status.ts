@@ -42,7 +42,7 @@ export interface ClusterStatus {
   /** Certificates of the administrator and the CAs that this machine has. */
   readonly certificates: readonly { readonly name: string; readonly ends: string }[];
   readonly nodes: readonly NodeStatus[];
-  /** Load balancers, floating IPs, volumes and snapshots that Kubernetes has made in the cloud. */
+  /** Load balancers, floating IPs, volumes and snapshots that Kubernetes has created in the cloud. */
   readonly madeByKubernetes: MadeByKubernetes | null;
   readonly findings: readonly Finding[];
 }

@@ -16,7 +16,7 @@ export interface Finding {
   readonly message: string;
 }
 
-/** Mistake in a cluster, with its place. */
+/** Problem in a cluster, with its location. */
 export interface Problem {
   /** Path of the cluster file or patch file, as passed to the reader. */
   readonly source: string;

@@ -16,7 +16,7 @@ export type Meaning = (literal: Literal, document: unknown, path: KeyPath) => un
 /** Booleans of YAML 1.1, which are text in YAML 1.2. */
 export const OLD_BOOLEAN = /^(y|Y|yes|Yes|YES|on|On|ON|n|N|no|No|NO|off|Off|OFF)$/;
 
-/** True if programs differ in what they make of an unquoted value, or in how they write it. */
+/** True if programs differ in how they read an unquoted value, or in how they write it. */
 export const isAmbiguous = (value: unknown, text: string): boolean =>
   typeof value === "string"
     ? OLD_BOOLEAN.test(text) || goNumber(text) !== undefined

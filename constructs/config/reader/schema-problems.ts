@@ -53,7 +53,7 @@ export function explain(
       return meant.flatMap((one) => explain({ ...one, path: [...issue.path, ...one.path] }, raw, numberAt));
     }
   }
-  // For an invalid key, the value got is the key itself.
+  // For an invalid key, the reported value is the key itself.
   const value = issue.code === "invalid_key" ? path.at(-1) : valueAt(raw, path);
   if (value === undefined) return [{ path, message: issue.message }];
   // Patches and values for Helm may contain secrets, so messages show only the type of the value.

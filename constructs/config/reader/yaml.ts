@@ -130,7 +130,7 @@ interface YamlMistake {
 
 function parse(text: string, lineCounter: LineCounter, report: (mistakes: readonly YamlMistake[]) => unknown) {
   try {
-    // uniqueKeys and prettyErrors take quadratic time, so valueMistakes finds duplicate keys instead.
+    // uniqueKeys and prettyErrors take quadratic time, so findValueIssues finds duplicate keys instead.
     const options = { lineCounter, merge: true, stringKeys: true, uniqueKeys: false, prettyErrors: false } as const;
     return Array.from(parseAllDocuments(text, options));
   } catch (error) {
@@ -338,7 +338,7 @@ function valueMistakes({ contents }: Document.Parsed, spent: Spent): readonly Ya
   );
 }
 
-/** Objection to a number as it was written; undefined for a good one, and for other values. */
+/** Error message for a number as it was written; undefined for a valid one, and for other values. */
 function numberObjection(value: unknown, source: string): string | undefined {
   if (typeof value !== "number") return undefined;
   if (!Number.isFinite(value))

@@ -1,4 +1,4 @@
-/** What the services of official extensions wait for. Without it, Talos never ends its boot, and reboots every 70 minutes. */
+/** What the services of official extensions wait for. Without it, Talos never finishes booting, and reboots every 70 minutes. */
 import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY, isTrueForNova } from "../guest-agent";

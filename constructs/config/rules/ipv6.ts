@@ -8,7 +8,7 @@ import { accessLists, type WrittenAccess } from "../sections/access";
 import type { ResolvedLoadBalancer } from "../sections/load-balancer";
 import { type Rule, rule } from "./rule";
 
-/** Keys of a load balancer that do not go with IPv6, with paths below `loadBalancer`. */
+/** Keys of a load balancer that conflict with IPv6, with paths below `loadBalancer`. */
 export function* conflictingKeys(settings: ResolvedLoadBalancer): Iterable<Finding> {
   if (settings.kind === "external" && settings.addresses.every(isIpv6)) {
     yield {
@@ -61,7 +61,7 @@ const clients = rule({
 
 const keyOf = ({ kind }: ResolvedLoadBalancer): string => (kind === "external" ? "addresses" : "ipv6");
 
-/** Certificates have no IPv6 address, so that IPv6 comes and goes without a change of the nodes. */
+/** Certificates have no IPv6 address, so that IPv6 can be turned on and off without changing the nodes. */
 const name = rule({
   id: "ipv6-name",
   needs: ["loadBalancer", "dns"],

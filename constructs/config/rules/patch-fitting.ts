@@ -1,4 +1,4 @@
-/** Patches as Talos' manual prints them, made to fit the machine configs of this program. */
+/** Adapts patches written as in Talos' manual to the machine configs of this program. */
 import { changed, isMapping, type Json, type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import type { ResolvedPatch } from "../reader/patches";

@@ -13,7 +13,7 @@ export type Content = Readonly<Record<string, unknown>>;
 /** Place in the main document, with its value. */
 type Setting = readonly [place: string | KeyPath, value: unknown];
 
-/** A key's place in the main document; or its settings there; or why the main document cannot say it. */
+/** A key's place in the main document; or its settings there; or why the main document cannot express it. */
 type Move =
   string | ((value: unknown, isForControlPlanes: boolean) => readonly Setting[] | { readonly refused: string });
 
@@ -22,9 +22,9 @@ interface Form {
   readonly replaces: string;
   /** Keys of the document. Without them, the document is an item of the list `replaces`. */
   readonly keys?: Readonly<Record<string, Move>>;
-  /** What the document says by being there. */
+  /** Value that the presence of the document implies. */
   readonly present?: Setting;
-  /** What its deletion says; by default, `replaces` is deleted. */
+  /** Value that its deletion implies; by default, `replaces` is deleted. */
   readonly deleted?: Setting;
   /** True if workers ignore it. */
   readonly isForControlPlanes?: boolean;
@@ -80,7 +80,7 @@ export function taintOf(text: unknown): { readonly value: string; readonly effec
   return { value: value.reverse().join(":"), effect };
 }
 
-/** The other taints are merged for each node: see `taintsOf`. */
+/** The other taints are merged for each node: see `mergeTaints`. */
 const taints: Move = (written, isForControlPlanes) => {
   for (const { key, text } of taintsIn(written).filter((one) => !isDeletion(one.text))) {
     const { value, effect } = taintOf(text);
@@ -254,7 +254,7 @@ export interface Translation {
   readonly main: Content;
   /** The part that stays a document of its own, if there is one. */
   readonly rest: readonly Content[];
-  /** Keys that the main document cannot say, with the advice. */
+  /** Keys that the main document cannot express, with the advice. */
   readonly refused: readonly (readonly [path: KeyPath, message: string])[];
   /** Path in the document as it is written, for a path in `main`. */
   readonly asWritten: (path: KeyPath) => KeyPath;

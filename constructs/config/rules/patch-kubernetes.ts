@@ -100,7 +100,7 @@ const DENIED: readonly (readonly [component: KeyPath, denied: string, since?: st
   [ETCD, "listen-client-http-urls feature-gates watch-progress-notify-interval tls-min-version", "1.14"],
 ];
 
-/** Arguments that etcd 3.7 no longer has, the default of Talos 1.14: it ends at once if it gets one. */
+/** Arguments that etcd 3.7 no longer has, the default of Talos 1.14: it exits immediately if it gets one. */
 const GONE_FROM_ETCD = /^(experimental-.*|discovery|discovery-proxy)$/;
 const WITHOUT_THEM = "1.14";
 

@@ -1,4 +1,4 @@
-/** What nodes get of their patches, once Talos has merged them. */
+/** The result of each node's patches after Talos has merged them. */
 import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { allPools, type ResolvedPool } from "../nodes";

@@ -35,7 +35,7 @@ const patchForm = patchRule("patch-form", function* (document, config) {
   const { translation, patch, index, machineTypes } = document;
   if (translation === undefined || standsAlone(document, config)) return;
   const inPatch = { patch, document: index };
-  // The first one is enough for a document that has to go.
+  // The first one is enough for a document that must be removed.
   for (const [path, message] of translation.refused.slice(0, 1)) yield { path, message, inPatch };
   if (!machineTypes.includes("controlplane") && FORMS.get(kindOf(document))?.isForControlPlanes) {
     yield { path: ["kind"], message: "has no effect on workers; move it to patches.controlPlane", inPatch };
@@ -191,7 +191,7 @@ export const manifestsIn = (documents: readonly PatchDocument[]): readonly (read
   }),
 ];
 
-/** Mistakes for which Go's reader of YAML fails too; it forgives others, such as too little indentation inside quotes. */
+/** Errors that Go's YAML parser also rejects; it tolerates others, such as too little indentation inside quotes. */
 const FATAL = /^(TAB_AS_INDENT|BLOCK_AS_IMPLICIT_KEY|MULTILINE_IMPLICIT_KEY|BAD_INDENT (?!Flow))/;
 
 /** Why Talos cannot load a text, without quoting it: see SetYAML in its adapters/k8s/manifest.go. */

@@ -94,7 +94,7 @@ export const replacedSettings = (config: ResolvedClusterConfig): readonly string
     saidIn(document, config).map((said) => `${document.patch.source}: ${formatPath(said.path)} ${keepOne(said)}`),
   );
 
-/** Warnings about patches that take the disk from `controlPlane.etcdVolume`: Talos' merge replaces a selector with none, too. */
+/** Warnings about patches that remove the disk selector of `controlPlane.etcdVolume`: Talos' merge replaces a selector with none, too. */
 export const withoutEtcdDisk = (config: ResolvedClusterConfig): readonly string[] =>
   patchDocuments(config)
     .filter(({ machineTypes }) => config.controlPlane.etcdVolume !== undefined && machineTypes.includes("controlplane"))

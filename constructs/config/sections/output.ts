@@ -2,7 +2,7 @@ import { normalize } from "node:path";
 import type { KeyPath } from "../../../runtime/common/json";
 import type { Finding } from "../reader/errors";
 
-/** Error for a file that must last, if it is inside a generated directory. */
+/** Error for a file that must persist, if it is inside a generated directory. */
 export function* insideOfOutput(path: KeyPath, place: string): Iterable<Finding> {
   const output = normalize(place)
     .split("/")

@@ -6,7 +6,7 @@ import { DNS_LABEL } from "../primitives";
 import { section, type SectionRule } from "../section";
 import { machine, type PoolContext, resolvePool, softGroupPolicy } from "./pool";
 
-/** Maximum number of workers, up to which this program is measured. */
+/** Maximum number of workers, up to which this program has been benchmarked. */
 const MAX_WORKERS = 1000;
 
 const SHARE = "must be a number of nodes, or a percentage from 1% to 100%";

@@ -66,7 +66,7 @@ export class Members extends Construct {
     const queues = Array.from({ length: QUEUES }, (_, queue) =>
       workers.filter((node) => blockOf(node) % QUEUES === queue),
     );
-    // Nodes behind another one in their queue. A later node never comes before an earlier one, or edits could close a circle.
+    // Nodes behind another one in their queue. A later node never comes before an earlier one, or edits could create a cycle.
     const behind = (node: INode): readonly (INode | undefined)[] => {
       const queue = isWorker(node) ? (queues[blockOf(node) % QUEUES] ?? []) : controlPlanes;
       const next = queue[queue.indexOf(node) + 1];

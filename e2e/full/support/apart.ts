@@ -30,14 +30,14 @@ export function apartChecks(
   project: () => LabProject,
   neighbours: () => readonly [Neighbour, Neighbour],
 ): void {
-  check("no two things of the project have the same name", async () => {
+  check("with two clusters in one project, no two resources of a kind have the same name", async () => {
     const twice = Object.entries(await inventory(project().cloud)).flatMap(([kind, names]) =>
       names.filter((name, i) => names.indexOf(name) !== i).map((name) => `${kind}: ${name}`),
     );
     expect(twice).toEqual([]);
   });
 
-  check("they have no secret in common", () => {
+  check("two clusters in one project share no secret", () => {
     const [first, second] = neighbours().map(({ checkout }) =>
       needles(readFileSync(join(checkout.talosconfigDir, "secrets.yaml"), "utf8")).filter(
         // Lines of keys begin alike.
@@ -49,7 +49,7 @@ export function apartChecks(
     expect(second?.filter(({ text }) => texts.has(text)).map(({ what }) => what)).toEqual([]);
   });
 
-  check("neither lets the other's operators in", async () => {
+  check("two clusters in one project reject each other's kubeconfig and talosconfig", async () => {
     const [first, second] = neighbours();
     for (const [one, other] of [
       [first, second],

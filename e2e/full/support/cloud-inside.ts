@@ -109,12 +109,12 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     return { id: made.id, credentialsFile };
   };
 
-  step("the lab has the programs, and three zones", async () => {
+  step("the lab is set up with the cloud provider's images and three availability zones", async () => {
     await promisify(execFile)(LAB, ["cloud-provider"]);
     await makeZones(run.project.admin);
   });
 
-  step("one apply brings both", async () => {
+  step("one apply installs the cloud controller and Cinder CSI, each with an application credential", async () => {
     const pool = { ...run.file.workers.general, count: 1 };
     const without: ClusterFile = {
       ...run.file,
@@ -196,7 +196,7 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     });
   });
 
-  check("each volume is in the zone of its node, and is bound to it", async () => {
+  check("each PersistentVolume is in its node's zone, and has a node affinity for that zone", async () => {
     const all = [...(await servers(run.project.cloud)).values()];
     const zones = (await inCinder(run.project.cloud)).map(({ availability_zone: zone, attachments }) => [
       zone,
@@ -208,16 +208,16 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     expect((await client.kubectl("get", "persistentvolumes", "-o", path)).split(" ").sort()).toEqual(wanted);
   });
 
-  check("what ran is written down", () => recordVersions(client, run.first.stack, file, chapter));
+  check("the tested versions are recorded in e2e/ran.json", () => recordVersions(client, run.first.stack, file, chapter));
 
-  check("npm run check uses both", async () => {
+  check("npm run check finds that volumes and load balancers work", async () => {
     const args = ["bin/run.mjs", "bin/check.ts", "--timeout=300"];
     const { text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
     expect(text).toMatch(/well +volumes +cinder: written on \S+, read on \S+/);
     expect(text).toMatch(/well +load balancers +\S+ answers this machine/);
   });
 
-  step("a snapshot becomes a new volume with the same data", async () => {
+  step("a volume restored from a VolumeSnapshot has the same data", async () => {
     const snapshot = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "taken" };
     await make({
       ...{ apiVersion: "snapshot.storage.k8s.io/v1", kind: "VolumeSnapshot", metadata: { name: "taken" } },
@@ -247,7 +247,7 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     expect(await client.kubectl("logs", "reader")).toBe("data-0\n");
   });
 
-  step("new credentials while all goes on, and the old ones end", async () => {
+  step("cloudProvider.renewal replaces the application credentials without a failed request", async () => {
     const old = await inKeystone();
     file = { ...file, cloudProvider: { ...file.cloudProvider, renewal: 1 } };
     await run.first.synth(file);
@@ -259,7 +259,7 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     seen = [...seen, ...used];
   });
 
-  step("the workers get new servers, one after the other, and every replica keeps its data", async () => {
+  step("replacing all workers in one apply fails no request, and every replica keeps its data", async () => {
     const old = await serverIds();
     file = withPools({ replace: { all: 1 } });
     await run.first.synth(file);
@@ -272,7 +272,7 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     expect(kept.sort()).toEqual([`${CLUSTER}-control-plane-0`, `${CLUSTER}-lb`]);
   });
 
-  step("credentials from files take the place of those of the apply", async () => {
+  step("credentials from credentialsFile replace the generated ones, which are deleted", async () => {
     const balancers = await byHand("balancers", "member", "reader", "load-balancer_member");
     const volumes = await byHand("volumes", "member", "reader");
     const cloudProvider = {
@@ -287,7 +287,7 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     seen = [...seen, ...used];
   });
 
-  step("the workers are upgraded, and each leaves the load balancer before it reboots", async () => {
+  step("during an upgrade, each worker leaves the load balancer before it reboots", async () => {
     // Another schematic is another Talos to install, and the only control plane stays as it is.
     const schematic = { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] };
     offerInstaller(schematic, run.file.talos.version);
@@ -303,7 +303,7 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     expect(excluded.trim()).toBe(`node/${CLUSTER}-control-plane-0`);
   });
 
-  step("without the files, the apply makes credentials again", async () => {
+  step("after credentialsFile is removed, the apply generates application credentials again", async () => {
     file = { ...file, cloudProvider: { loadBalancers: {}, volumes: {} } };
     await run.first.synth(file);
     await applyWell(run.project, run.first);
@@ -312,14 +312,14 @@ export function cloudInside({ chapter, intro, before: begin }: Beginning): void 
     seen = [...seen, ...used];
   });
 
-  check("neither state, plan, cdktf.out nor any log holds the credentials", async () => {
+  check("no application credential appears in the state, the plan, cdktf.out or the logs", async () => {
     await run.first.tofu("plan", "-input=false", "-out=looked-at");
     const plan: Haystack = { name: "plan as JSON", text: await run.first.tofu("show", "-json", "looked-at") };
     expect(seen.map(({ text }) => text.length > 20)).toEqual(seen.map(() => true));
     expect(search([plan, ...publicPlaces(run.project, run.first)], seen)).toEqual([]);
   });
 
-  step("without the section, the programs go on for whoever takes them over", async () => {
+  step("after cloudProvider is emptied, existing volumes and load balancers keep working", async () => {
     const nodePorts = [...(file.access.nodePorts ?? []), run.file.network.create.cidr];
     await run.first.synth({ ...file, cloudProvider: {}, access: { ...file.access, nodePorts } });
     await applied("the section leaves the file");

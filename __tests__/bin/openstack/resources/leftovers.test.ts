@@ -33,7 +33,7 @@ const stateOf = (...ids: readonly string[]): State => ({
 const found = async (lists: Readonly<Record<string, readonly JsonObject[]>>, ...ids: readonly string[]) =>
   leftovers(STACK, stateOf(...ids), () => Promise.resolve(cloudOf(lists)));
 
-test("of two of everything, those that the state does not have, in an order in which they can be deleted", async () => {
+test("duplicates that are not in the state are listed as leftovers, in deletion order", async () => {
   const twice = (row: JsonObject) => [
     { ...row, id: "old" },
     { ...row, id: "kept" },
@@ -66,7 +66,7 @@ test("of two of everything, those that the state does not have, in an order in w
   expect(list.filter(({ proven }) => !proven).map(({ what }) => what)).toEqual(["server group", "volume"]);
 });
 
-test("nothing of another project, of another cluster, or with another name", async () => {
+test("resources of another project or cluster, or with another name, are not leftovers", async () => {
   const networks = [
     { id: "a", name: "demo", project_id: "theirs", tags },
     { id: "b", name: "demo", project_id: "ours", tags: ["cluster=blue"] },
@@ -75,7 +75,7 @@ test("nothing of another project, of another cluster, or with another name", asy
   expect(await found({ networks })).toEqual([]);
 });
 
-test("a port that a server of the state is on", async () => {
+test("a leftover port is marked as used if a server in the state is attached to it", async () => {
   const ports = [{ ...ours, id: "old", name: "demo-lb", device_id: "server" }];
   expect(await found({ ports }, "server")).toMatchObject([{ id: "old", used: true }]);
   expect(await found({ ports })).toMatchObject([{ id: "old", used: false }]);

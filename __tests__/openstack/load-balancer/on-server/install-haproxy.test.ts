@@ -38,68 +38,68 @@ describe("on the load balancer", () => {
   const reloads = () => shell.calls.filter((call) => call.startsWith("systemctl reload")).length;
   const files = () => shell.runText("ls -A etc", {}).stdout.split("\n").filter(Boolean);
 
-  test("a good configuration is put in place, the one before is kept, and it is reloaded", () => {
+  test("a valid HAProxy configuration is installed and reloaded, and the previous one is kept", () => {
     expect(install("after\n")).toMatchObject({ status: 0, stdout: "haproxy serves the new configuration\n" });
     expect([shell.read("etc/haproxy.cfg"), shell.read("etc/haproxy.cfg.previous")]).toEqual(["after\n", "before\n"]);
     expect([shell.mode("etc/haproxy.cfg"), reloads(), files().length]).toEqual(["644", 1, 3]);
   });
 
-  test("a bad configuration is refused, and the one before goes on", () => {
+  test("an invalid HAProxy configuration is refused, and the previous one stays in place", () => {
     expect(install("bad\n").status).not.toBe(0);
     expect([shell.read("etc/haproxy.cfg"), reloads(), files()]).toEqual(["before\n", 0, ["haproxy.cfg"]]);
   });
 
-  test("a configuration that is served reloads nothing", () => {
+  test("installing the HAProxy configuration that is already loaded causes no reload", () => {
     shell.write("etc/haproxy.cfg.loaded", "before\n");
     expect(install("before\n")).toMatchObject({ status: 0, stdout: "haproxy serves this configuration already\n" });
     expect([reloads(), files()]).toEqual([0, ["haproxy.cfg", "haproxy.cfg.loaded"]]);
   });
 
-  describe("a script that was killed between the file and the reload", () => {
+  describe("after a kill between writing the file and the reload", () => {
     beforeEach(() => {
       expect(install("before\n").status).toBe(0);
       // HAProxy serves what was before, and the file says something else.
       shell.write("etc/haproxy.cfg", "after\n");
     });
 
-    test("leaves a configuration on the disk that counts as not loaded", () => {
+    test("an HAProxy configuration that was written but never loaded is reloaded by the next run", () => {
       expect(install("after\n")).toMatchObject({ status: 0, stdout: "haproxy serves the new configuration\n" });
       expect([reloads(), shell.read("etc/haproxy.cfg.loaded")]).toEqual([2, "after\n"]);
       expect(install("after\n")).toMatchObject({ stdout: "haproxy serves this configuration already\n" });
     });
 
-    test("makes nothing the configuration to go back to that HAProxy has never served", () => {
+    test("a rollback restores the last loaded HAProxy configuration, not one that was only written", () => {
       expect(install("broken\n").status).toBe(1);
       expect([shell.read("etc/haproxy.cfg"), shell.read("etc/haproxy.cfg.loaded")]).toEqual(["before\n", "before\n"]);
     });
   });
 
-  test("a machine without a word of what is loaded keeps what it has gone back to so far", () => {
+  test("without haproxy.cfg.loaded, reinstalling the same configuration keeps haproxy.cfg.previous", () => {
     shell.write("etc/haproxy.cfg.previous", "first\n");
     expect(install("before\n")).toMatchObject({ status: 0, stdout: "haproxy serves the new configuration\n" });
     expect(shell.read("etc/haproxy.cfg.previous")).toBe("first\n");
   });
 
-  test("a configuration with which the reload fails is rolled back", () => {
+  test("an HAProxy configuration is rolled back when the reload fails", () => {
     const { status, last } = install("broken\n");
     expect([status, last]).toEqual([1, "haproxy did not reload; the previous configuration is restored"]);
     expect([shell.read("etc/haproxy.cfg"), reloads()]).toEqual(["before\n", 2]);
   });
 
-  test("a configuration with which no new worker starts is rolled back, though the reload itself went well", () => {
+  test("an HAProxy configuration is rolled back when the reload succeeds but no new worker starts", () => {
     const { status, last } = install("unbindable\n");
     expect([status, last]).toEqual([1, "haproxy did not reload; the previous configuration is restored"]);
     expect(shell.read("etc/haproxy.cfg")).toBe("before\n");
   });
 
-  test("what HAProxy says of a failed reload is repeated, and not that its worker before it has ended", () => {
+  test("a failed HAProxy reload prints the journal's alert, but not the exit of the old worker", () => {
     const journal = ["[NOTICE] : Reloading", "[ALERT] : Current worker exited", "[ALERT] : cannot bind socket"];
     shell.stub("journalctl", `printf '%s\\n' ${journal.map((line) => `'${line}'`).join(" ")}`);
     const { stderr } = install("broken\n");
     expect(stderr.split("\n")[0]).toBe("[ALERT] : cannot bind socket");
   });
 
-  test("the first configuration needs none before it", () => {
+  test("the first HAProxy configuration is installed when no previous one exists", () => {
     shell.runText("rm etc/haproxy.cfg", {});
     expect(install("after\n").status).toBe(0);
     expect(files()).toEqual(["haproxy.cfg", "haproxy.cfg.loaded"]);

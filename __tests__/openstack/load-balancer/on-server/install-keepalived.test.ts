@@ -33,7 +33,7 @@ const install = (configuration: string): Run =>
 const reloads = () => shell.calls.filter((call) => call.startsWith("systemctl reload")).length;
 const files = () => shell.runText("ls -A etc", {}).stdout.split("\n").filter(Boolean);
 
-test("a good configuration is put in place, and keepalived is reloaded, now and started at every boot", () => {
+test("a valid keepalived configuration is installed, and the service is reloaded and enabled", () => {
   expect(install("after\n")).toMatchObject({ status: 0, stdout: "keepalived uses the new configuration\n" });
   expect([shell.read("etc/keepalived.conf"), shell.mode("etc/keepalived.conf"), reloads()]).toEqual([
     "after\n",
@@ -43,7 +43,7 @@ test("a good configuration is put in place, and keepalived is reloaded, now and 
   expect(shell.calls).toContain("systemctl enable --quiet keepalived");
 });
 
-test("a bad configuration is refused, and the one before goes on", () => {
+test("an invalid keepalived configuration is refused, and the previous one stays in place", () => {
   expect(install("bad\n")).toMatchObject({
     status: 1,
     last: expect.stringMatching(/^keepalived refuses it/) as string,
@@ -51,25 +51,25 @@ test("a bad configuration is refused, and the one before goes on", () => {
   expect([shell.read("etc/keepalived.conf"), reloads(), files()]).toEqual(["before\n", 0, ["keepalived.conf"]]);
 });
 
-test("a configuration that is followed already reloads nothing", () => {
+test("installing the keepalived configuration that is already in use causes no reload", () => {
   install("after\n");
   expect(install("after\n")).toMatchObject({ status: 0, stdout: "keepalived uses this configuration already\n" });
   expect(reloads()).toBe(1);
 });
 
-test("a machine that waits to join is started, though its file says the same", () => {
+test("keepalived is started if it is not running, even when its configuration is unchanged", () => {
   expect(install("before\n").status).toBe(0);
   expect([reloads(), shell.exists("runs")]).toEqual([1, true]);
 });
 
-test("a configuration with which keepalived ends is rolled back", () => {
+test("a keepalived configuration is rolled back when keepalived exits with it", () => {
   install("after\n");
   const { status, last } = install("broken\n");
   expect([status, last]).toEqual([1, "keepalived does not run with it; the previous configuration is restored"]);
   expect([shell.read("etc/keepalived.conf"), shell.exists("runs")]).toEqual(["after\n", true]);
 });
 
-test("an address that nobody has is a network that does not carry it", () => {
+test("installing keepalived fails with advice when the virtual address is neither local nor reachable", () => {
   shell.runText("rm here", {});
   shell.stub("timeout", "exit 1");
   const { status, last } = install("after\n");

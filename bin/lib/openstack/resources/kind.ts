@@ -77,7 +77,7 @@ export const isOurs = (row: Row, { project }: Cloud): boolean => {
 export const filtered = (path: string, filter: Readonly<Record<string, string>>): string =>
   `${path}?${new URLSearchParams(filter).toString()}`;
 
-/** Images that match a filter, if wanted with the hidden ones, which Glance lists only on their own. */
+/** Images that match a filter, optionally with the hidden ones, which Glance lists only on their own. */
 export async function imagesOf(
   cloud: Cloud,
   filter: Readonly<Record<string, string>>,

@@ -11,11 +11,11 @@ export interface Namesake {
   readonly id: string;
 }
 
-/** What the namesakes mean, and what to do. */
+/** Consequence of a name conflict, and its remedy. */
 export const NAMESAKE_ADVICE =
   "an apply would create a second cluster beside them, and take none of them over; choose another name, and do not give it their secrets.yaml";
 
-/** Namesakes of the servers that the next apply would create. */
+/** Existing servers with the name of one that the next apply would create. */
 export async function namesakes(
   stack: Stack,
   state: State | undefined,
