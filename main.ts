@@ -1,10 +1,10 @@
 import "./startup";
 import { App } from "cdktf";
-import { CLUSTER_VARIABLES, clusterFile } from "./bin/lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./bin/lib/cli/cluster-file";
 import { command } from "./bin/lib/cli/command";
 import type { CommandHelp } from "./bin/lib/cli/help";
-import { createLocalState } from "./bin/lib/synth/local-state";
-import { noteFile, refuseRename } from "./bin/lib/synth/renamed";
+import { createLocalState } from "./bin/lib/synth/write-stack";
+import { recordClusterFile, refuseRename } from "./bin/lib/synth/write-stack";
 import { reportSynth } from "./bin/lib/synth/report";
 import { writeStack } from "./bin/lib/synth/write-stack";
 import { ClusterStack } from "./constructs/cluster-stack";
@@ -19,7 +19,7 @@ const HELP: CommandHelp = {
 };
 
 void command(HELP, () => {
-  const file = clusterFile();
+  const file = getClusterFile();
   const resolved = loadConfig(file);
   const { name } = resolved.config;
   refuseRename(file, name);
@@ -27,7 +27,7 @@ void command(HELP, () => {
     const app = new App();
     new ClusterStack(app, name, resolved);
     app.synth();
-    noteFile(file, name);
+    recordClusterFile(file, name);
     createLocalState(resolved.settings.state);
     reportSynth(file, resolved, app.manifest);
   });

@@ -1,13 +1,13 @@
 import type { ClusterFile } from "../constructs/config/cluster";
 import { good } from "./config/good";
 import { pool } from "./support/clusters";
-import { addresses, fileAt, fileWith, synthCluster } from "./support/synth";
+import { addresses, buildFile, loadFileAt, synthCluster } from "./support/synth";
 
-const addressesOf = (changes: Partial<ClusterFile>) => addresses(synthCluster(fileWith(changes)));
+const synthAddresses = (changes: Partial<ClusterFile>) => addresses(synthCluster(buildFile(changes)));
 
 // Addresses are a contract, since existing states contain them. A change needs moveFromId() in the same commit.
 test("the resource addresses of the shipped cluster file stay the same", () => {
-  expect(addresses(synthCluster(fileAt("cluster.yaml"))).join("\n")).toMatchInlineSnapshot(`
+  expect(addresses(synthCluster(loadFileAt("cluster.yaml"))).join("\n")).toMatchInlineSnapshot(`
     "data.openstack_dns_zone_v2.cluster_dns_zone_594E6F79
     data.openstack_identity_auth_scope_v3.cluster_cloud_EEE419A2
     data.openstack_networking_network_v2.cluster_api_floating-ip-pool_B0B56750
@@ -19,6 +19,8 @@ test("the resource addresses of the shipped cluster file stay the same", () => {
     local.cluster_cloud_region_C382A8BA
     local.cluster_configs_all_endpoint-address_29980811
     local.cluster_configs_all_sans_5E913DE5
+    local.cluster_configs_list_endpoint-addresses_8E4AC295
+    local.cluster_configs_list_sans_E80B222E
     local.cluster_configs_role-patches-controlplane_F9636AC8
     local.cluster_configs_role-patches-worker_FD8CE3BE
     local.cluster_fqdn
@@ -133,8 +135,8 @@ test("the resource addresses of the shipped cluster file stay the same", () => {
 test("enabling addresses for Services adds resources and renames no existing one", () => {
   const access = { ...good.access, ingress: ["192.0.2.0/24"] };
   const file: Partial<ClusterFile> = { network: { create: { externalNetwork: "public" } }, workers: { a: pool() } };
-  const before = addressesOf(file);
-  const after = addressesOf({ ...file, access, cloudProvider: { loadBalancers: { kind: "cilium" } } });
+  const before = synthAddresses(file);
+  const after = synthAddresses({ ...file, access, cloudProvider: { loadBalancers: { kind: "cilium" } } });
   expect(before.filter((address) => !after.includes(address))).toEqual([]);
   expect(after.filter((address) => !before.includes(address)).join("\n")).toMatchInlineSnapshot(`
     "data.openstack_networking_network_v2.cluster_service-addresses_floating-ip-pool_5AD435EA
@@ -154,39 +156,39 @@ test("enabling addresses for Services adds resources and renames no existing one
 });
 
 test("resource addresses do not depend on the cluster's name or domain", () => {
-  expect(addressesOf({ name: "prod", domain: "example.net" })).toEqual(addressesOf({}));
+  expect(synthAddresses({ name: "prod", domain: "example.net" })).toEqual(synthAddresses({}));
 });
 
 test("removing a pool renames no other resource", () => {
   const [a, b, c] = [pool({ volumes: [{ name: "data", sizeGiB: 1 }] }), pool({ count: 7 }), pool()];
-  const before = addressesOf({ workers: { a, b, c } });
-  const after = addressesOf({ workers: { a, c } });
+  const before = synthAddresses({ workers: { a, b, c } });
+  const after = synthAddresses({ workers: { a, c } });
   expect(after).toEqual(before.filter((address) => !/\bpools_b_|\bconfigs_b_|_b_/.test(address)));
 });
 
 test("shrinking a pool renames no other resource", () => {
-  const before = addressesOf({ workers: { a: pool({ count: 3 }) } });
-  const after = addressesOf({ workers: { a: pool({ count: 2 }) } });
+  const before = synthAddresses({ workers: { a: pool({ count: 3 }) } });
+  const after = synthAddresses({ workers: { a: pool({ count: 2 }) } });
   expect(after).toEqual(before.filter((address) => !address.includes("_a_2_")));
 });
 
 test("the order of pools in the cluster file does not change the stack", () => {
   const [a, b] = [pool(), pool({ flavor: "m1.small" })];
-  expect(synthCluster(fileWith({ workers: { b, a } }))).toEqual(synthCluster(fileWith({ workers: { a, b } })));
+  expect(synthCluster(buildFile({ workers: { b, a } }))).toEqual(synthCluster(buildFile({ workers: { a, b } })));
 });
 
 test("the order of networks in an access list does not change the resources", () => {
   const access = (networks: string[]) => ({ kubernetesApi: networks, talosApi: networks });
   const [one, two] = ["192.0.2.0/24", "198.51.100.0/24"];
-  const resources = (networks: string[]) => synthCluster(fileWith({ access: access(networks) })).resource;
+  const resources = (networks: string[]) => synthCluster(buildFile({ access: access(networks) })).resource;
   expect(resources([two, one])).toEqual(resources([one, two]));
 });
 
 test("removing a network from an access list renames no other network's rule", () => {
   const access = (networks: string[]) => ({ kubernetesApi: networks, talosApi: ["10.0.0.0/8"] });
   const [one, two] = ["192.0.2.0/24", "198.51.100.0/24"];
-  const before = addressesOf({ access: access([one, two]) });
-  const after = addressesOf({ access: access([two]) });
+  const before = synthAddresses({ access: access([one, two]) });
+  const after = synthAddresses({ access: access([two]) });
   expect(before).toEqual(expect.arrayContaining(after));
   expect(before).toHaveLength(after.length + 1);
 });
@@ -194,7 +196,7 @@ test("removing a network from an access list renames no other network's rule", (
 test.each(["network", "groups", "dns", "api", "bootstrap", "image", "pools", "configs", "rollout", "resource"])(
   "a pool named %s collides with no other resource",
   (name) => {
-    const like = (called: string) => addressesOf({ workers: { [called]: pool() } }).length;
-    expect(like(name)).toBe(like("general"));
+    const countAddresses = (poolName: string) => synthAddresses({ workers: { [poolName]: pool() } }).length;
+    expect(countAddresses(name)).toBe(countAddresses("general"));
   },
 );

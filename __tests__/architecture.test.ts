@@ -6,18 +6,18 @@ import * as ts from "typescript";
 const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
 
 /** Paths from the repository's root. */
-const filesIn = (directory: string): readonly string[] =>
+const listFiles = (directory: string): readonly string[] =>
   readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".ts"))
     .map((file) => `${directory}/${file}`)
     .sort();
-const constructs = filesIn("constructs");
-const steps = [...filesIn("runtime"), ...filesIn("steps")];
+const constructs = listFiles("constructs");
+const steps = [...listFiles("runtime"), ...listFiles("steps")];
 const files = [...constructs, ...steps];
-const commands = filesIn("bin");
+const commands = listFiles("bin");
 
 /** What a file imports or exports again: modules as written, own files by path from the repository's root. */
-const importsOf = (file: string): string[] =>
+const readImports = (file: string): string[] =>
   [...read(file).matchAll(/\bfrom "([^"]+)"|\bimport\("([^"]+)"\)|^import "([^"]+)"/gm)].map(([, a, b, c]) => {
     const from = a ?? b ?? c ?? "";
     return from.startsWith(".") ? relative(ROOT, join(ROOT, dirname(file), from)) : from;
@@ -81,34 +81,36 @@ const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonl
   ["index", /index\.ts$/, [/^constructs\//, /^@cdktf\/provider-(null\/lib|openstack)\/provider$/]],
 ];
 
-const layerOf = (file: string) => LAYERS.find(([, pattern]) => pattern.test(file));
+const findLayer = (file: string) => LAYERS.find(([, pattern]) => pattern.test(file));
 
 test.each(files)("%s imports only modules that its layer allows", (file) => {
-  const [, , ofLayer = []] = layerOf(file) ?? [];
+  const [, , ofLayer = []] = findLayer(file) ?? [];
   // Another test checks what constructs take from there.
   const allowed = constructs.includes(file) ? [...ofLayer, RUNTIME, STEPS] : ofLayer;
-  expect(importsOf(file).filter((from) => !allowed.some((pattern) => pattern.test(from)))).toEqual([]);
+  expect(readImports(file).filter((from) => !allowed.some((pattern) => pattern.test(from)))).toEqual([]);
 });
 
 test("main.ts imports only startup, cdktf, the CLI library, the config and the stack", () => {
   const allowed = /^(startup|cdktf|bin\/lib\/.*|constructs\/(cluster-stack|load|config\/.*))$/;
-  expect(importsOf("main.ts").filter((from) => !allowed.test(from))).toEqual([]);
+  expect(readImports("main.ts").filter((from) => !allowed.test(from))).toEqual([]);
 });
 
 test("nothing in constructs imports a test, a tool or main.ts", () => {
-  const own = constructs.flatMap(importsOf).filter((from) => !/^(node:|@|[a-z-]+$)/.test(from));
+  const own = constructs.flatMap(readImports).filter((from) => !/^(node:|@|[a-z-]+$)/.test(from));
   expect(own.filter((from) => !/^(constructs|runtime|steps)(\/|$)/.test(from))).toEqual([]);
 });
 
 // A synth writes the steps beside the JSON as one program, and runs none.
 test("constructs import only types from steps", () => {
-  const lines = constructs.flatMap((file) => read(file).match(/^import [^;]* from "[./]*\/(steps|runtime(?!\/common))\b[^"]*";$/gm) ?? []);
+  const lines = constructs.flatMap(
+    (file) => read(file).match(/^import [^;]* from "[./]*\/(steps|runtime(?!\/common))\b[^"]*";$/gm) ?? [],
+  );
   expect(lines.length).toBeGreaterThan(0);
   expect(lines.filter((line) => !line.startsWith("import type "))).toEqual([]);
 });
 
 test("no command imports a step", () => {
-  expect(commands.filter((file) => importsOf(file).some((from) => STEPS.test(from)))).toEqual([]);
+  expect(commands.filter((file) => readImports(file).some((from) => STEPS.test(from)))).toEqual([]);
 });
 
 /** Directories of `bin/lib` that several commands use; each imports only from those before it. Every other one is a command's. */
@@ -116,10 +118,10 @@ const SHARED = ["cli", "tofu", "openstack", "cluster", "s3"];
 
 test("a directory of bin/lib imports only from shared ones below it", () => {
   const getDirectory = (file: string) => /^bin\/lib\/([^/]+)\//.exec(file)?.[1] ?? "";
-  const wrong = filesIn("bin/lib").flatMap((file) => {
+  const wrong = listFiles("bin/lib").flatMap((file) => {
     const own = getDirectory(file);
     const allowed = [own, ...(SHARED.includes(own) ? SHARED.slice(0, SHARED.indexOf(own)) : SHARED)];
-    const others = importsOf(file).filter((from) => from.startsWith("bin/") && !allowed.includes(getDirectory(from)));
+    const others = readImports(file).filter((from) => from.startsWith("bin/") && !allowed.includes(getDirectory(from)));
     return own === "" ? [`${file} is in no directory`] : others.map((other) => `${file} imports ${other}`);
   });
   expect(wrong).toEqual([]);
@@ -132,8 +134,13 @@ test("steps run only a fixed list of programs, without bash or GNU-only tools", 
 });
 
 // The steps have to run on Alpine and macOS too.
-test("constructs and steps have no import cycles", () => {
-  const imports = new Map([...files, ...commands].map((file) => [file.replace(/\.ts$/, ""), importsOf(file)]));
+test("constructs, runtime, steps and commands have no import cycles", () => {
+  const imports = new Map(
+    [...files, ...commands].map((file) => [
+      file.replace(/\.ts$/, ""),
+      readImports(file).filter((from) => from !== "constructs"),
+    ]),
+  );
   const reach = (from: string, seen: Set<string>): Set<string> => {
     for (const next of imports.get(from) ?? imports.get(`${from}/index`) ?? []) {
       if (!seen.has(next)) reach(next, seen.add(next));
@@ -160,7 +167,7 @@ test("no source file in constructs or steps has more than 400 lines, unless it i
 
 // `FooProps` and the input of a step need no doc comment; their properties have their own.
 test.each(files)("every export of %s has a doc comment", (file) => {
-  const exported = exportsOf(file);
+  const exported = readExports(file);
   const classes = exported.map(({ name }) => name);
   const isInput = (name: string) => steps.includes(file) && name.endsWith("Input");
   const needed = exported.filter(
@@ -170,7 +177,7 @@ test.each(files)("every export of %s has a doc comment", (file) => {
 });
 
 test.each(files)("every optional property in %s documents its default", (file) => {
-  expect(optionalProperties(file).filter(({ documented }) => !documented)).toEqual([]);
+  expect(readOptionalProperties(file).filter(({ documented }) => !documented)).toEqual([]);
 });
 
 interface Symbol {
@@ -184,18 +191,18 @@ function parse(file: string): ts.SourceFile {
   sources.set(file, source);
   return source;
 }
-const docOf = (node: ts.Node) =>
+const readDocComment = (node: ts.Node) =>
   ts
     .getJSDocCommentsAndTags(node)
     .map((doc) => doc.getText())
     .join("\n");
 
 /** What a file declares and exports. */
-function exportsOf(file: string): Symbol[] {
+function readExports(file: string): Symbol[] {
   return parse(file).statements.flatMap((statement) => {
     const modifiers = ts.canHaveModifiers(statement) ? (ts.getModifiers(statement) ?? []) : [];
     if (!modifiers.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword)) return [];
-    const documented = docOf(statement) !== "";
+    const documented = readDocComment(statement) !== "";
     const names = ts.isVariableStatement(statement)
       ? statement.declarationList.declarations.map(({ name }) => name.getText())
       : [(statement as ts.DeclarationStatement).name?.getText() ?? ""];
@@ -204,7 +211,7 @@ function exportsOf(file: string): Symbol[] {
 }
 
 /** Optional properties of exported `…Props` and of other options that people write. */
-function optionalProperties(file: string): Symbol[] {
+function readOptionalProperties(file: string): Symbol[] {
   return parse(file)
     .statements.filter(ts.isInterfaceDeclaration)
     .filter(({ name }) => name.text.endsWith("Props") || name.text.endsWith("Inputs") || name.text.endsWith("Options"))
@@ -213,7 +220,7 @@ function optionalProperties(file: string): Symbol[] {
         .filter((member) => member.questionToken !== undefined)
         .map((member) => ({
           name: `${declared.name.text}.${member.name?.getText() ?? ""}`,
-          documented: docOf(member).includes("@default"),
+          documented: readDocComment(member).includes("@default"),
         })),
     );
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bindingsPackage } from "../tools/bindings/package";
+import { buildBindingsPackage } from "../tools/bindings/package";
 import { BOUND_PROVIDER, BOUND_TYPES } from "../tools/bindings/resources";
 import { readSchema, SCHEMAS_DIRECTORY, type TypeSchema } from "../tools/bindings/schema";
 import { ROOT } from "./support/root";
@@ -13,23 +13,23 @@ const [provider] = Object.values(
 /** Directories of the bindings, and the types that they are made of. */
 const MODULES: readonly (readonly [module: string, type: TypeSchema | undefined])[] = [
   ["provider", provider?.provider],
-  ...BOUND_TYPES.resources.map((name) => [moduleOf("", name), provider?.resource_schemas[name]] as const),
+  ...BOUND_TYPES.resources.map((name) => [toModuleName("", name), provider?.resource_schemas[name]] as const),
   ...BOUND_TYPES.dataSources.map(
-    (name) => [moduleOf("data-openstack-", name), provider?.data_source_schemas[name]] as const,
+    (name) => [toModuleName("data-openstack-", name), provider?.data_source_schemas[name]] as const,
   ),
 ];
 
-function moduleOf(prefix: string, type: string): string {
+function toModuleName(prefix: string, type: string): string {
   return `${prefix}${type.replace(/^openstack_/, "").replaceAll("_", "-")}`;
 }
 
-const camelCase = (name: string) => name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
+const toCamelCase = (name: string) => name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
 
 // That the text is what the generator makes of the schema is checked by .ci/run, which has the generator: npm run get.
 test("the bindings package contains the listed types and no others", () => {
   const directories = readdirSync(BINDINGS, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   expect(directories.map(({ name }) => name).sort()).toEqual(MODULES.map(([name]) => name).sort());
-  expect(JSON.parse(readFileSync(join(BINDINGS, "package.json"), "utf8"))).toEqual(bindingsPackage());
+  expect(JSON.parse(readFileSync(join(BINDINGS, "package.json"), "utf8"))).toEqual(buildBindingsPackage());
 });
 
 test.each(MODULES)("the binding %s has every argument of the committed schema", (name, type) => {
@@ -37,7 +37,7 @@ test.each(MODULES)("the binding %s has every argument of the committed schema", 
   const names = Object.entries(type?.block.attributes ?? {})
     // cdktf calls a computed or optional "id" so too, and the provider's own attributes by the same rule.
     .filter(([, { required, optional }]) => required ?? optional)
-    .map(([attribute]) => camelCase(attribute));
+    .map(([attribute]) => toCamelCase(attribute));
   expect(names.filter((attribute) => !new RegExp(`readonly ${attribute}\\??:`).test(declared))).toEqual([]);
 });
 

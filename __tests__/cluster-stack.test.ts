@@ -5,16 +5,16 @@ import type { Construct } from "constructs";
 import type { ClusterFile } from "../constructs/config/cluster";
 import { readSchema, SCHEMAS_DIRECTORY } from "../tools/bindings/schema";
 import { CLUSTERS, pool } from "./support/clusters";
-import { schemaProblems } from "./support/provider-schema";
+import { findSchemaProblems } from "./support/provider-schema";
 import { ROOT } from "./support/root";
-import { all, clusterStack, fileAt, fileWith, only, type StackJson, synthCluster } from "./support/synth";
+import { all, createClusterStack, loadFileAt, buildFile, only, type StackJson, synthCluster } from "./support/synth";
 
 let json: StackJson;
 beforeAll(() => {
-  json = synthCluster(fileAt("cluster.yaml"));
+  json = synthCluster(loadFileAt("cluster.yaml"));
 });
 
-const backendOf = (state: ClusterFile["state"]) => synthCluster(fileWith({ state })).terraform?.["backend"];
+const synthBackend = (state: ClusterFile["state"]) => synthCluster(buildFile({ state })).terraform?.["backend"];
 
 describe("stable names in the stack", () => {
   test("the stack's variables are the two directories, protect and the file's hash, with their defaults", () => {
@@ -87,7 +87,7 @@ describe("outputs", () => {
   });
 
   test("the rollout output summarizes the versions and the machine config of each node", () => {
-    const file = fileWith({
+    const file = buildFile({
       talos: { version: "v1.13.9" },
       kubernetes: { version: "v1.36.3" },
       image: { schematic: { extensions: ["siderolabs/gvisor"] } },
@@ -102,7 +102,7 @@ describe("outputs", () => {
   });
 
   test("the manifests output lists what is installed in Kubernetes, with versions", () => {
-    const file = fileWith({
+    const file = buildFile({
       cni: { cilium: { version: "1.20.5" } },
       manifests: {
         metricsServer: false,
@@ -129,12 +129,12 @@ describe("outputs", () => {
 
 describe("the backend", () => {
   test("the default backend is a local file at a relative path", () => {
-    expect(backendOf(undefined)).toEqual({ local: { path: "../../../terraform.demo.tfstate" } });
+    expect(synthBackend(undefined)).toEqual({ local: { path: "../../../terraform.demo.tfstate" } });
     expect(json.terraform?.["backend"]).toEqual({ local: { path: "../../../terraform.demo.tfstate" } });
   });
 
   test("the S3 backend for a store other than AWS uses path style and skips the AWS-only checks", () => {
-    expect(backendOf({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states" })).toEqual({
+    expect(synthBackend({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states" })).toEqual({
       s3: {
         bucket: "states",
         key: "demo/terraform.tfstate",
@@ -152,7 +152,9 @@ describe("the backend", () => {
   });
 
   test("the S3 backend for AWS has none of the flags that other stores need", () => {
-    expect(backendOf({ kind: "s3", bucket: "states", region: "eu-central-1", encrypt: true, kmsKeyId: "k" })).toEqual({
+    expect(
+      synthBackend({ kind: "s3", bucket: "states", region: "eu-central-1", encrypt: true, kmsKeyId: "k" }),
+    ).toEqual({
       s3: {
         bucket: "states",
         key: "demo/terraform.tfstate",
@@ -166,30 +168,30 @@ describe("the backend", () => {
   });
 
   test("the S3 backend does not set use_lockfile when lockFile is false", () => {
-    const backend = backendOf({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states", lockFile: false });
+    const backend = synthBackend({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states", lockFile: false });
     expect(backend).not.toHaveProperty("s3.use_lockfile");
   });
 
   test("the S3 backend block contains no credentials", () => {
-    const backend = backendOf({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states" });
+    const backend = synthBackend({ kind: "s3", endpoint: "https://s3.example.org", bucket: "states" });
     expect(JSON.stringify(backend)).not.toMatch(/access_key|secret_key|token|profile/);
   });
 });
 
 describe("encryption of the state", () => {
-  const encryptionOf = (encryption?: "none" | "migrate" | "required") => {
+  const synthEncryption = (encryption?: "none" | "migrate" | "required") => {
     const state = { kind: "local" as const, ...(encryption === undefined ? {} : { encryption }) };
-    return synthCluster(fileWith({ state })).terraform?.["encryption"];
+    return synthCluster(buildFile({ state })).terraform?.["encryption"];
   };
   const method = "method.aes_gcm.state";
   const keys = "${key_provider.pbkdf2.state}";
 
   test("state encryption is off by default", () => {
-    expect(encryptionOf()).toBeUndefined();
+    expect(synthEncryption()).toBeUndefined();
   });
 
   test('state encryption "required" is enforced for state and plan, and the stack contains no key', () => {
-    expect(encryptionOf("required")).toEqual({
+    expect(synthEncryption("required")).toEqual({
       method: { aes_gcm: { state: { keys } } },
       state: { method, enforced: true },
       plan: { method, enforced: true },
@@ -197,7 +199,7 @@ describe("encryption of the state", () => {
   });
 
   test('state encryption "migrate" falls back to reading an unencrypted state', () => {
-    expect(encryptionOf("migrate")).toMatchObject({
+    expect(synthEncryption("migrate")).toMatchObject({
       method: { unencrypted: { before: {} } },
       state: { method, fallback: { method: "method.unencrypted.before" } },
       plan: { method, enforced: true },
@@ -207,7 +209,7 @@ describe("encryption of the state", () => {
 
 describe("providers", () => {
   test("provider version constraints come from the cluster file, not from the bindings", () => {
-    const { terraform } = synthCluster(fileWith({ providers: { openstack: ">= 1.54, < 4", null: "3.2.4" } }));
+    const { terraform } = synthCluster(buildFile({ providers: { openstack: ">= 1.54, < 4", null: "3.2.4" } }));
     expect(terraform?.["required_providers"]).toEqual({
       openstack: { source: "terraform-provider-openstack/openstack", version: ">= 1.54, < 4" },
       null: { source: "null", version: "3.2.4" },
@@ -222,7 +224,7 @@ describe("providers", () => {
     // The provider puts "networks" and the like right behind an address.
     const endpoints = { network: "https://network.example.org/v2.0", volume: "https://volume.example.org/v3/p1/" };
     const { provider } = synthCluster(
-      fileWith({ openstack: { cloud: "example", region: "site-1", provider: { maxRetries: 0, endpoints } } }),
+      buildFile({ openstack: { cloud: "example", region: "site-1", provider: { maxRetries: 0, endpoints } } }),
     );
     expect(provider?.["openstack"]).toEqual([
       {
@@ -240,28 +242,28 @@ describe("providers", () => {
 
 test("every taggable resource gets the cluster's tag, followed by the tags of the cluster file", () => {
   const stack = synthCluster(
-    fileWith({ openstack: { tags: ["team-a"] }, network: { create: { externalNetwork: "public" } } }),
+    buildFile({ openstack: { tags: ["team-a"] }, network: { create: { externalNetwork: "public" } } }),
   );
   const tagged = Object.entries(stack.resource ?? {}).flatMap(([type, bodies]) =>
     Object.values(bodies).map((body) => [type, body["tags"]] as const),
   );
   for (const [type, tags] of tagged) {
-    const can =
+    const isTaggable =
       !/^null_|^terraform_|servergroup|volume_attach|router_interface|dns_recordset|blockstorage|secgroup_rule/.test(
         type,
       );
-    expect({ type, tags }).toEqual({ type, tags: can ? ["cluster=demo", "team-a"] : undefined });
+    expect({ type, tags }).toEqual({ type, tags: isTaggable ? ["cluster=demo", "team-a"] : undefined });
   }
 });
 
 test("no resource is tagged when openstack.tags is false", () => {
-  expect(JSON.stringify(synthCluster(fileWith({ openstack: { tags: false } })))).not.toContain('"tags"');
+  expect(JSON.stringify(synthCluster(buildFile({ openstack: { tags: false } })))).not.toContain('"tags"');
 });
 
 test("warnings about the cluster and about the stack become annotations on the matching construct", () => {
   const state = { kind: "s3", bucket: "states", lockFile: false } as const;
-  const stack = clusterStack(
-    fileWith({ state, controlPlane: { flavor: "m1.large", count: 1 }, workers: { a: pool() } }),
+  const stack = createClusterStack(
+    buildFile({ state, controlPlane: { flavor: "m1.large", count: 1 }, workers: { a: pool() } }),
   );
   const warnings = ({ node }: Construct) =>
     node.metadata.filter(({ type }) => type === "@cdktf/warn").map(({ data }) => data as unknown);
@@ -270,12 +272,12 @@ test("warnings about the cluster and about the stack become annotations on the m
 });
 
 test("synthesizing the same stack twice gives identical JSON", () => {
-  const stack = clusterStack(fileAt("__tests__/fixtures/full.yaml"));
+  const stack = createClusterStack(loadFileAt("__tests__/fixtures/full.yaml"));
   expect(Testing.synth(stack, true)).toBe(Testing.synth(stack, true));
 });
 
 test("two stacks built from the same cluster file give identical JSON", () => {
-  const run = () => Testing.synth(clusterStack(fileAt("cluster.yaml")));
+  const run = () => Testing.synth(createClusterStack(loadFileAt("cluster.yaml")));
   expect(run()).toBe(run());
 });
 
@@ -288,5 +290,5 @@ const schemas = readdirSync(SCHEMAS_DIRECTORY).map((file) => readSchema(join(SCH
 
 test.each(CLUSTERS)("every attribute of %s is one that each provider version takes", (_name, cluster) => {
   const stack = synthCluster(cluster());
-  expect(schemas.flatMap((schema) => schemaProblems(stack, schema))).toEqual([]);
+  expect(schemas.flatMap((schema) => findSchemaProblems(stack, schema))).toEqual([]);
 });

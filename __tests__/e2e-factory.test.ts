@@ -25,11 +25,11 @@ describe("schematics in the e2e image factory", () => {
 });
 
 describe("requests to the e2e image factory", () => {
-  const ask = async (path: string, init: RequestInit = {}) => {
+  const sendRequest = async (path: string, init: RequestInit = {}) => {
     const server = await startImageServer();
     try {
-      const answer = await fetch(`${server.url}${path}`, init);
-      return { status: answer.status, text: (await answer.text()).trim() };
+      const result = await fetch(`${server.url}${path}`, init);
+      return { status: result.status, text: (await result.text()).trim() };
     } finally {
       server.close();
     }
@@ -43,12 +43,12 @@ describe("requests to the e2e image factory", () => {
     ["to delete an image", `/image/${EMPTY}/v1.13.9/openstack-amd64.raw.xz`, { method: "DELETE" }, 405],
     ["a schematic with unknown fields", "/schematics", { method: "POST", body: "extensions: []" }, 400],
   ])("the e2e image factory refuses %s", async (_name, path, init, status) => {
-    expect(await ask(path, init)).toMatchObject({ status, text: expect.stringMatching(/./) as string });
+    expect(await sendRequest(path, init)).toMatchObject({ status, text: expect.stringMatching(/./) as string });
   });
 
   test("the e2e image factory accepts a valid schematic and responds with its ID", async () => {
     const body = "customization: { extraKernelArgs: [quiet] }";
-    expect(await ask("/schematics", { method: "POST", body })).toEqual({
+    expect(await sendRequest("/schematics", { method: "POST", body })).toEqual({
       status: 201,
       text: JSON.stringify(readSchematic(body)),
     });

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
-import { asset } from "../constructs/assets";
-import { onAnotherCloud } from "../e2e/full/support/example";
-import { clusterFile, flannelFile, shippedFile } from "../e2e/lab/cluster";
+import { getAssetPath } from "../constructs/assets";
+import { replaceCommonConfig } from "../e2e/full/support/example";
+import { buildClusterFile, buildFlannelFile, buildShippedFile } from "../e2e/lab/cluster";
 import type { LabProject } from "../e2e/lab/project";
 
 /** What a cluster file takes from the project. */
@@ -15,19 +15,19 @@ const PROJECT = {
 const FACTORY = "http://127.0.0.1:8080";
 
 /** Paths of the keys that a file has and another one has not, or has with another value. */
-function differences(file: unknown, other: unknown, path: readonly string[] = []): string[] {
+function findDifferences(file: unknown, other: unknown, path: readonly string[] = []): string[] {
   if (JSON.stringify(file) === JSON.stringify(other)) return [];
   if (!isMapping(file) || !isMapping(other)) return [path.join(".")];
-  return Object.keys({ ...file, ...other }).flatMap((key) => differences(file[key], other[key], [...path, key]));
+  return Object.keys({ ...file, ...other }).flatMap((key) => findDifferences(file[key], other[key], [...path, key]));
 }
 
 const isMapping = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-const shipped: unknown = parse(readFileSync(asset("cluster.yaml"), "utf8"));
+const shipped: unknown = parse(readFileSync(getAssetPath("cluster.yaml"), "utf8"));
 
 test("the e2e cluster file differs from the shipped one only in lab-specific keys", () => {
-  expect(differences(shippedFile(PROJECT, FACTORY), shipped).sort()).toEqual([
+  expect(findDifferences(buildShippedFile(PROJECT, FACTORY), shipped).sort()).toEqual([
     "access.kubernetesApi",
     "access.talosApi",
     "cni", // the lab's own build of the installer's image has another digest
@@ -48,7 +48,7 @@ test("the e2e cluster file differs from the shipped one only in lab-specific key
 });
 
 test("the e2e cluster file sets only lab-specific keys under cni, image and patches", () => {
-  const { cni, image, patches } = shippedFile(PROJECT, FACTORY);
+  const { cni, image, patches } = buildShippedFile(PROJECT, FACTORY);
   expect(Object.keys(cni.cilium)).toEqual(["helmImage"]);
   expect(Object.keys(image)).toEqual(["factoryUrl", "allowHttp", "properties"]);
   expect(Object.keys(patches)).toEqual(["global"]);
@@ -61,9 +61,9 @@ test("the e2e cluster file sets only lab-specific keys under cni, image and patc
 });
 
 test("the other e2e cluster files differ from their base file only in the listed keys", () => {
-  const base = shippedFile(PROJECT, FACTORY);
-  expect(differences(flannelFile(PROJECT, FACTORY), base)).toEqual(["cni.kind"]);
-  expect(differences(clusterFile(PROJECT, FACTORY), flannelFile(PROJECT, FACTORY)).sort()).toEqual([
+  const base = buildShippedFile(PROJECT, FACTORY);
+  expect(findDifferences(buildFlannelFile(PROJECT, FACTORY), base)).toEqual(["cni.kind"]);
+  expect(findDifferences(buildClusterFile(PROJECT, FACTORY), buildFlannelFile(PROJECT, FACTORY)).sort()).toEqual([
     "dns.ttl",
     "image.keep",
     "image.properties.lab_schematic",
@@ -77,8 +77,8 @@ test("the other e2e cluster files differ from their base file only in the listed
 });
 
 test("onAnotherCloud replaces every cloud-specific name in the two-clusters example", () => {
-  const example = readFileSync(asset("examples/two-clusters.ts"), "utf8");
+  const example = readFileSync(getAssetPath("examples/two-clusters.ts"), "utf8");
   const names = /m1\.|"public"|debian|example\.org|192\.0\.2/;
   expect(example).toMatch(names);
-  expect(onAnotherCloud(example, {})).not.toMatch(names);
+  expect(replaceCommonConfig(example, {})).not.toMatch(names);
 });

@@ -1,4 +1,4 @@
-import { timeline } from "../e2e/full/support/timeline";
+import { buildTimeline } from "../e2e/full/support/timeline";
 
 /** The output of an apply: the time in seconds, and the line that was printed. */
 const LINES: readonly (readonly [number, string])[] = [
@@ -17,11 +17,11 @@ const LINES: readonly (readonly [number, string])[] = [
   [230, "null_resource.nodes_ready: Creation complete after 139s [id=1]"],
 ];
 
-const linesOf = (lines: typeof LINES) => ({ lines: lines.map(([at, text]) => ({ at: at * 1000 + 7000, text })) });
+const toTimedLines = (lines: typeof LINES) => ({ lines: lines.map(([at, text]) => ({ at: at * 1000 + 7000, text })) });
 
 test("the timeline splits an apply into consecutive phases and names what each one waited for", () => {
-  const { rows } = timeline(linesOf(LINES), 7000);
-  expect(rows.map(([from, seconds, , whose]) => [from, seconds, whose])).toEqual([
+  const { rows } = buildTimeline(toTimedLines(LINES), 7000);
+  expect(rows.map(([from, seconds, , component]) => [from, seconds, component])).toEqual([
     [0, 4, "OpenTofu"],
     [4, 26, "OpenStack"],
     [30, 30, "this program"],

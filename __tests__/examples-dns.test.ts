@@ -24,12 +24,12 @@ const powerDns: Api = (records, method, { pathname, searchParams }, body) => {
   const { rrsets } = body as {
     rrsets: { name: string; type: string; changetype: string; records: { content: string }[] }[];
   };
-  for (const { name, type, changetype, records: wanted } of rrsets) {
+  for (const { name, type, changetype, records: desired } of rrsets) {
     if (changetype === "DELETE") records.delete(`${name} ${type}`);
     else
       records.set(
         `${name} ${type}`,
-        wanted.map(({ content }) => content),
+        desired.map(({ content }) => content),
       );
   }
   return {};
@@ -123,7 +123,7 @@ describe.each([
         resolve([error === null, (stdout + stderr).trimEnd().split("\n").at(-1) ?? ""]);
       });
     });
-  const there = () => [...(records.get(`${NAME}. A`) ?? [])].sort();
+  const getAddresses = () => [...(records.get(`${NAME}. A`) ?? [])].sort();
 
   test("the example DNS script creates, updates and deletes a record, and create and delete are idempotent", async () => {
     for (const [action, addresses, expected] of [
@@ -134,7 +134,7 @@ describe.each([
       ["delete", "192.0.2.12", []],
     ] as const) {
       const [ok, last] = await call(action, addresses);
-      expect([action, ok, last, there()]).toEqual([action, true, expect.any(String), expected]);
+      expect([action, ok, last, getAddresses()]).toEqual([action, true, expect.any(String), expected]);
     }
   });
 
@@ -142,7 +142,7 @@ describe.each([
     records.set(`${NAME}. A`, ["203.0.113.9"]);
     expect(await call("create", "192.0.2.10")).toEqual([false, expect.stringContaining("203.0.113.9 already")]);
     expect(await call("delete", "192.0.2.10")).toEqual([true, "unchanged, since it has 203.0.113.9 now"]);
-    expect(there()).toEqual(["203.0.113.9"]);
+    expect(getAddresses()).toEqual(["203.0.113.9"]);
   });
 
   test("the example DNS script fails with the reason when the service rejects its key", async () => {

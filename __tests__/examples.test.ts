@@ -4,17 +4,17 @@ import { join } from "node:path";
 import { PROGRAMS } from "../install-tests/project";
 import { BOUND_PROVIDER } from "../tools/bindings/resources";
 import { readSchema, SCHEMAS_DIRECTORY } from "../tools/bindings/schema";
-import { linksOf } from "./support/markdown";
-import { schemaProblems } from "./support/provider-schema";
+import { extractLinks } from "./support/markdown";
+import { findSchemaProblems } from "./support/provider-schema";
 import { ROOT } from "./support/root";
-import { all, inputOf, only, type StackJson } from "./support/synth";
+import { all, getStepInput, only, type StackJson } from "./support/synth";
 
 const SCHEMA = readSchema(join(SCHEMAS_DIRECTORY, `openstack@${BOUND_PROVIDER.version}.json`));
-const linksIn = (page: string) => linksOf(readFileSync(join(ROOT, page), "utf8"));
+const readLinks = (page: string) => extractLinks(readFileSync(join(ROOT, page), "utf8"));
 
 /** What the programs synthesize, by the names of the stacks. */
 const stacks = new Map<string, StackJson>();
-const stackOf = (name: string): StackJson => stacks.get(name) ?? {};
+const getStack = (name: string): StackJson => stacks.get(name) ?? {};
 
 // In this process, which has loaded cdktf; `npm run test:install` starts them as programs.
 beforeAll(() => {
@@ -35,15 +35,15 @@ test("every example program synthesizes stacks that fit the provider schema", ()
   expect([...stacks.keys()].sort()).toEqual(
     [...PROGRAMS.filter((name) => name !== "fleet"), "helm-charts", "east", "staging", "west"].sort(),
   );
-  expect([...stacks.values()].flatMap((stack) => schemaProblems(stack, SCHEMA))).toEqual([]);
+  expect([...stacks.values()].flatMap((stack) => findSchemaProblems(stack, SCHEMA))).toEqual([]);
 });
 
 test.each(PROGRAMS)("%s.ts is in the list of examples", (name) => {
-  expect(linksIn("examples/README.md")).toContain(`${name}.ts`);
+  expect(readLinks("examples/README.md")).toContain(`${name}.ts`);
 });
 
 test("the remote-network example puts ports in the network from another stack's state", () => {
-  const port = only(stackOf("remote-network"), "openstack_networking_port_v2", "control-plane_0");
+  const port = only(getStack("remote-network"), "openstack_networking_port_v2", "control-plane_0");
   expect(port).toMatchObject({
     network_id: "${data.terraform_remote_state.platform.outputs.network_id}",
     fixed_ip: [{ subnet_id: expect.stringContaining("data.openstack_networking_subnet_v2.") as string }],
@@ -51,7 +51,7 @@ test("the remote-network example puts ports in the network from another stack's 
 });
 
 test("the parts example builds servers with custom user data, a load balancer and a DNS record", () => {
-  const stack = stackOf("parts");
+  const stack = getStack("parts");
   const server = only(stack, "openstack_compute_instance_v2", "control-plane_2");
   expect(server["user_data"]).toMatch(/^\$\{try\(base64gzip\(file\(.*\/edge-2\.yaml.*configs/);
   const config = Object.values(stack.locals ?? {}).find((text) => text.includes("bind :6443")) ?? "";
@@ -60,7 +60,7 @@ test("the parts example builds servers with custom user data, a load balancer an
 });
 
 test("the extra-rule example lets an existing security group reach the nodes", () => {
-  expect(only(stackOf("extra-rule"), "openstack_networking_secgroup_rule_v2", "from-shop")).toMatchObject({
+  expect(only(getStack("extra-rule"), "openstack_networking_secgroup_rule_v2", "from-shop")).toMatchObject({
     security_group_id: expect.stringMatching(
       /^\$\{openstack_networking_secgroup_v2\.demo_security-groups_nodes/,
     ) as string,
@@ -69,19 +69,19 @@ test("the extra-rule example lets an existing security group reach the nodes", (
 });
 
 test("the override example applies its override to every server of the cluster", () => {
-  const servers = Object.values(all(stackOf("override"), "openstack_compute_instance_v2"));
+  const servers = Object.values(all(getStack("override"), "openstack_compute_instance_v2"));
   expect(servers.map((server) => server["timeouts"])).toEqual(servers.map(() => ({ create: "60m" })));
 });
 
 test("the helm example uses the cluster's kubeconfig and reads the address from its state", () => {
-  const charts = stackOf("helm-charts");
-  const { kubeconfig } = inputOf(only(stackOf("helm"), "terraform_data", "access"), "restore-access");
+  const charts = getStack("helm-charts");
+  const { kubeconfig } = getStepInput(only(getStack("helm"), "terraform_data", "access"), "restore-access");
   expect(charts.provider).toMatchObject({ helm: { kubernetes: { config_path: kubeconfig } } });
   expect(charts.locals?.["address"]).toMatch(/^\$\{data\.terraform_remote_state\.[\w-]+\.outputs\./);
-  expect(Object.keys(stackOf("helm").output ?? {})).toHaveLength(1);
+  expect(Object.keys(getStack("helm").output ?? {})).toHaveLength(1);
 });
 
 test("each cluster of the fleet example has its own state", () => {
-  const states = ["staging", "west", "east"].map((name) => JSON.stringify(stackOf(name).terraform?.["backend"]));
+  const states = ["staging", "west", "east"].map((name) => JSON.stringify(getStack(name).terraform?.["backend"]));
   expect(new Set(states).size).toBe(3);
 });

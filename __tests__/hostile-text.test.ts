@@ -6,19 +6,19 @@ import { parse } from "yaml";
 import type { ResolvedFile } from "../constructs/config/cluster";
 import { escapeTemplate } from "../constructs/core/escape";
 import { loadConfig, loadText } from "../constructs/load";
-import { clusterJsonSchema } from "../tools/schema/json-schema";
+import { buildClusterJsonSchema } from "../tools/schema/json-schema";
 import { good } from "./config/good";
-import { type Form, formOf, keysWithout, loadAccepted } from "./support/hostile-file";
+import { type Form, createForm, findUncoveredKeys, loadAccepted } from "./support/hostile-file";
 import { TEXTS } from "./support/hostile-texts";
 import { ROOT } from "./support/root";
-import { clusterStack } from "./support/synth";
+import { createClusterStack } from "./support/synth";
 
 /** The same texts at the same places each time; HOSTILE_SEED moves them, and HOSTILE_COUNT=55 puts every text at every place. */
 const SEED = Number(process.env["HOSTILE_SEED"] ?? 0);
 const COUNT = Number(process.env["HOSTILE_COUNT"] ?? 3);
 
 const KINDS = Object.keys(TEXTS);
-const SCHEMA = clusterJsonSchema();
+const SCHEMA = buildClusterJsonSchema();
 const FIXTURES = join(ROOT, "__tests__", "fixtures");
 const FULL = parse(readFileSync(join(FIXTURES, "full.yaml"), "utf8"), { merge: true }) as typeof good & {
   readonly workers: object;
@@ -133,7 +133,7 @@ const FILES = {
 };
 
 test("the files for hostile texts together cover every key of the schema", () => {
-  expect(keysWithout(SCHEMA, Object.values(FILES))).toEqual([]);
+  expect(findUncoveredKeys(SCHEMA, Object.values(FILES))).toEqual([]);
 });
 
 /** The same text everywhere, of those that do the worst harm; then another one at each place. */
@@ -143,12 +143,12 @@ const ROUNDS = [
 ];
 
 /** Beginnings of what OpenTofu would evaluate. */
-const expressionsIn = (json: string): string[] => [
+const findExpressions = (json: string): string[] => [
   ...new Set(json.match(/(?<!\$)\$\{[^"{}\\]{0,30}|(?<!%)%\{[^"{}\\]{0,30}/g)),
 ];
 
 /** Whether a text stands in JSON as itself: escaped for OpenTofu, and quoted in the documents that are texts themselves. */
-function isIn(json: string, text: string): boolean {
+function hasLiteral(json: string, text: string): boolean {
   let quoted = escapeTemplate(text);
   for (let depth = 0; depth < 6; depth++) {
     if (json.includes(quoted)) return true;
@@ -159,23 +159,28 @@ function isIn(json: string, text: string): boolean {
 
 /** Puts texts at the places of a file, round after round; what is not refused is synthesized. */
 function tryTexts(form: Form, read: (text: string) => ResolvedFile): void {
-  const synth = (file: ResolvedFile) => Testing.synth(clusterStack(file));
-  const expected = expressionsIn(synth(read(form.write(new Map()))));
+  const synth = (file: ResolvedFile) => Testing.synth(createClusterStack(file));
+  const expected = findExpressions(synth(read(form.write(new Map()))));
   for (const kindAt of ROUNDS) {
     const texts = new Map(form.places.map((place, i) => [place, TEXTS[kindAt(i)] ?? ""]));
     const { accepted, loaded } = loadAccepted(form, texts, read);
     if (accepted.size === 0) continue;
     const json = synth(loaded);
-    expect(expressionsIn(json)).toEqual(expected);
-    const lost = [...accepted].filter(([, text]) => !isIn(json, text)).map(([{ name }, text]) => `${name}: ${text}`);
+    expect(findExpressions(json)).toEqual(expected);
+    const lost = [...accepted]
+      .filter(([, text]) => !hasLiteral(json, text))
+      .map(([{ name }, text]) => `${name}: ${text}`);
     // Only editors read $schema, and only reviews their words; paths are made short.
     expect(lost.filter((one) => !/^(\$schema|review\.)|: (\.\.|~)\//.test(one))).toEqual([]);
   }
 }
 
-test.each(Object.entries(FILES))("a hostile text in a cluster file %s is refused with its line number or kept literal", (_name, file) => {
-  tryTexts(formOf(file, SCHEMA), (text) => loadText(text, join(FIXTURES, "cluster.yaml")));
-});
+test.each(Object.entries(FILES))(
+  "a hostile text in a cluster file %s is refused with its line number or kept literal",
+  (_name, file) => {
+    tryTexts(createForm(file, SCHEMA), (text) => loadText(text, join(FIXTURES, "cluster.yaml")));
+  },
+);
 
 test("a hostile text in a patch file is refused with its line number or kept literal", () => {
   const directory = mkdtempSync(join(tmpdir(), "hostile-"));
@@ -183,7 +188,7 @@ test("a hostile text in a patch file is refused with its line number or kept lit
   // In one line, which is none of a text.
   writeFileSync(cluster, JSON.stringify({ ...small, patches: { global: ["patch.yaml"] } }));
   const env = Object.fromEntries(KINDS.map((_, i) => [`KEY_${i}`, "value"]));
-  tryTexts(formOf({ machine: { env } }), (text) => {
+  tryTexts(createForm({ machine: { env } }), (text) => {
     writeFileSync(join(directory, "patch.yaml"), text);
     return loadConfig(cluster);
   });

@@ -1,13 +1,23 @@
 import { isDeepStrictEqual } from "node:util";
 import { LoadBalancer } from "../constructs";
 import type { ClusterFile } from "../constructs/config/cluster";
-import { familiesOf } from "../constructs/config/families";
+import { resolveFamilies } from "../constructs/config/families";
 import { isPrivate, PRIVATE_ADDRESS } from "../constructs/config/ip";
 import { configWarnings } from "../constructs/config/warnings";
 import { reviewPlan } from "../constructs/review/review";
 import { loadBalancer, pool } from "./support/clusters";
-import { planOf } from "./support/plan";
-import { all, config, fileWith, inputOf, only, type StackJson, synth, synthCluster, toldBy } from "./support/synth";
+import { buildPlan } from "./support/plan";
+import {
+  all,
+  config,
+  buildFile,
+  getStepInput,
+  only,
+  type StackJson,
+  synth,
+  synthCluster,
+  decodeStepInput,
+} from "./support/synth";
 
 type File = Partial<ClusterFile>;
 
@@ -30,10 +40,10 @@ const WITH = {
   access: { ...apis(FOUR, SIX), ingress: ["0.0.0.0/0", "::/0"] },
 } satisfies File;
 
-const stackOf = (changes: File = {}) => synthCluster(fileWith({ ...WITH, ...changes }));
-const [before, after] = [stackOf(WITHOUT), stackOf()];
+const synthStack = (changes: File = {}) => synthCluster(buildFile({ ...WITH, ...changes }));
+const [before, after] = [synthStack(WITHOUT), synthStack()];
 
-const ipv6Rules = (json: StackJson) =>
+const listIpv6Rules = (json: StackJson) =>
   Object.values(all(json, RULE))
     .filter((rule) => rule["ethertype"] === "IPv6" && rule["direction"] === "ingress")
     .map((rule) => {
@@ -42,13 +52,13 @@ const ipv6Rules = (json: StackJson) =>
     })
     .sort();
 
-const records = (json: StackJson) =>
+const listRecords = (json: StackJson) =>
   Object.values(all(json, "openstack_dns_recordset_v2"))
     .map(({ name, type }) => [type, name].join(" "))
     .sort();
 
 /** Resources of a stack that the second one lacks or changes, except for their order.  */
-const changedIn = (a: StackJson, b: StackJson) =>
+const listChangedResources = (a: StackJson, b: StackJson) =>
   Object.entries(a.resource ?? {}).flatMap(([type, bodies]) =>
     Object.entries(bodies).flatMap(([name, body]) =>
       isDeepStrictEqual({ ...body, depends_on: [] }, { ...all(b, type)[name], depends_on: [] })
@@ -63,17 +73,17 @@ describe("a cluster without loadBalancer.ipv6", () => {
   });
 
   test("omitting loadBalancer.ipv6 gives the same stack as ipv6: false, with no IPv6 ingress or records", () => {
-    const off = stackOf({ ...WITHOUT, loadBalancer: { ...HAPROXY, ipv6: false } });
+    const off = synthStack({ ...WITHOUT, loadBalancer: { ...HAPROXY, ipv6: false } });
     expect({ ...off, variable: {} }).toEqual({ ...before, variable: {} });
-    expect(ipv6Rules(before)).toEqual([]);
+    expect(listIpv6Rules(before)).toEqual([]);
     expect(JSON.stringify(before)).not.toMatch(/v6only|AAAA |"AAAA"|ipv6Address|ipv6_addresses|has no IPv6/);
   });
 });
 
 describe("enabling loadBalancer.ipv6 on a running cluster", () => {
-  const review = (from: File, to: File) => reviewPlan(planOf(fileWith(from), fileWith(to)), fileWith(to));
+  const review = (from: File, to: File) => reviewPlan(buildPlan(buildFile(from), buildFile(to)), buildFile(to));
   const planned = (from: File, to: File) =>
-    (planOf(fileWith(from), fileWith(to)).resource_changes ?? [])
+    (buildPlan(buildFile(from), buildFile(to)).resource_changes ?? [])
       .filter(({ change }) => change.actions.join() !== "no-op")
       .map(({ type, address }) => (type === "null_resource" ? address : type));
 
@@ -90,7 +100,7 @@ describe("enabling loadBalancer.ipv6 on a running cluster", () => {
   });
 
   test("enabling IPv6 edits only the DNS gate, HAProxy, the bootstrap and a condition on the API port", () => {
-    expect(changedIn(before, after).sort()).toEqual([
+    expect(listChangedResources(before, after).sort()).toEqual([
       "a_records",
       "apply_haproxy_config",
       "openstack_networking_port_v2",
@@ -137,7 +147,7 @@ describe("enabling loadBalancer.ipv6 on a running cluster", () => {
 
 describe("the firewall", () => {
   test("IPv6 rules open ports on the load balancer only, not on nodes", () => {
-    expect(ipv6Rules(after)).toEqual([
+    expect(listIpv6Rules(after)).toEqual([
       `load-balancer 22 ${SIX}`,
       "load-balancer 443 ::/0",
       `load-balancer 50000 ${SIX}`,
@@ -147,13 +157,13 @@ describe("the firewall", () => {
   });
 
   test("addresses for Services add no IPv6 rule for workers", () => {
-    const json = stackOf({ cloudProvider: { loadBalancers: { kind: "cilium", addresses: 1 } } });
-    expect(ipv6Rules(json)).toEqual(ipv6Rules(after));
+    const json = synthStack({ cloudProvider: { loadBalancers: { kind: "cilium", addresses: 1 } } });
+    expect(listIpv6Rules(json)).toEqual(listIpv6Rules(after));
   });
 
   test("IPv6 networks that differ only in letters get separate rules, in Neutron's notation", () => {
-    const json = stackOf({ access: { ...apis(FOUR), ssh: ["2001:DB8:000A:0::/48", "2001:db8:b::/48"] } });
-    expect(ipv6Rules(json)).toEqual(["load-balancer 22 2001:db8:a::/48", "load-balancer 22 2001:db8:b::/48"]);
+    const json = synthStack({ access: { ...apis(FOUR), ssh: ["2001:DB8:000A:0::/48", "2001:db8:b::/48"] } });
+    expect(listIpv6Rules(json)).toEqual(["load-balancer 22 2001:db8:a::/48", "load-balancer 22 2001:db8:b::/48"]);
   });
 });
 
@@ -180,18 +190,18 @@ describe("address families of DNS records", () => {
     ["a floating IP in front of a private address", elsewhere({ floatingIpPool: "public" }), "A AAAA", "A AAAA"],
     ["a load balancer outside the private network", elsewhere({ network: "public" }), "A AAAA", "A AAAA"],
   ])("the API and wildcard names get the right record types with %s", (_, changes, ...expected) => {
-    const { api, wildcard } = familiesOf(config({ ...WITH, ...changes }));
+    const { api, wildcard } = resolveFamilies(config({ ...WITH, ...changes }));
     const types = [api, wildcard].map(({ ipv4, ipv6 }) => [ipv4 && "A", ipv6 && "AAAA"].filter(Boolean).join(" "));
     expect(types).toEqual(expected);
   });
 
   test("Designate records have each name's address family, and the DNS gate waits for that family", () => {
-    const json = stackOf({ access: apis(SIX) });
-    expect(records(json)).toEqual([`A *.apps.${NAME}.`, `AAAA ${NAME}.`]);
+    const json = synthStack({ access: apis(SIX) });
+    expect(listRecords(json)).toEqual([`A *.apps.${NAME}.`, `AAAA ${NAME}.`]);
     const steps = only(json, "null_resource", "a_records")["provisioner"] as readonly {
       readonly "local-exec": { readonly environment: { readonly STEP_INPUT: string } };
     }[];
-    expect(steps.map((step) => toldBy(step["local-exec"].environment.STEP_INPUT))).toMatchObject([
+    expect(steps.map((step) => decodeStepInput(step["local-exec"].environment.STEP_INPUT))).toMatchObject([
       { names: [NAME], addresses: [expect.stringContaining("> 0")] },
       { names: [`any.apps.${NAME}`], addresses: [expect.stringContaining("== 0")] },
     ]);
@@ -201,16 +211,16 @@ describe("address families of DNS records", () => {
     { kind: "rfc2136", server: "192.0.2.53" },
     { kind: "command", script: "examples/dns/powerdns.sh" },
   ])("DNS of kind $kind gets separate resource instances for the A and the AAAA record", (dns) => {
-    const each = only(stackOf({ dns }), "terraform_data", "dns_records")["for_each"] as object;
+    const each = only(synthStack({ dns }), "terraform_data", "dns_records")["for_each"] as object;
     expect(Object.keys(each)).toEqual([`${NAME} A in k8s.example.org`, `${NAME} AAAA in k8s.example.org`]);
   });
 
   test("with external DNS, the gate waits for the IPv4 and IPv6 addresses of all load balancers", () => {
-    const json = stackOf({
+    const json = synthStack({
       dns: { kind: "external" },
       loadBalancer: { ...WITH.loadBalancer, count: 2, virtualAddress: false },
     });
-    const { addresses, hint } = inputOf(only(json, "null_resource", "a_records"), "await-names");
+    const { addresses, hint } = getStepInput(only(json, "null_resource", "a_records"), "await-names");
     expect(addresses.map((address) => (address.includes("> 0") ? 6 : 4))).toEqual([4, 4, 6, 6]);
     expect(hint).toContain(NAME);
   });
@@ -232,13 +242,17 @@ describe("SSH and the bootstrap", () => {
     ["IPv4 if the access lists have only IPv4", apis(FOUR), IPV4],
     ["IPv6 if the access lists have only IPv6", apis(SIX), IPV6],
     ["IPv4 if clients are in a private network", apis(INSIDE, SIX), IPV4],
-    ["IPv6 instead of a private address if clients are public", apis(FOUR, SIX), /^\$\{length\(regexall.* \? concat\(sort/],
+    [
+      "IPv6 instead of a private address if clients are public",
+      apis(FOUR, SIX),
+      /^\$\{length\(regexall.* \? concat\(sort/,
+    ],
   ])("SSH and the bootstrap use %s", (_, access, expected) => {
-    const json = stackOf({ access });
-    const { host, ipv6Address } = inputOf(only(json, "null_resource", "apply_haproxy"), "configure-load-balancer");
+    const json = synthStack({ access });
+    const { host, ipv6Address } = getStepInput(only(json, "null_resource", "apply_haproxy"), "configure-load-balancer");
     expect(host).toMatch(expected);
     expect(ipv6Address).toMatch(IPV6);
-    expect(inputOf(only(json, "null_resource", "talos_bootstrap"), "bootstrap").loadBalancer).toBe(host);
+    expect(getStepInput(only(json, "null_resource", "talos_bootstrap"), "bootstrap").loadBalancer).toBe(host);
   });
 
   test("the PRIVATE_ADDRESS pattern and isPrivate agree on which addresses are private", () => {
@@ -258,17 +272,17 @@ describe("an external load balancer", () => {
 
   test("an external load balancer's IPv6 address gets AAAA records, but no rules or certificate names", () => {
     const [was, json] = [
-      stackOf({ ...WITHOUT, ...external("192.0.2.20") }),
-      stackOf(external("2001:DB8::20", "192.0.2.20")),
+      synthStack({ ...WITHOUT, ...external("192.0.2.20") }),
+      synthStack(external("2001:DB8::20", "192.0.2.20")),
     ];
-    expect(records(json)).toEqual([`A *.apps.${NAME}.`, `A ${NAME}.`, `AAAA *.apps.${NAME}.`, `AAAA ${NAME}.`]);
-    expect(inputOf(only(json, "null_resource", "load_balancer"), "await-load-balancer").addresses).toEqual([
+    expect(listRecords(json)).toEqual([`A *.apps.${NAME}.`, `A ${NAME}.`, `AAAA *.apps.${NAME}.`, `AAAA ${NAME}.`]);
+    expect(getStepInput(only(json, "null_resource", "load_balancer"), "await-load-balancer").addresses).toEqual([
       "2001:db8::20",
       "192.0.2.20",
     ]);
-    expect(ipv6Rules(json)).toEqual([]);
+    expect(listIpv6Rules(json)).toEqual([]);
     expect(json.locals).toEqual(was.locals);
-    expect(changedIn(was, json).sort()).toEqual(["a_records", "load_balancer", "talos_bootstrap"]);
+    expect(listChangedResources(was, json).sort()).toEqual(["a_records", "load_balancer", "talos_bootstrap"]);
   });
 });
 

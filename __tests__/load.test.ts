@@ -5,11 +5,11 @@ import { ConfigError } from "../constructs/config/reader/errors";
 import { loadConfig, parseConfig, parseFile } from "../constructs/load";
 import type { ClusterConfig, ClusterFile } from "../constructs/config/cluster";
 import { good } from "./config/good";
-import { incompressible } from "./support/clusters";
+import { generateIncompressible } from "./support/clusters";
 
 const FIXTURES = join(__dirname, "fixtures");
 
-const messageOf = (action: () => unknown): string => {
+const catchMessage = (action: () => unknown): string => {
   try {
     action();
   } catch (error) {
@@ -51,7 +51,7 @@ test.each([
   try {
     const file = join(directory, "cluster.yaml");
     writeFileSync(file, encode("name: demo\n"));
-    expect(messageOf(() => loadConfig(file))).toBe(
+    expect(catchMessage(() => loadConfig(file))).toBe(
       `${file}: 1 problem\n${file}  ${file} is saved as UTF-16; save it as UTF-8`,
     );
   } finally {
@@ -82,7 +82,7 @@ test("relative paths are resolved from the directory of the cluster file", () =>
 });
 
 test("loadConfig reports all problems at once, in file order, without secrets", () => {
-  expect(messageOf(() => loadConfig(join(FIXTURES, "many-problems.yaml")))).toMatchInlineSnapshot(`
+  expect(catchMessage(() => loadConfig(join(FIXTURES, "many-problems.yaml")))).toMatchInlineSnapshot(`
     "many-problems.yaml: 13 problems
     many-problems.yaml:5:3  network.crate: unknown key "crate"; did you mean "create"? allowed: name, id, cidr, subnet, create
     many-problems.yaml:7:1  loadBalancer.keyPair: is required: Existing key pair for the SSH user
@@ -101,14 +101,14 @@ test("loadConfig reports all problems at once, in file order, without secrets", 
 });
 
 test("loadConfig fails when the cluster file does not exist", () => {
-  expect(messageOf(() => loadConfig(join(FIXTURES, "none.yaml")))).toBe(
+  expect(catchMessage(() => loadConfig(join(FIXTURES, "none.yaml")))).toBe(
     "none.yaml: 1 problem\nnone.yaml  file none.yaml does not exist",
   );
 });
 
 test("parseConfig reports problems without line numbers for a config written in TypeScript", () => {
   const config: ClusterConfig = { ...good, controlPlane: { flavor: "m1.large", count: 2, patches: [{ machin: {} }] } };
-  expect(messageOf(() => parseConfig(config, { source: "demo" }))).toMatchInlineSnapshot(`
+  expect(catchMessage(() => parseConfig(config, { source: "demo" }))).toMatchInlineSnapshot(`
        "demo: 2 problems
        demo  controlPlane.count: must be odd so that etcd keeps quorum; got 2; use 1, 3, 5, 7 or 9
        demo  controlPlane.patches[0].machin: unknown key "machin"; did you mean "machine"? allowed: version, debug, persist, machine, cluster, or a document with a kind"
@@ -117,7 +117,7 @@ test("parseConfig reports problems without line numbers for a config written in 
 
 test("parseConfig refuses stack-level keys such as state in a composed cluster", () => {
   const file: ClusterFile = { ...good, state: { kind: "local" }, openstack: { cloud: "example", tags: ["team-a"] } };
-  expect(messageOf(() => parseConfig(file))).toMatchInlineSnapshot(`
+  expect(catchMessage(() => parseConfig(file))).toMatchInlineSnapshot(`
     "config: 2 problems
     config  state: belongs to your own stack, not to the cluster in it; remove it
     config  openstack.cloud: belongs to your own stack, not to the cluster in it; remove it"
@@ -125,8 +125,8 @@ test("parseConfig refuses stack-level keys such as state in a composed cluster",
 });
 
 test("parseConfig refuses a cluster whose machine configs do not fit into user data", () => {
-  const patches = { controlPlane: [{ machine: { env: { BIG: incompressible(85_000) } } }] };
-  expect(messageOf(() => parseConfig({ ...good, patches }))).toMatch(
+  const patches = { controlPlane: [{ machine: { env: { BIG: generateIncompressible(85_000) } } }] };
+  expect(catchMessage(() => parseConfig({ ...good, patches }))).toMatch(
     /^config: 1 problem\nconfig {2}controlPlane: the machine config of its nodes will take about/,
   );
 });

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { incompressible } from "./support/clusters";
+import { generateIncompressible } from "./support/clusters";
 import { runCommand } from "./support/program";
 import { ROOT } from "./support/root";
 import { all, type StackJson } from "./support/synth";
@@ -22,7 +22,7 @@ afterEach(() => {
 });
 
 /** Each test begins with a copy of what is made in the first one's directory. */
-function beginWith(make: () => Promise<void>): void {
+function useCachedSetup(make: () => Promise<void>): void {
   const made = mkdtempSync(join(tmpdir(), "main-"));
   beforeEach(async () => {
     if (readdirSync(made).length > 0) {
@@ -98,11 +98,11 @@ describe("a cluster file as argument", () => {
     [["a.yaml", "b.yaml"], "takes at most 1 argument; got a.yaml b.yaml"],
     [["-f"], "-f needs a value"],
     [["--fil", "a.yaml"], 'there is no option --fil; did you mean "--file"?'],
-  ])("the synth arguments %j are refused with a usage message", (args, trouble) => {
+  ])("the synth arguments %j are refused with a usage message", (args, problem) => {
     const { status, stderr } = main({}, ...args);
     expect([status, stderr]).toEqual([
       2,
-      `error: ${trouble}\nusage: npm run synth [-- FILE]; for details: npm run synth -- --help\n`,
+      `error: ${problem}\nusage: npm run synth [-- FILE]; for details: npm run synth -- --help\n`,
     ]);
   });
 
@@ -128,7 +128,7 @@ describe("a cluster file as argument", () => {
 describe("a synth of another cluster", () => {
   const CLI = { CDKTF_CONTINUE_SYNTH_ON_ERROR_ANNOTATIONS: "true" };
 
-  beginWith(async () => {
+  useCachedSetup(async () => {
     const shipped = readFileSync(join(ROOT, "cluster.yaml"), "utf8");
     for (const name of ["blue", "green"]) {
       writeFileSync(join(directory, `${name}.yaml`), shipped.replace("name: demo", `name: ${name}`));
@@ -166,7 +166,7 @@ describe("renaming the cluster in the same file", () => {
     const text = readFileSync(join(directory, "cluster.yaml"), "utf8");
     writeFileSync(join(directory, "cluster.yaml"), text.replace("name: demo", "name: other"));
   };
-  beginWith(async () => {
+  useCachedSetup(async () => {
     cpSync(join(ROOT, "cluster.yaml"), join(directory, "cluster.yaml"));
     await synth();
   });
@@ -236,7 +236,7 @@ test("a synth of an invalid file prints each problem once, exits with 1 and writ
 
 test("a synth fails and writes nothing when the machine configs do not fit into user data", async () => {
   const text = readFileSync(join(FIXTURES, "minimal.yaml"), "utf8");
-  const patch = `patches: { controlPlane: [{ machine: { env: { BIG: ${incompressible(85_000)} } } }] }`;
+  const patch = `patches: { controlPlane: [{ machine: { env: { BIG: ${generateIncompressible(85_000)} } } }] }`;
   writeFileSync(join(directory, "big.yaml"), `${text}${patch}\n`);
   const { status, stderr } = await synth({ CLUSTER_FILE: "big.yaml" });
   expect([status, stderr.split("\n")[1]]).toEqual([

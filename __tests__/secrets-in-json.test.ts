@@ -1,26 +1,33 @@
-import { nativeValue } from "../constructs/core/native";
+import { toNativeValue } from "../constructs/core/native";
 import { isSecret } from "../constructs/review/secrets";
 import { CLUSTERS } from "./support/clusters";
-import { clusterStack, fileAt, jsonOf, type StackJson, synthCluster, toldBy } from "./support/synth";
+import {
+  createClusterStack,
+  loadFileAt,
+  synthJson,
+  type StackJson,
+  synthCluster,
+  decodeStepInput,
+} from "./support/synth";
 
 /** Every text of a stack: values and names. */
-function texts(value: unknown): string[] {
+function collectTexts(value: unknown): string[] {
   if (typeof value === "string") return [value];
   if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) => [key, ...texts(inner)]);
+  return Object.entries(value).flatMap(([key, inner]) => [key, ...collectTexts(inner)]);
 }
 
-const suspicious = (json: StackJson) => texts(json).filter(isSecret);
+const findSuspicious = (json: StackJson) => collectTexts(json).filter(isSecret);
 
 let json: StackJson;
 beforeAll(() => {
-  json = synthCluster(fileAt("cluster.yaml"));
+  json = synthCluster(loadFileAt("cluster.yaml"));
 });
 
 test.each(CLUSTERS.filter(([name]) => /file|nsupdate|S3|cloud|bastion/.test(name)))(
   "the JSON of %s contains nothing that looks like a secret",
   (_name, cluster) => {
-    expect(suspicious(synthCluster(cluster()))).toEqual([]);
+    expect(findSuspicious(synthCluster(cluster()))).toEqual([]);
   },
 );
 
@@ -32,25 +39,28 @@ test.each([
   ["a JSON web token", "eyJhbGciOiJSUzI1NiIsImtpZCI6.eyJpc3MiOiJrdWJlcm5ldGVz"],
 ])("the secret scan finds %s planted in the stack", (_name, text) => {
   const planted = `some text, ${text}`;
-  expect(suspicious({ ...json, locals: { ...json.locals, planted } })).toEqual([planted]);
+  expect(findSuspicious({ ...json, locals: { ...json.locals, planted } })).toEqual([planted]);
 });
 
 test("the secret scan reads documents in step inputs and ignores public certificates", () => {
-  const told = (document: object) =>
-    `\${base64gzip(jsonencode(${nativeValue({ objects: JSON.stringify(document) })}))}`;
-  expect(isSecret(told({ machine: { password: "a" } }))).toBe(true);
-  expect(isSecret(told({ data: { "ca.pem": "-----BEGIN CERTIFICATE-----\nMII\n" } }))).toBe(false);
-  expect(isSecret(told({ data: { "ca.pem": "" }, key: "-----BEGIN PRIVATE KEY-----\nMII\n" }))).toBe(true);
+  const encodeInput = (document: object) =>
+    `\${base64gzip(jsonencode(${toNativeValue({ objects: JSON.stringify(document) })}))}`;
+  expect(isSecret(encodeInput({ machine: { password: "a" } }))).toBe(true);
+  expect(isSecret(encodeInput({ data: { "ca.pem": "-----BEGIN CERTIFICATE-----\nMII\n" } }))).toBe(false);
+  expect(isSecret(encodeInput({ data: { "ca.pem": "" }, key: "-----BEGIN PRIVATE KEY-----\nMII\n" }))).toBe(true);
 });
 
 // The file does not exist, so any attempt to read it would fail.
 test("a file in patches.secret appears in the stack only as a path", () => {
-  const file = fileAt("cluster.yaml");
-  const secret = jsonOf(
-    clusterStack({ ...file, config: { ...file.config, patches: { ...file.config.patches, secret: ["keys.yaml"] } } }),
+  const file = loadFileAt("cluster.yaml");
+  const secret = synthJson(
+    createClusterStack({
+      ...file,
+      config: { ...file.config, patches: { ...file.config.patches, secret: ["keys.yaml"] } },
+    }),
   );
-  const named = texts(secret)
-    .flatMap((text) => (toldBy(text) === undefined ? text : texts(toldBy(text))))
+  const named = collectTexts(secret)
+    .flatMap((text) => (decodeStepInput(text) === undefined ? text : collectTexts(decodeStepInput(text))))
     .filter((text) => text.includes("keys.yaml"));
   expect(named.length).toBeGreaterThan(0);
   expect(named.filter((text) => !/^(\.\.\/)*keys\.yaml$/.test(text))).toEqual([]);
@@ -62,21 +72,21 @@ const OS_CA =
 
 describe("secrets.yaml", () => {
   test("no expression reads secrets.yaml, except to hash the OS CA's certificate", () => {
-    const expressions = texts(json)
+    const expressions = collectTexts(json)
       .filter((text) => !OS_CA.test(text))
       .flatMap((text) => text.match(/\$\{[^}]*\bfile[^}]*\}/g) ?? []);
     expect(expressions.filter((expression) => /file\([^)]*secrets/.test(expression))).toEqual([]);
   });
 
   test("secrets.yaml is decoded in exactly two expressions, both of which hash the CA inside try()", () => {
-    const places = texts(json).filter((text) => text.includes("yamldecode"));
+    const places = collectTexts(json).filter((text) => text.includes("yamldecode"));
     expect(places.map((text) => OS_CA.test(text))).toEqual([true, true]);
   });
 
   test("apart from the CA hash, resources read only machine configs, and only during the apply", () => {
     const reads = Object.values(json.resource ?? {})
       .flatMap((bodies) => Object.values(bodies))
-      .flatMap(texts)
+      .flatMap(collectTexts)
       .filter((text) => /\bfile(base64|sha|md5|exists)?\w*\(/.test(text) && text.startsWith("${") && !OS_CA.test(text));
     expect(reads).toHaveLength(5);
     for (const read of reads) expect(read).toMatch(/^\$\{try\(base64gzip\(file\(/);

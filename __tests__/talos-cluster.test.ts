@@ -12,16 +12,15 @@ import { TalosCluster } from "../constructs/talos-cluster";
 import { readSchema, SCHEMAS_DIRECTORY } from "../tools/bindings/schema";
 import { good } from "./config/good";
 import { pool } from "./support/clusters";
-import { schemaProblems } from "./support/provider-schema";
+import { findSchemaProblems } from "./support/provider-schema";
 import {
   addresses,
   all,
+  buildFile,
   config,
-  fileConfig,
-  fileWith,
-  inputOf,
-  jsonOf,
-  nameOf,
+  getBlockName,
+  getStepInput,
+  loadConfigAt,
   newApp,
   only,
   readLocal,
@@ -29,21 +28,22 @@ import {
   type StackJson,
   synth,
   synthCluster,
+  synthJson,
 } from "./support/synth";
 
 const schemas = readdirSync(SCHEMAS_DIRECTORY).map((file) => readSchema(join(SCHEMAS_DIRECTORY, file)));
 
 test("TalosCluster creates no provider, backend, variable or output", () => {
   const json = synth((stack) => {
-    new TalosCluster(stack, "cluster", { config: fileConfig("cluster.yaml") });
+    new TalosCluster(stack, "cluster", { config: loadConfigAt("cluster.yaml") });
   });
   expect(Object.keys(json).sort()).toEqual(["check", "data", "import", "locals", "moved", "removed", "resource"]);
 });
 
 test("the bootstrap step gets the address of the cluster's marker resource", () => {
-  const json = synthCluster(fileWith());
-  expect(inputOf(only(json, "null_resource", "talos_bootstrap"), "bootstrap").whole).toBe(
-    `terraform_data.${nameOf(json, "terraform_data", "whole")}`,
+  const json = synthCluster(buildFile());
+  expect(getStepInput(only(json, "null_resource", "talos_bootstrap"), "bootstrap").clusterMarker).toBe(
+    `terraform_data.${getBlockName(json, "terraform_data", "whole")}`,
   );
 });
 
@@ -58,7 +58,7 @@ describe("two clusters in one stack", () => {
     new TalosCluster(new Construct(stack, "region"), "green", {
       config: config({ name: "green", workers: { general: pool() } }),
     });
-    json = jsonOf(stack, true);
+    json = synthJson(stack, true);
   });
 
   test("two clusters in one stack have separate resource addresses, derived from their construct paths", () => {
@@ -85,8 +85,8 @@ describe("two clusters in one stack", () => {
     expect(access).toHaveLength(2);
     const configs = Object.entries(all(json, "null_resource")).filter(([name]) => name.includes("_configs_"));
     const outputs = [
-      ...configs.map(([, body]) => inputOf(body, "render-machine-config").output),
-      ...access.map(([, body]) => inputOf(body, "restore-access").kubeconfig),
+      ...configs.map(([, body]) => getStepInput(body, "render-machine-config").output),
+      ...access.map(([, body]) => getStepInput(body, "restore-access").kubeconfig),
     ];
     expect(outputs).toHaveLength(12);
     expect(new Set(outputs).size).toBe(outputs.length);
@@ -105,7 +105,7 @@ describe("two clusters in one stack", () => {
   });
 
   test("a stack with two clusters fits the schema of every provider version", () => {
-    expect(schemas.flatMap((schema) => schemaProblems(json, schema))).toEqual([]);
+    expect(schemas.flatMap((schema) => findSchemaProblems(json, schema))).toEqual([]);
   });
 
   test("a stack with two clusters synthesizes to identical JSON twice", () => {
@@ -153,7 +153,7 @@ describe("the public interface of TalosCluster", () => {
       config: config({ workers: { general: pool() } }),
       extraSecurityGroupIds: { controlplane: ["backup"], worker: ["storage"] },
     });
-    json = jsonOf(stack);
+    json = synthJson(stack);
   });
 
   test("extraSecurityGroupIds adds groups to the ports of the matching role only", () => {
@@ -172,10 +172,10 @@ describe("the public interface of TalosCluster", () => {
   test("a rule for workers only creates a workers group that is associated with their ports", () => {
     const rules = [{ to: "workers", protocol: 4 }] as const;
     const ruled = synthCluster(
-      fileWith({ access: { ...good.access, rules }, workers: { general: pool({ count: 1 }) } }),
+      buildFile({ access: { ...good.access, rules }, workers: { general: pool({ count: 1 }) } }),
     );
-    const group = nameOf(ruled, "openstack_networking_secgroup_v2", "workers");
-    const port = nameOf(ruled, "openstack_networking_port_v2", "general_0");
+    const group = getBlockName(ruled, "openstack_networking_secgroup_v2", "workers");
+    const port = getBlockName(ruled, "openstack_networking_port_v2", "general_0");
     expect(only(ruled, "openstack_networking_port_secgroup_associate_v2")).toMatchObject({
       port_id: `\${openstack_networking_port_v2.${port}.id}`,
       security_group_ids: [`\${openstack_networking_secgroup_v2.${group}.id}`],
@@ -187,12 +187,12 @@ describe("the public interface of TalosCluster", () => {
       ["control-plane", 3],
       ["general", 2],
     ]);
-    const port = nameOf(json, "openstack_networking_port_v2", "general_1");
+    const port = getBlockName(json, "openstack_networking_port_v2", "general_1");
     expect(resolve(stack, cluster.pools[1]?.nodes[1]?.portId)).toBe(`\${openstack_networking_port_v2.${port}.id}`);
   });
 
   test("kubeconfigPath is the path that the apply writes the kubeconfig to", () => {
-    const { kubeconfig } = inputOf(only(json, "terraform_data", "access"), "restore-access");
+    const { kubeconfig } = getStepInput(only(json, "terraform_data", "access"), "restore-access");
     expect(kubeconfig).toBe(resolve(stack, cluster.kubeconfigPath));
   });
 
@@ -202,9 +202,15 @@ describe("the public interface of TalosCluster", () => {
         config: config({ dns: { kind: "designate", names: ["api.k8s.example.org", "api.example.net"] } }),
       });
     });
-    const { sans } = inputOf(only(named, "null_resource", "configs_control-plane_0"), "render-machine-config");
-    expect(inputOf(only(named, "null_resource", "rollout"), "roll-out", named).roles.controlplane?.sans).toBe(sans);
-    expect(readLocal(named, sans).slice(-3)).toEqual(["demo.k8s.example.org", "api.k8s.example.org", "api.example.net"]);
+    const { sans } = getStepInput(only(named, "null_resource", "configs_control-plane_0"), "render-machine-config");
+    expect(getStepInput(only(named, "null_resource", "rollout"), "roll-out", named).roles.controlplane?.sans).toBe(
+      sans,
+    );
+    expect(readLocal(named, sans).slice(-3)).toEqual([
+      "demo.k8s.example.org",
+      "api.k8s.example.org",
+      "api.example.net",
+    ]);
   });
 
   test("TalosCluster tags a node's port with the cluster's name", () => {
@@ -236,11 +242,11 @@ describe("HaproxyServer used alone in another stack", () => {
 
   test("a standalone HaproxyServer creates a server on the given port and configures it", () => {
     expect(only(json(), "openstack_compute_instance_v2")).toMatchObject({ network: [{ port: "8f0c" }] });
-    expect(inputOf(only(json(), "null_resource"), "configure-load-balancer").host).toBe("192.0.2.10");
+    expect(getStepInput(only(json(), "null_resource"), "configure-load-balancer").host).toBe("192.0.2.10");
   });
 
   test("a standalone HaproxyServer fits the schema of every provider version", () => {
-    expect(schemas.flatMap((schema) => schemaProblems(json(), schema))).toEqual([]);
+    expect(schemas.flatMap((schema) => findSchemaProblems(json(), schema))).toEqual([]);
   });
 });
 
@@ -253,25 +259,25 @@ describe("a pool with an image of its own", () => {
       new TalosCluster(stack, "cluster", { config: config({ workers: { arm, general: pool(), gpu } }) });
     });
   });
-  const serverOf = (of: StackJson, name: string) => only(of, "openstack_compute_instance_v2", `pools_${name}_0`);
+  const getServer = (of: StackJson, name: string) => only(of, "openstack_compute_instance_v2", `pools_${name}_0`);
 
   test("a pool with its own image boots from it, while other pools use the cluster's image", () => {
-    const imageOf = (name: string) => /\.([\w-]+)\.id/.exec(String(serverOf(made, name)["image_id"]))?.[1] ?? "";
+    const getImageName = (name: string) => /\.([\w-]+)\.id/.exec(String(getServer(made, name)["image_id"]))?.[1] ?? "";
     const images = all(made, "openstack_images_image_v2");
     expect(Object.keys(images)).toHaveLength(3);
-    expect(images[imageOf("gpu")]).toMatchObject({ name: `demo-gpu-talos-${DEFAULT_VERSIONS.talos}-amd64` });
-    expect(images[imageOf("arm")]).toMatchObject({
+    expect(images[getImageName("gpu")]).toMatchObject({ name: `demo-gpu-talos-${DEFAULT_VERSIONS.talos}-amd64` });
+    expect(images[getImageName("arm")]).toMatchObject({
       name: `demo-arm-talos-${DEFAULT_VERSIONS.talos}-arm64`,
       image_source_url: expect.stringContaining("/openstack-arm64.raw.xz") as string,
     });
-    expect(imageOf("general")).toBe(imageOf("control-plane"));
+    expect(getImageName("general")).toBe(getImageName("control-plane"));
   });
 
   test("the rollout gives a pool's schematic to that pool's nodes only", () => {
-    const { changes } = inputOf(only(made, "null_resource", "rollout"), "roll-out", made);
-    const schematicOf = (pool: string) => changes.find(({ node }) => node === `demo-${pool}-0`)?.schematic;
-    expect(schematicOf("gpu")).toMatch(/^[0-9a-f]{64}$/);
-    expect([schematicOf("general"), schematicOf("arm")]).toEqual(["", ""]);
+    const { changes } = getStepInput(only(made, "null_resource", "rollout"), "roll-out", made);
+    const getSchematic = (pool: string) => changes.find(({ node }) => node === `demo-${pool}-0`)?.schematic;
+    expect(getSchematic("gpu")).toMatch(/^[0-9a-f]{64}$/);
+    expect([getSchematic("general"), getSchematic("arm")]).toEqual(["", ""]);
   });
 });
 
@@ -283,11 +289,11 @@ test("a machine config refers to the ID of each data volume that Talos mounts", 
     ];
     new TalosCluster(stack, "cluster", { config: config({ workers: { db: pool({ volumes }) } }) });
   });
-  const volume = nameOf(json, "openstack_blockstorage_volume_v3", "pools_db_1_volumes_data");
+  const volume = getBlockName(json, "openstack_blockstorage_volume_v3", "pools_db_1_volumes_data");
   const body = only(json, "null_resource", "configs_db_1");
-  const said = `data xfs \${openstack_blockstorage_volume_v3.${volume}.id}`;
-  expect(inputOf(body, "render-machine-config").volumes).toBe(said);
-  expect(body["triggers"]).toMatchObject({ volumes: said });
+  const id = `\${openstack_blockstorage_volume_v3.${volume}.id}`;
+  expect(getStepInput(body, "render-machine-config").volumes).toEqual([{ name: "data", filesystem: "xfs", id }]);
+  expect(body["triggers"]).toMatchObject({ volumes: `data xfs ${id}` });
 });
 
 test("the config of a node in several networks gets its cluster address and the other ports' MACs", () => {
@@ -295,9 +301,9 @@ test("the config of a node in several networks gets its cluster address and the 
     const workers = { db: pool({ networks: [{ name: "storage" }] }) };
     new TalosCluster(stack, "cluster", { config: config({ workers }) });
   });
-  const port = (of: string) => `openstack_networking_port_v2.${nameOf(json, "openstack_networking_port_v2", of)}`;
+  const port = (of: string) => `openstack_networking_port_v2.${getBlockName(json, "openstack_networking_port_v2", of)}`;
   const rendered = (node: string) =>
-    inputOf(only(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
+    getStepInput(only(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
   const [address, further] = rendered("db_1");
   expect(address).toEqual({ kind: "address", address: expect.stringMatching(/^\$\{\[for ip in /) as string });
   expect(JSON.stringify(address)).toContain(`${port("pools_db_1_port")}.all_fixed_ips`);

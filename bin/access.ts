@@ -1,21 +1,21 @@
 import { readFileSync } from "node:fs";
 import { loadConfig } from "../constructs/load";
 import { restoreAccess } from "../runtime/cluster/access";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { quoted } from "./lib/cli/quoted";
-import { daysUntil, kubeconfigExpiry, talosconfigExpiry } from "./lib/cluster/certificate";
-import { findControlPlanes, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
+import { shellQuote } from "./lib/cli/format";
+import { ACCESS_VARIABLES, buildAccessInput, findControlPlanes } from "./lib/cluster/access-input";
+import { countDaysUntil, parseKubeconfigExpiry, parseTalosconfigExpiry } from "./lib/cluster/certificate";
 
-const expiry = (end: Date): string => `${end.toISOString()} (${daysUntil(end)} days)`;
+const formatExpiry = (end: Date): string => `${end.toISOString()} (${countDaysUntil(end)} days)`;
 
 async function main(): Promise<void> {
-  const { config } = loadConfig(clusterFile());
-  const reach = await reachOf(config, await findControlPlanes(config));
-  await restoreAccess(reach);
-  console.log(`talosconfig expires ${expiry(talosconfigExpiry(readFileSync(reach.talosconfig, "utf8")))}`);
-  console.log(`kubeconfig expires ${expiry(kubeconfigExpiry(readFileSync(reach.kubeconfig, "utf8")))}`);
-  console.log(`Next: kubectl --kubeconfig ${quoted(reach.kubeconfig)} get nodes`);
+  const { config } = loadConfig(getClusterFile());
+  const access = await buildAccessInput(config, await findControlPlanes(config));
+  await restoreAccess(access);
+  console.log(`talosconfig expires ${formatExpiry(parseTalosconfigExpiry(readFileSync(access.talosconfig, "utf8")))}`);
+  console.log(`kubeconfig expires ${formatExpiry(parseKubeconfigExpiry(readFileSync(access.kubeconfig, "utf8")))}`);
+  console.log(`Next: kubectl --kubeconfig ${shellQuote(access.kubeconfig)} get nodes`);
 }
 
 void command(
@@ -25,7 +25,7 @@ void command(
     does: `Writes a new talosconfig and kubeconfig from the cluster's secrets.yaml, and prints when they expire.
 Run it on any machine that lacks these files, or before they expire.`,
     example: "npm run access -- blue.yaml",
-    environment: { ...CLUSTER_VARIABLES, ...REACH_VARIABLES },
+    environment: { ...CLUSTER_VARIABLES, ...ACCESS_VARIABLES },
   },
   main,
 );

@@ -1,71 +1,73 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { ResolvedClusterConfig } from "../constructs/config/cluster";
-import { nodeNames } from "../constructs/config/nodes";
+import { listNodeNames } from "../constructs/config/nodes";
 import { loadConfig } from "../constructs/load";
-import { find, type Found, type CloudResource } from "./lib/adopt/find";
-import { stateWith, tainted, untainted } from "./lib/adopt/new-state";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { type AdoptionResult, type CloudResource, find } from "./lib/adopt/find";
+import { addToState, findTainted, untaint } from "./lib/adopt/new-state";
+import { adaptCommands } from "./lib/cli/adapt-commands";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { asCalled } from "./lib/cli/as-called";
 import { type Cloud, StackCloud } from "./lib/openstack/resources/cloud";
-import { type Leftover, leftovers } from "./lib/openstack/resources/leftovers";
-import { type Namesake, NAMESAKE_ADVICE, namesakes } from "./lib/openstack/resources/namesakes";
-import { type State, without } from "./lib/tofu/stack";
+import { findLeftovers, type Leftover } from "./lib/openstack/resources/leftovers";
+import { findNameConflicts, NAME_CONFLICT_ADVICE, type NameConflict } from "./lib/openstack/resources/name-conflicts";
+import { omitResources, type State } from "./lib/tofu/stack";
 import { StackDirectory } from "./lib/tofu/stack-directory";
 
-const line = ({ kind, name, id }: CloudResource): string => `  ${kind.what} ${name}: ${id}`;
+const formatResource = ({ kind, name, id }: CloudResource): string => `  ${kind.what} ${name}: ${id}`;
 
-const creation = ({ createdAt: date }: CloudResource): string => `made ${date ?? "at an unknown time"}`;
+const describeCreation = ({ createdAt: date }: CloudResource): string => `made ${date ?? "at an unknown time"}`;
 
 /** Command that deletes a resource. That of a record also needs its zone. */
-const removal = ({ kind, id, cloudId }: CloudResource): string =>
+const formatDeleteCommand = ({ kind, id, cloudId }: CloudResource): string =>
   `openstack ${kind.command} delete ${kind.command === "recordset" ? id.replace("/", " ") : cloudId}`;
 
-function reportTrouble({ ambiguous, unfinished, failed, unproven }: Found): void {
+function reportProblems({ ambiguous, unfinished, failed, unproven }: AdoptionResult): void {
   if (failed.length > 0) {
     console.log("These resources have failed or are incomplete. Delete or repair them, and run this command again:");
     for (const resource of failed) {
-      console.log(`${line(resource)}, ${resource.status ?? ""}, ${creation(resource)}\n    ${removal(resource)}`);
+      console.log(
+        `${formatResource(resource)}, ${resource.status ?? ""}, ${describeCreation(resource)}\n    ${formatDeleteCommand(resource)}`,
+      );
     }
   }
   if (unfinished.length > 0) {
     console.log("OpenStack is still changing these resources. Run this command again when they are active or stopped:");
-    for (const resource of unfinished) console.log(`${line(resource)}, ${resource.status ?? ""}`);
+    for (const resource of unfinished) console.log(`${formatResource(resource)}, ${resource.status ?? ""}`);
   }
   for (const resources of ambiguous) {
     console.log(
       "The cluster needs one of these, but cannot tell which. Delete the others, and run this command again:",
     );
-    for (const resource of resources) console.log(`${line(resource)}, ${creation(resource)}`);
+    for (const resource of resources) console.log(`${formatResource(resource)}, ${describeCreation(resource)}`);
   }
   if (unproven.length > 0) {
     console.log(
       "These have the name of a missing resource, but no tag or relation that shows that they belong to this cluster:",
     );
-    for (const resource of unproven) console.log(`${line(resource)}, ${creation(resource)}`);
+    for (const resource of unproven) console.log(`${formatResource(resource)}, ${describeCreation(resource)}`);
     console.log("If some belong to it, run this command again with their IDs; if none do, choose another name:");
-    console.log(asCalled(`  npm run adopt -- ${unproven.map(({ cloudId }) => `--also ${cloudId}`).join(" ")}`));
+    console.log(adaptCommands(`  npm run adopt -- ${unproven.map(({ cloudId }) => `--also ${cloudId}`).join(" ")}`));
   }
 }
 
 /** Resources of other owners stay; the next apply creates the missing ones beside them. */
-function reportOthers({ theirs, absent }: Found): void {
+function reportOthers({ theirs, absent }: AdoptionResult): void {
   if (theirs.length > 0) {
     console.log("These have the name of a missing resource, but tags of another owner. They stay unchanged:");
-    for (const resource of theirs) console.log(line(resource));
+    for (const resource of theirs) console.log(formatResource(resource));
   }
   if (absent.length > 0) console.log(`Missing in OpenStack too, to be created by the next apply: ${absent.length}.`);
 }
 
-function reportNamesakes(servers: readonly Namesake[]): void {
+function reportNameConflicts(servers: readonly NameConflict[]): void {
   if (servers.length === 0) return;
-  console.log(`These servers have the name of one of the cluster's, but not its port; ${NAMESAKE_ADVICE}:`);
+  console.log(`These servers have the name of one of the cluster's, but not its port; ${NAME_CONFLICT_ADVICE}:`);
   for (const { name, id } of servers) console.log(`  server ${name}: ${id}`);
 }
 
 /** Resources of the cluster that later ones have replaced. */
-function reportLeftovers(left: readonly Leftover[], wanted: ReadonlySet<string>): void {
+function reportLeftovers(left: readonly Leftover[], desired: ReadonlySet<string>): void {
   if (left.length === 0) return;
   console.log(
     "OpenStack has resources of this cluster that are not in its state: a killed apply made them, and a later one made them again.",
@@ -80,14 +82,14 @@ function reportLeftovers(left: readonly Leftover[], wanted: ReadonlySet<string>)
     if (used) console.log("    A server in the state uses it. Replace that server first; the next plan says how.");
     else for (const command of removal) console.log(`    ${command}`);
   }
-  const blocking = left.filter(({ name }) => wanted.has(name));
+  const blocking = left.filter(({ name }) => desired.has(name));
   if (blocking.length === 0) return;
   console.log(`Until then, a plan refuses to make ${blocking.map(({ name }) => name).join(", ")} again.`);
   process.exitCode = 1;
 }
 
 /** Names of the ports and subnets that the next apply will create. */
-const toBeMade = ({ absent }: Found): ReadonlySet<string> =>
+const listNamesToCreate = ({ absent }: AdoptionResult): ReadonlySet<string> =>
   new Set(
     absent
       .filter(({ type }) => /^openstack_networking_(port|subnet)_v2$/.test(type))
@@ -100,49 +102,50 @@ function lacksSecrets(
   state: State | undefined,
   adopted: readonly CloudResource[],
 ): boolean {
-  const nodes = new Set(nodeNames(config));
+  const nodes = new Set(listNodeNames(config));
   return (
-    adopted.some(({ wanted, name }) => wanted.type === "openstack_compute_instance_v2" && nodes.has(name)) &&
+    adopted.some(({ desired, name }) => desired.type === "openstack_compute_instance_v2" && nodes.has(name)) &&
     !state?.resources.some(({ type, name }) => type === "null_resource" && name === "talos_secrets") &&
-    !existsSync(secretsFile(config))
+    !existsSync(getSecretsPath(config))
   );
 }
 
-const secretsFile = ({ directories }: ResolvedClusterConfig) => join(directories.talosconfig, "secrets.yaml");
+const getSecretsPath = ({ directories }: ResolvedClusterConfig) => join(directories.talosconfig, "secrets.yaml");
 
 async function main(_: readonly string[], option: (name: string) => readonly string[]): Promise<void> {
-  const { config } = loadConfig(clusterFile());
+  const { config } = loadConfig(getClusterFile());
   const directory = new StackDirectory(config.name);
   const { stack, provider } = directory;
-  const state = await directory.state();
+  const state = await directory.readState();
   let login: Promise<Cloud> | undefined;
-  const cloud = () => (login ??= StackCloud.login(stack));
-  const gone = state === undefined || state.resources.length === 0 ? new Set<string>() : await directory.gone();
-  const found = await find(stack, without(state, gone), cloud, new Set(option("also")));
+  const openCloud = () => (login ??= StackCloud.login(stack));
+  const deleted =
+    state === undefined || state.resources.length === 0 ? new Set<string>() : await directory.findDeleted();
+  const found = await find(stack, omitResources(state, deleted), openCloud, new Set(option("also")));
   const { adopted, superfluous, ambiguous, unfinished, failed, unproven } = found;
   const matches = [adopted, superfluous, ...ambiguous, unfinished, failed].flat();
-  const foreign = (await namesakes(stack, without(state, gone), cloud)).filter(
+  const foreign = (await findNameConflicts(stack, omitResources(state, deleted), openCloud)).filter(
     ({ id }) => !matches.some(({ cloudId }) => cloudId === id),
   );
-  reportNamesakes(foreign);
-  reportTrouble(found);
+  reportNameConflicts(foreign);
+  reportProblems(found);
   if ([failed, unfinished, ambiguous, unproven].some(({ length }) => length > 0)) {
     console.log("The state is unchanged.");
     process.exitCode = 1;
     return;
   }
   reportOthers(found);
-  const mended = new Set([...tainted(state)].filter((address) => !gone.has(address)));
-  const whole = state && untainted(state, mended);
-  const after = adopted.length === 0 ? whole : stateWith(whole, adopted, stack, provider);
-  if (after !== undefined && adopted.length + mended.size > 0) {
-    const kept = await directory.push(state, { ...after, serial: (state?.serial ?? 0) + 1 });
+  const repaired = new Set([...findTainted(state)].filter((address) => !deleted.has(address)));
+  const repairedState = state && untaint(state, repaired);
+  const after = adopted.length === 0 ? repairedState : addToState(repairedState, adopted, stack, provider);
+  if (after !== undefined && adopted.length + repaired.size > 0) {
+    const backupFile = await directory.push(state, { ...after, serial: (state?.serial ?? 0) + 1 });
     if (adopted.length > 0) console.log("Now in the state:");
-    for (const resource of adopted) console.log(line(resource));
-    for (const address of mended) console.log(`No longer marked for replacement, since it is complete: ${address}`);
-    if (kept !== undefined) console.log(`The previous state is saved in ${kept}.`);
+    for (const resource of adopted) console.log(formatResource(resource));
+    for (const address of repaired) console.log(`No longer marked for replacement, since it is complete: ${address}`);
+    if (backupFile !== undefined) console.log(`The previous state is saved in ${backupFile}.`);
   } else console.log("The state lacks nothing that is in OpenStack.");
-  const left = (await leftovers(stack, without(after, gone), cloud)).filter(
+  const left = (await findLeftovers(stack, omitResources(after, deleted), openCloud)).filter(
     ({ id }) => !foreign.some((server) => server.id === id),
   );
   const others = superfluous.filter(({ cloudId }) => !left.some(({ id }) => id === cloudId));
@@ -150,9 +153,9 @@ async function main(_: readonly string[], option: (name: string) => readonly str
     console.log(
       "These have the same names as adopted resources, but no relation to the cluster. Delete them if they are not needed:",
     );
-    for (const resource of others) console.log(`${line(resource)}\n    ${removal(resource)}`);
+    for (const resource of others) console.log(`${formatResource(resource)}\n    ${formatDeleteCommand(resource)}`);
   }
-  reportLeftovers(left, toBeMade(found));
+  reportLeftovers(left, listNamesToCreate(found));
   if (adopted.length === 0) return;
   if (state === undefined || state.resources.length === 0) {
     console.log(
@@ -161,7 +164,7 @@ async function main(_: readonly string[], option: (name: string) => readonly str
   }
   if (lacksSecrets(config, state, adopted)) {
     console.log(
-      `Restore ${secretsFile(config)} from your backup first: without it, the apply would create new secrets that do not match these nodes. If there is no backup because the cluster has never run: tofu -chdir=${directory.path} destroy, and then apply.`,
+      `Restore ${getSecretsPath(config)} from your backup first: without it, the apply would create new secrets that do not match these nodes. If there is no backup because the cluster has never run: tofu -chdir=${directory.path} destroy, and then apply.`,
     );
   }
   console.log(`Next: tofu -chdir=${directory.path} plan, and if that destroys nothing, apply.`);

@@ -4,28 +4,28 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { loadConfig } from "../constructs/load";
 import { getEncrypted, putEncrypted } from "./lib/bucket/encrypted-files";
-import { readyBucket } from "./lib/bucket/ready";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { prepareBucket } from "./lib/bucket/ready";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { asCalled } from "./lib/cli/as-called";
+import { adaptCommands } from "./lib/cli/adapt-commands";
 import { EXIT_STATUS } from "./lib/cli/exit-status";
-import { columns } from "./lib/cli/format";
+import { formatTable } from "./lib/cli/format";
 import type { S3State } from "./lib/s3/bucket";
 
-async function makeReady(state: S3State): Promise<void> {
-  const { done, troubles } = await readyBucket(state);
-  const rows = troubles.flatMap(({ text, remedy }) => [
+async function prepareAndReport(state: S3State): Promise<void> {
+  const { done, problems } = await prepareBucket(state);
+  const rows = problems.flatMap(({ text, remedy }) => [
     ["attention", text],
     ["", `-> ${remedy}`],
   ]);
-  console.log(asCalled(columns([...done.map((line) => ["well", line]), ...rows])));
-  process.exitCode = troubles.length > 0 ? EXIT_STATUS.attention : EXIT_STATUS.well;
+  console.log(adaptCommands(formatTable([...done.map((line) => ["well", line]), ...rows])));
+  process.exitCode = problems.length > 0 ? EXIT_STATUS.attention : EXIT_STATUS.well;
 }
 
 async function main([verb, file = ""]: readonly string[]): Promise<void> {
-  const { state } = loadConfig(clusterFile()).settings;
-  if (state.kind !== "s3") throw new Failure(`the state of ${clusterFile()} is a local file: set state.kind to s3`);
-  if (verb === undefined) await makeReady(state);
+  const { state } = loadConfig(getClusterFile()).settings;
+  if (state.kind !== "s3") throw new Failure(`the state of ${getClusterFile()} is a local file: set state.kind to s3`);
+  if (verb === undefined) await prepareAndReport(state);
   else if (verb === "put" && file !== "") {
     console.log(`stored ${await putEncrypted(state, basename(file), readFileSync(file, "utf8"))}`);
   } else if (verb === "get" && file !== "") process.stdout.write(await getEncrypted(state, file));

@@ -1,19 +1,19 @@
-import { nodeNames } from "../constructs/config/nodes";
+import { listNodeNames } from "../constructs/config/nodes";
 import { loadConfig } from "../constructs/load";
 import { Cluster } from "../runtime/cluster/cluster";
 import { UsageError } from "../runtime/result";
-import { checkCluster, screen } from "./lib/check/check";
-import { targetsOf } from "./lib/check/targets";
-import { asCalled } from "./lib/cli/as-called";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { checkCluster, formatClusterCheck } from "./lib/check/check";
+import { resolveTargets } from "./lib/check/targets";
+import { adaptCommands } from "./lib/cli/adapt-commands";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { EXIT_STATUS } from "./lib/cli/exit-status";
-import { findControlPlanes, REACH_VARIABLES, reachOf } from "./lib/cluster/reach";
+import { ACCESS_VARIABLES, buildAccessInput, findControlPlanes } from "./lib/cluster/access-input";
 
 const HOST = "[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?";
 
 /** Options with a value, and what that has to look like. */
-const FORMS = {
+const OPTION_FORMATS = {
   outside: [new RegExp(`^${HOST}$`), "a DNS name or none"],
   egress: [new RegExp(`^(${HOST}:[0-9]{1,5}|none)$`), "HOST:PORT or none"],
   image: [/^\S+$/, "the name of an image"],
@@ -35,24 +35,26 @@ Works in a namespace of its own, and removes it with everything that it has crea
       timeout: "seconds until it gives up, from 30 to 999 (default: 180)",
     },
     flags: { json: "prints JSON; its keys are in docs/commands.md" },
-    environment: { ...CLUSTER_VARIABLES, ...REACH_VARIABLES },
+    environment: { ...CLUSTER_VARIABLES, ...ACCESS_VARIABLES },
   },
   async (_, option) => {
-    const value = (name: keyof typeof FORMS) => {
-      const given = option(name).at(-1);
-      const [form, words] = FORMS[name];
-      if (given !== undefined && !form.test(given)) throw new UsageError(`--${name} must be ${words}; got ${given}`);
-      return given;
+    const readOption = (name: keyof typeof OPTION_FORMATS) => {
+      const text = option(name).at(-1);
+      const [pattern, expected] = OPTION_FORMATS[name];
+      if (text !== undefined && !pattern.test(text)) throw new UsageError(`--${name} must be ${expected}; got ${text}`);
+      return text;
     };
-    const { config } = loadConfig(clusterFile());
-    const targets = targetsOf(config, value("outside"), value("egress"));
-    const image = value("image") ?? "docker.io/library/busybox:1";
-    const seconds = Number(value("timeout") ?? 180);
-    const { kubernetes } = await Cluster.open(await reachOf(config, await findControlPlanes(config)));
-    const nodes = nodeNames(config);
+    const { config } = loadConfig(getClusterFile());
+    const targets = resolveTargets(config, readOption("outside"), readOption("egress"));
+    const image = readOption("image") ?? "docker.io/library/busybox:1";
+    const timeoutSeconds = Number(readOption("timeout") ?? 180);
+    const { kubernetes } = await Cluster.open(await buildAccessInput(config, await findControlPlanes(config)));
+    const nodes = listNodeNames(config);
     const metrics = config.manifests.metricsServer;
-    const check = await checkCluster(config, kubernetes, { targets, image, seconds, nodes, metrics });
-    console.log(option("json").length > 0 ? JSON.stringify(check, undefined, 2) : asCalled(screen(check)));
+    const check = await checkCluster(config, kubernetes, { targets, image, timeoutSeconds, nodes, metrics });
+    console.log(
+      option("json").length > 0 ? JSON.stringify(check, undefined, 2) : adaptCommands(formatClusterCheck(check)),
+    );
     process.exitCode = EXIT_STATUS[check.status];
   },
 );

@@ -1,7 +1,7 @@
 import { Failure } from "../runtime/result";
 import { command } from "./lib/cli/command";
+import { PACKAGE } from "./lib/cli/commands";
 import { COMPLETIONS } from "./lib/cli/completion";
-import { PACKAGE } from "./lib/cli/package";
 
 void command(
   {

@@ -1,12 +1,12 @@
 import { loadConfig } from "../constructs/load";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { findNodes, reachOf } from "./lib/cluster/reach";
+import { buildAccessInput, findNodes } from "./lib/cluster/access-input";
 import { defragmentEtcd } from "./lib/defragment/defragment";
 
 async function main(): Promise<void> {
-  const { config } = loadConfig(clusterFile());
-  await defragmentEtcd(await reachOf(config, await findNodes(config)), config.timeouts.nodesReady);
+  const { config } = loadConfig(getClusterFile());
+  await defragmentEtcd(await buildAccessInput(config, await findNodes(config)), config.timeouts.nodesReady);
 }
 
 void command(

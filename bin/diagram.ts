@@ -2,11 +2,11 @@ import "../startup";
 import { Failure } from "../runtime/result";
 import { writeFileSync } from "node:fs";
 import { loadConfig } from "../constructs/load";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { diagramOf } from "./lib/diagram/diagram";
-import { difference } from "./lib/diagram/difference";
-import { picture } from "./lib/diagram/picture";
+import { buildDiagram } from "./lib/diagram/diagram";
+import { diffDiagrams } from "./lib/diagram/diagram";
+import { renderDiagram } from "./lib/diagram/svg";
 
 void command(
   {
@@ -22,14 +22,14 @@ With --diff, marks the differences from the file OLD. Needs no cloud.`,
     environment: { CLUSTER_FILE: CLUSTER_VARIABLES.CLUSTER_FILE },
   },
   (_, option) => {
-    const file = clusterFile();
+    const file = getClusterFile();
     const old = option("diff").at(-1);
-    const beside = `${file.replace(/\.ya?ml$/, "")}${old === undefined ? "" : ".diff"}.svg`;
-    const output = option("output").at(-1) ?? beside;
+    const defaultOutput = `${file.replace(/\.ya?ml$/, "")}${old === undefined ? "" : ".diff"}.svg`;
+    const output = option("output").at(-1) ?? defaultOutput;
     // An existing file is overwritten, which must not happen to a cluster file.
     if (!output.endsWith(".svg")) throw new Failure(`--output must end with .svg; got ${output}`);
-    const now = diagramOf(loadConfig(file));
-    writeFileSync(output, picture(old === undefined ? now : difference(diagramOf(loadConfig(old)), now)));
+    const now = buildDiagram(loadConfig(file));
+    writeFileSync(output, renderDiagram(old === undefined ? now : diffDiagrams(buildDiagram(loadConfig(old)), now)));
     console.log(`${output} is written`);
   },
 );

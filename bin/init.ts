@@ -3,27 +3,27 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { ConfigError } from "../constructs/config/reader/errors";
 import { configWarnings, stackWarnings } from "../constructs/config/warnings";
 import { loadText } from "../constructs/load";
-import { type CloudChoice, isCloudGiven } from "../runtime/openstack/clouds";
+import { type CloudChoice, isCloudSelected } from "../runtime/openstack/clouds";
 import { Failure } from "../runtime/result";
-import { clusterFile } from "./lib/cli/cluster-file";
+import { getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
+import { PACKAGE } from "./lib/cli/commands";
 import { INTERRUPTED } from "./lib/cli/exit-status";
-import { PACKAGE } from "./lib/cli/package";
-import { quoted } from "./lib/cli/quoted";
-import { summary } from "./lib/cluster/summary";
-import { missingForHaproxy } from "./lib/init/choices";
-import { askCloud, type AskedCloud, cloudToName } from "./lib/init/cloud";
-import { clusterText } from "./lib/init/cluster-text";
+import { shellQuote } from "./lib/cli/format";
+import { formatSummary } from "./lib/cluster/summary";
+import { findMissingForHaproxy } from "./lib/init/choices";
+import { discoverCloud, type DiscoveredCloud, selectCloud } from "./lib/init/cloud";
+import { renderClusterFile } from "./lib/init/cluster-text";
 import { interview } from "./lib/init/interview";
-import { isNew, packageFrom, prepareProject, projectOf } from "./lib/init/project";
-import { type Answers, complete, QUESTIONS, unknownAnswers } from "./lib/init/questions";
+import { isNew, prepareProject, resolvePackagePath, resolveProjectDirectory } from "./lib/init/project";
+import { type Answers, complete, QUESTIONS, validateAnswersAgainstOffer } from "./lib/init/questions";
 import { Terminal } from "./lib/init/terminal";
-import { exportsForTofu } from "./lib/openstack/exports";
+import { buildTofuExports } from "./lib/openstack/exports";
 
 const names = Object.keys(QUESTIONS) as (keyof Answers)[];
 
 /** Problems of a cluster file that a synth would refuse. */
-function problemsOf(text: string, file: string): readonly string[] {
+function findProblems(text: string, file: string): readonly string[] {
   try {
     loadText(text, file);
     return [];
@@ -36,38 +36,42 @@ function problemsOf(text: string, file: string): readonly string[] {
 const isYaml = (path: string): boolean => /\.ya?ml$/i.test(path);
 
 /** File to write: the given one, or cluster.yaml in the given directory. */
-const fileFor = (given: string | undefined): string =>
-  given === undefined ? clusterFile() : isYaml(given) ? given : join(given, "cluster.yaml");
+const resolveFile = (provided: string | undefined): string =>
+  provided === undefined ? getClusterFile() : isYaml(provided) ? provided : join(provided, "cluster.yaml");
 
 /** Default name of the cluster: that of its file, or of its directory for a cluster.yaml; undefined if it is not a valid name. */
-function nameFor(file: string, given: string | undefined): string | undefined {
+function deriveClusterName(file: string, provided: string | undefined): string | undefined {
   const own = basename(file).replace(/\.ya?ml$/i, "");
-  const name = given === undefined || own === "cluster" ? basename(dirname(resolve(file))) : own;
+  const name = provided === undefined || own === "cluster" ? basename(dirname(resolve(file))) : own;
   return /^[a-z][a-z0-9-]{0,20}[a-z0-9]$/.test(name) ? name : undefined;
 }
 
 /** Asks the cloud for its offer; empty if there is no cloud to ask. */
-async function offerFor(choice: CloudChoice, isOffline: boolean, terminal: Terminal | undefined): Promise<AskedCloud> {
+async function discoverOffer(
+  choice: CloudChoice,
+  isOffline: boolean,
+  terminal: Terminal | undefined,
+): Promise<DiscoveredCloud> {
   const note = (text: string) => {
     console.error(text);
   };
-  if (isOffline || (choice.cloud === undefined && !isCloudGiven())) {
+  if (isOffline || (choice.cloud === undefined && !isCloudSelected())) {
     note(`${isOffline ? "No cloud is asked" : "There is no clouds.yaml, and neither OS_CLOUD nor OS_AUTH_URL is set"}.
 Names of flavors, networks and the like are examples: replace them with those of your cloud.`);
     return { offer: {}, region: choice.region };
   }
-  const asked = await askCloud(choice, note, terminal);
-  for (const lack of missingForHaproxy(asked.offer))
-    note(`HAProxy needs something that the cloud does not have yet: ${lack}`);
-  return asked;
+  const discovered = await discoverCloud(choice, note, terminal);
+  for (const prerequisite of findMissingForHaproxy(discovered.offer))
+    note(`HAProxy needs something that the cloud does not have yet: ${prerequisite}`);
+  return discovered;
 }
 
-async function main([place]: readonly string[], option: (name: string) => readonly string[]): Promise<void> {
-  const file = fileFor(place);
+async function main([target]: readonly string[], option: (name: string) => readonly string[]): Promise<void> {
+  const file = resolveFile(target);
   if (existsSync(file)) {
     throw new Failure(`${file} exists already and stays unchanged; for another cluster: npx ${PACKAGE} init DIRECTORY`);
   }
-  const given: Partial<Answers> = Object.fromEntries(
+  const provided: Partial<Answers> = Object.fromEntries(
     names.flatMap((name) =>
       option(name)
         .slice(-1)
@@ -78,24 +82,25 @@ async function main([place]: readonly string[], option: (name: string) => readon
   process.once("SIGINT", () => process.exit(INTERRUPTED));
   const terminal = option("yes").length > 0 ? undefined : new Terminal();
   try {
-    const cloud = await cloudToName(option("cloud").at(-1), terminal);
+    const cloud = await selectCloud(option("cloud").at(-1), terminal);
     const choice = { cloud, region: option("region").at(-1) };
-    const { offer: found, region } = await offerFor(choice, option("offline").length > 0, terminal);
-    const offer = { name: nameFor(file, place), ...found };
-    const textOf = (answers: Answers) => clusterText(answers, offer, { root: packageFrom(file), cloud, region });
-    const objections = (answers: Answers) => problemsOf(textOf(answers), file);
+    const { offer: found, region } = await discoverOffer(choice, option("offline").length > 0, terminal);
+    const offer = { name: deriveClusterName(file, target), ...found };
+    const renderFile = (answers: Answers) =>
+      renderClusterFile(answers, offer, { root: resolvePackagePath(file), cloud, region });
+    const validateAnswers = (answers: Answers) => findProblems(renderFile(answers), file);
     const refuse = (problems: readonly string[]) => {
       if (problems.length > 0)
         throw new Failure(`nothing is written, since these answers are not valid:\n${problems.join("\n")}`);
     };
-    refuse(unknownAnswers(given, offer));
+    refuse(validateAnswersAgainstOffer(provided, offer));
     const answers =
-      terminal === undefined ? complete(given, offer) : await interview(terminal, offer, given, objections);
-    refuse(objections(answers));
-    const { "control-planes": count = "1" } = given;
+      terminal === undefined ? complete(provided, offer) : await interview(terminal, offer, provided, validateAnswers);
+    refuse(validateAnswers(answers));
+    const { "control-planes": count = "1" } = provided;
     if (answers["load-balancer"] === "none" && count !== "1")
       console.error(`The cluster gets one control plane, not ${count}: several need a load balancer.`);
-    write(file, textOf(answers), cloud);
+    write(file, renderFile(answers), cloud);
   } finally {
     terminal?.close();
   }
@@ -103,20 +108,20 @@ async function main([place]: readonly string[], option: (name: string) => readon
 
 function write(file: string, text: string, cloud: string | undefined): void {
   const resolved = loadText(text, file);
-  const project = projectOf(file);
+  const project = resolveProjectDirectory(file);
   const steps = [
-    ...exportsForTofu({ cloud }),
-    ...(project === "." ? [] : [`cd ${quoted(project)}`]),
+    ...buildTofuExports({ cloud }),
+    ...(project === "." ? [] : [`cd ${shellQuote(project)}`]),
     ...(isNew() ? ["npm install"] : []),
     ...(relative(project, file) === (process.env["CLUSTER_FILE"] ?? "cluster.yaml")
       ? []
-      : [`export CLUSTER_FILE=${quoted(relative(project, file))}`]),
+      : [`export CLUSTER_FILE=${shellQuote(relative(project, file))}`]),
     `npx ${PACKAGE} preflight`,
   ];
   mkdirSync(dirname(file), { recursive: true });
   const others = prepareProject(file, resolved.config.name);
   writeFileSync(file, text, { flag: "wx" });
-  console.log(`${[...others, `${file} is written`].join("\n")}:\n\n${summary(resolved)}\n`);
+  console.log(`${[...others, `${file} is written`].join("\n")}:\n\n${formatSummary(resolved)}\n`);
   for (const warning of [
     ...(resolved.remarks ?? []),
     ...configWarnings(resolved.config),

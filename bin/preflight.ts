@@ -1,14 +1,14 @@
 import "../startup";
 import { Failure } from "../runtime/result";
 import { loadConfig } from "../constructs/load";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { asCalled } from "./lib/cli/as-called";
+import { adaptCommands } from "./lib/cli/adapt-commands";
 import { replaceFile } from "./lib/cluster/edited-file";
 import { EXIT_STATUS } from "./lib/cli/exit-status";
-import { preflight } from "./lib/preflight/preflight";
-import { screen } from "./lib/preflight/screen";
-import { correctionOf } from "./lib/preflight/write";
+import { runPreflight } from "./lib/preflight/preflight";
+import { formatPreflight } from "./lib/preflight/screen";
+import { buildCorrection } from "./lib/preflight/screen";
 
 void command(
   {
@@ -31,24 +31,24 @@ Changes nothing, except for test objects in S3, which it writes and removes agai
     },
   },
   async (_, option) => {
-    const isGiven = (name: string) => option(name).length > 0;
-    if (isGiven("dry-run") && !isGiven("write")) throw new Failure("--dry-run needs --write: use both");
-    const file = clusterFile();
-    const ask = () => preflight(loadConfig(file));
-    let result = await ask();
-    if (isGiven("write")) {
+    const hasFlag = (name: string) => option(name).length > 0;
+    if (hasFlag("dry-run") && !hasFlag("write")) throw new Failure("--dry-run needs --write: use both");
+    const file = getClusterFile();
+    const runChecks = () => runPreflight(loadConfig(file));
+    let result = await runChecks();
+    if (hasFlag("write")) {
       // stdout is kept for the result, which programs may parse.
-      const { text, report } = correctionOf(file, result);
+      const { text, report } = buildCorrection(file, result);
       console.error(report);
-      if (text !== undefined && !isGiven("dry-run")) {
+      if (text !== undefined && !hasFlag("dry-run")) {
         replaceFile(file, text);
         console.error(`${file} is written`);
-        result = await ask();
+        result = await runChecks();
       }
       console.error("");
     }
-    console.log(isGiven("json") ? JSON.stringify(result, undefined, 2) : asCalled(screen(result)));
-    if (result.status === "well" && !isGiven("json")) console.log(asCalled("\nNext: npm run synth"));
+    console.log(hasFlag("json") ? JSON.stringify(result, undefined, 2) : adaptCommands(formatPreflight(result)));
+    if (result.status === "well" && !hasFlag("json")) console.log(adaptCommands("\nNext: npm run synth"));
     process.exitCode = EXIT_STATUS[result.status];
   },
 );

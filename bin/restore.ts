@@ -2,17 +2,16 @@ import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { ResolvedClusterConfig } from "../constructs/config/cluster";
 import { loadConfig } from "../constructs/load";
-import { workBeside } from "../runtime/files";
+import { ensureWorkDir } from "../runtime/files";
 import { Failure } from "../runtime/result";
 import { runTofu } from "../runtime/tofu";
-import { asCalled } from "./lib/cli/as-called";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { adaptCommands } from "./lib/cli/adapt-commands";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { INTERRUPTED } from "./lib/cli/exit-status";
-import { quoted } from "./lib/cli/quoted";
-import { fetchSnapshot } from "./lib/cluster/snapshots";
-import { raiseRevision } from "./lib/restore/raise";
-import { storeOf } from "./lib/restore/store";
+import { shellQuote } from "./lib/cli/format";
+import { fetchSnapshot, resolveStore } from "./lib/cluster/snapshots";
+import { bumpRevision } from "./lib/restore/bump-revision";
 import type { Stack } from "./lib/tofu/stack";
 import { StackDirectory } from "./lib/tofu/stack-directory";
 
@@ -20,7 +19,7 @@ import { StackDirectory } from "./lib/tofu/stack-directory";
 const BOOTSTRAP = "null_resource.talos_bootstrap";
 
 /** Options that render the machine configs of new servers again if their files are missing on this machine. */
-function missingConfigs({ resource }: Stack, { controlPlane, directories }: ResolvedClusterConfig): string[] {
+function buildReplaceOptions({ resource }: Stack, { controlPlane, directories }: ResolvedClusterConfig): string[] {
   const files = controlPlane.nodes
     .map(({ name }) => `nodes/${name}.yaml`)
     .filter((file) => !existsSync(join(directories.talosconfig, file)));
@@ -30,24 +29,24 @@ function missingConfigs({ resource }: Stack, { controlPlane, directories }: Reso
 }
 
 /** Directory for decrypted snapshots, which is removed when this process ends. */
-const workOf = ({ directories }: ResolvedClusterConfig): string =>
-  workBeside(join(resolve(directories.talosconfig), "secrets.yaml"));
+const createWorkDirectory = ({ directories }: ResolvedClusterConfig): string =>
+  ensureWorkDir(join(resolve(directories.talosconfig), "secrets.yaml"));
 
 /** Downloads a snapshot from the store; returns its path. */
-async function fetched(config: ResolvedClusterConfig, name: string): Promise<string> {
-  const store = storeOf(config);
+async function downloadSnapshot(config: ResolvedClusterConfig, name: string): Promise<string> {
+  const store = resolveStore(config);
   if (store === undefined) {
     throw new Failure(`${name} does not exist here, and the cluster file has no backup.etcd to fetch it from`);
   }
-  return await fetchSnapshot(store, name, workOf(config));
+  return await fetchSnapshot(store, name, createWorkDirectory(config));
 }
 
 /** Writes the snapshot to a file, with a revision above all that clients have seen. */
 async function prepare(snapshot: string, to: string): Promise<void> {
-  const isHere = existsSync(snapshot);
-  const file = isHere ? resolve(snapshot) : await fetched(loadConfig(clusterFile()).config, snapshot);
-  await raiseRevision(file, to);
-  if (!isHere) rmSync(file);
+  const isLocal = existsSync(snapshot);
+  const file = isLocal ? resolve(snapshot) : await downloadSnapshot(loadConfig(getClusterFile()).config, snapshot);
+  await bumpRevision(file, to);
+  if (!isLocal) rmSync(file);
 }
 
 async function main([snapshot = ""]: readonly string[], to: string | undefined): Promise<void> {
@@ -62,25 +61,25 @@ async function main([snapshot = ""]: readonly string[], to: string | undefined):
     console.log(`Next: RESTORE_FROM=${resolve(to)} tofu apply`);
     return;
   }
-  const { config } = loadConfig(clusterFile());
+  const { config } = loadConfig(getClusterFile());
   const { path, stack } = new StackDirectory(config.name);
   if (stack.resource?.["null_resource"]?.["talos_bootstrap"] === undefined) {
-    const way = `npm run restore -- --to FILE ${snapshot}, then apply your own stack with RESTORE_FROM=FILE`;
-    throw new Failure(`${path} is not the stack of a single cluster: ${way}`);
+    const remedy = `npm run restore -- --to FILE ${snapshot}, then apply your own stack with RESTORE_FROM=FILE`;
+    throw new Failure(`${path} is not the stack of a single cluster: ${remedy}`);
   }
-  const file = join(workOf(config), "raised.snapshot");
+  const file = join(createWorkDirectory(config), "raised.snapshot");
   await prepare(snapshot, file);
-  const args = [`-chdir=${path}`, "apply", `-replace=${BOOTSTRAP}`, ...missingConfigs(stack, config)];
+  const args = [`-chdir=${path}`, "apply", `-replace=${BOOTSTRAP}`, ...buildReplaceOptions(stack, config)];
   isApplying = true;
   const environment = { RESTORE_FROM: file };
-  const { status, reason } = await runTofu({ args, environment, seconds: Infinity, isInteractive: true });
+  const { status, reason } = await runTofu({ args, environment, timeoutSeconds: Infinity, isInteractive: true });
   if (typeof status !== "number") throw new Failure(reason);
   process.exitCode = status;
-  if (status === 0) console.log(asCalled("Next: npm run status"));
+  if (status === 0) console.log(adaptCommands("Next: npm run status"));
   else {
     console.error(
-      asCalled(
-        `error: the restore is not complete. To continue: npm run restore -- ${quoted(snapshot)}. If that says that a control plane has data of etcd: tofu -chdir=${path} apply`,
+      adaptCommands(
+        `error: the restore is not complete. To continue: npm run restore -- ${shellQuote(snapshot)}. If that says that a control plane has data of etcd: tofu -chdir=${path} apply`,
       ),
     );
   }

@@ -1,15 +1,15 @@
 import "../startup";
 import { Failure } from "../runtime/result";
 import { readFileSync } from "node:fs";
-import { printable } from "../constructs/config/reader/characters";
+import { toPrintable } from "../constructs/config/reader/characters";
 import { loadConfig } from "../constructs/load";
 import { reviewMarkdown } from "../constructs/review/markdown";
 import { type PlanReview, reviewPlan } from "../constructs/review/review";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { EXIT_STATUS } from "./lib/cli/exit-status";
-import { screen } from "./lib/review/screen";
-import { synthesized } from "./lib/tofu/synthesized";
+import { formatReview } from "./lib/review/screen";
+import { synthesizeStack } from "./lib/tofu/synthesized";
 
 /** Parses a JSON file. Anything else is most likely the saved plan itself. */
 function read(path: string): unknown {
@@ -22,7 +22,8 @@ function read(path: string): unknown {
 }
 
 /** JSON with control characters escaped, which programs parse to the same values. */
-const json = (review: PlanReview): string => JSON.stringify(review, undefined, 2).split("\n").map(printable).join("\n");
+const formatJson = (review: PlanReview): string =>
+  JSON.stringify(review, undefined, 2).split("\n").map(toPrintable).join("\n");
 
 void command(
   {
@@ -39,11 +40,11 @@ cluster file does not ask for, such as the replacement of a server. Needs no clo
     environment: CLUSTER_VARIABLES,
   },
   ([path = ""], option) => {
-    const isGiven = (name: string) => option(name).length > 0;
-    if (isGiven("json") && isGiven("markdown")) throw new Failure("--json and --markdown exclude each other: use one");
-    const print = isGiven("json") ? json : isGiven("markdown") ? reviewMarkdown : screen;
-    const file = loadConfig(clusterFile());
-    const review = reviewPlan(read(path), file, { stack: synthesized(file) });
+    const hasFlag = (name: string) => option(name).length > 0;
+    if (hasFlag("json") && hasFlag("markdown")) throw new Failure("--json and --markdown exclude each other: use one");
+    const print = hasFlag("json") ? formatJson : hasFlag("markdown") ? reviewMarkdown : formatReview;
+    const file = loadConfig(getClusterFile());
+    const review = reviewPlan(read(path), file, { stack: synthesizeStack(file) });
     console.log(print(review));
     process.exitCode = EXIT_STATUS[review.status];
   },

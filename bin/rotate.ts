@@ -1,13 +1,13 @@
 import { loadConfig } from "../constructs/load";
 import { Failure } from "../runtime/result";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { findNodes, reachOf } from "./lib/cluster/reach";
+import { buildAccessInput, findNodes } from "./lib/cluster/access-input";
 import type { Addon } from "./lib/rotate/restart";
-import { rotateAuthorities } from "./lib/rotate/rotate";
+import { rotateCas } from "./lib/rotate/rotate";
 
 async function main([cluster]: readonly string[]): Promise<void> {
-  const { config } = loadConfig(clusterFile());
+  const { config } = loadConfig(getClusterFile());
   if (cluster !== config.name) {
     throw new Failure(
       `the cluster of this file is ${config.name}, not ${cluster ?? ""}; confirm the rotation with its name`,
@@ -23,7 +23,7 @@ async function main([cluster]: readonly string[]): Promise<void> {
   if (cni.kind !== "cilium") without.push("cilium");
   if (!manifests.metricsServer) without.push("metrics-server");
   if (!manifests.kubeletServingCertApprover) without.push("approver");
-  await rotateAuthorities({ ...(await reachOf(config, await findNodes(config))), without });
+  await rotateCas({ ...(await buildAccessInput(config, await findNodes(config))), without });
 }
 
 void command(

@@ -1,11 +1,11 @@
 import "../startup";
 import { loadConfig } from "../constructs/load";
-import { CLUSTER_VARIABLES, clusterFile } from "./lib/cli/cluster-file";
+import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { asCalled } from "./lib/cli/as-called";
+import { adaptCommands } from "./lib/cli/adapt-commands";
 import { EXIT_STATUS } from "./lib/cli/exit-status";
-import { screen } from "./lib/status/screen";
-import { clusterStatus } from "./lib/status/status";
+import { formatStatus } from "./lib/status/screen";
+import { queryClusterStatus } from "./lib/status/status";
 
 void command(
   {
@@ -18,8 +18,8 @@ Changes nothing. Needs secrets.yaml and an initialized stack.`,
     environment: { ...CLUSTER_VARIABLES, OS_CLOUD: "the cloud, or other OS_* variables, as for tofu" },
   },
   async (_, option) => {
-    const status = await clusterStatus(loadConfig(clusterFile()));
-    console.log(option("json").length > 0 ? JSON.stringify(status, undefined, 2) : asCalled(screen(status)));
+    const status = await queryClusterStatus(loadConfig(getClusterFile()));
+    console.log(option("json").length > 0 ? JSON.stringify(status, undefined, 2) : adaptCommands(formatStatus(status)));
     process.exitCode = EXIT_STATUS[status.status];
   },
 );

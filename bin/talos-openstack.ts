@@ -1,9 +1,8 @@
-import { didYouMean } from "../runtime/common/nearest";
-import { ignoreBrokenPipe } from "./lib/cli/broken-pipe";
-import { COMMANDS } from "./lib/cli/commands";
+import { formatSuggestion } from "../runtime/common/nearest";
+import { ignoreBrokenPipe } from "./lib/cli/command";
+import { COMMANDS, PACKAGE, readVersion } from "./lib/cli/commands";
 import { EXIT_MEANINGS } from "./lib/cli/exit-status";
-import { table } from "./lib/cli/help";
-import { PACKAGE, version } from "./lib/cli/package";
+import { formatHelpTable } from "./lib/cli/help";
 
 /** Modules of the commands, which run when they are imported. */
 const PROGRAMS: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -29,8 +28,8 @@ const HELP = [
   `usage: npx ${PACKAGE} COMMAND [ARGUMENTS]`,
   "",
   "Talos Kubernetes on OpenStack from one cluster file: synth turns it into JSON, and tofu applies that.",
-  ...table("Commands", COMMANDS),
-  ...table("Exit status", EXIT_MEANINGS),
+  ...formatHelpTable("Commands", COMMANDS),
+  ...formatHelpTable("Exit status", EXIT_MEANINGS),
   "",
   `npx ${PACKAGE} COMMAND --help shows its options and variables.`,
 ].join("\n");
@@ -43,12 +42,12 @@ if (name === undefined) {
   console.error(HELP);
   process.exitCode = 2;
 } else if (["--help", "-h", "help"].includes(name)) console.log(HELP);
-else if (name === "--version") console.log(version());
+else if (name === "--version") console.log(readVersion());
 else if (Object.hasOwn(PROGRAMS, name)) {
   process.argv.splice(2, 1);
   void PROGRAMS[name]?.();
 } else {
-  const meant = didYouMean(name, Object.keys(COMMANDS));
-  console.error(`error: there is no command ${name}${meant}\nnpx ${PACKAGE} --help lists them`);
+  const suggestion = formatSuggestion(name, Object.keys(COMMANDS));
+  console.error(`error: there is no command ${name}${suggestion}\nnpx ${PACKAGE} --help lists them`);
   process.exitCode = 2;
 }

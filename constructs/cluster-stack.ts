@@ -14,9 +14,9 @@ import { OpenstackProvider } from "@cdktf/provider-openstack/provider";
 import type { ResolvedFile, StackSettings } from "./config/cluster";
 import type { ResolvedState } from "./config/sections/state";
 import { stackWarnings } from "./config/warnings";
-import { fromStack } from "./core/paths";
-import { stateEncryption } from "./core/state-encryption";
-import { FILE_VARIABLE, hashOf } from "./review/origin";
+import { toStackPath } from "./core/paths";
+import { buildStateEncryption } from "./core/state-encryption";
+import { FILE_VARIABLE, hashClusterFile } from "./review/origin";
 import { TalosCluster } from "./talos-cluster";
 
 /** A cluster file, from `loadConfig` or `parseFile`. */
@@ -34,7 +34,7 @@ export class ClusterStack extends TerraformStack {
     this.addBackend(settings.state);
     new TerraformVariable(this, FILE_VARIABLE, {
       type: "string",
-      default: hashOf(props),
+      default: hashClusterFile(props),
       description: "Hash of the cluster file, which npm run review compares",
     });
     this.addProviders(settings);
@@ -58,13 +58,13 @@ export class ClusterStack extends TerraformStack {
   }
 
   private addBackend(state: ResolvedState): void {
-    const encryption = stateEncryption(state.encryption);
+    const encryption = buildStateEncryption(state.encryption);
     if (encryption !== undefined) this.addOverride("terraform.encryption", encryption);
     if (state.kind === "local") {
-      new LocalBackend(this, { path: fromStack(this, state.path) });
+      new LocalBackend(this, { path: toStackPath(this, state.path) });
       return;
     }
-    const elsewhere = state.endpoint !== undefined;
+    const hasCustomEndpoint = state.endpoint !== undefined;
     new S3Backend(this, {
       bucket: state.bucket,
       key: state.key,
@@ -75,7 +75,7 @@ export class ClusterStack extends TerraformStack {
       ...(state.kmsKeyId === undefined ? {} : { kmsKeyId: state.kmsKeyId }),
       ...(state.acl === undefined ? {} : { acl: state.acl }),
       // Other S3 stores have neither the regions and accounts of AWS nor its newer checksums.
-      ...(elsewhere
+      ...(hasCustomEndpoint
         ? {
             skipRegionValidation: true,
             skipCredentialsValidation: true,
@@ -106,7 +106,7 @@ export class ClusterStack extends TerraformStack {
   private addDirectory(name: string, path: string, description: string): string {
     const directory = new TerraformVariable(this, name, {
       type: "string",
-      default: fromStack(this, path),
+      default: toStackPath(this, path),
       description,
     });
     return directory.stringValue;
@@ -136,22 +136,22 @@ export class ClusterStack extends TerraformStack {
     const address = new TerraformLocal(this, "lb_ip", cluster.endpoint.addresses[0]);
     // A separate scope: outputs may have the names of variables and locals, but siblings must have different ids.
     const outputs = new Construct(this, "outputs");
-    const output = (id: string, value: unknown, description: string) => {
+    const addOutput = (id: string, value: unknown, description: string) => {
       new TerraformOutput(outputs, id, { value, description }).overrideLogicalId(id);
     };
-    output("api_endpoint", `https://${endpoint.asString}:6443`, "Address of the Kubernetes API");
-    output("load_balancer_address", address.asString, "Address of the load balancer");
+    addOutput("api_endpoint", `https://${endpoint.asString}:6443`, "Address of the Kubernetes API");
+    addOutput("load_balancer_address", address.asString, "Address of the load balancer");
     const { ipv6Addresses } = cluster.endpoint;
-    if (ipv6Addresses) output("load_balancer_ipv6_addresses", ipv6Addresses, "IPv6 addresses of the load balancer");
-    output(
+    if (ipv6Addresses) addOutput("load_balancer_ipv6_addresses", ipv6Addresses, "IPv6 addresses of the load balancer");
+    addOutput(
       "nodes",
       Object.fromEntries(cluster.nodes.map((n) => [n.name, n.address])),
       "Addresses of the nodes by name",
     );
-    output("talosconfig", cluster.talosconfigPath, "Path of the talosconfig");
-    output("kubeconfig", cluster.kubeconfigPath, "Path of the kubeconfig");
+    addOutput("talosconfig", cluster.talosconfigPath, "Path of the talosconfig");
+    addOutput("kubeconfig", cluster.kubeconfigPath, "Path of the kubeconfig");
     if (cluster.serviceAddresses !== undefined) {
-      output(
+      addOutput(
         "service_addresses",
         Object.fromEntries(
           cluster.serviceAddresses.map(({ name, address, floatingIp }) => [
@@ -163,7 +163,7 @@ export class ClusterStack extends TerraformStack {
       );
     }
     // A plan ends with these lines: the nodes that change, and what changes on each; what changes in Kubernetes.
-    output("rollout", cluster.rollout, "Versions and configuration that the last apply set on each node");
-    output("manifests", cluster.manifests, "Versions of what the last apply installed in Kubernetes");
+    addOutput("rollout", cluster.rollout, "Versions and configuration that the last apply set on each node");
+    addOutput("manifests", cluster.manifests, "Versions of what the last apply installed in Kubernetes");
   }
 }

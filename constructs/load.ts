@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
-import { formatPath, type KeyPath, valueAt } from "../runtime/common/json";
-import { violationsOf } from "./config/check";
+import { formatPath, getValueAt, type KeyPath } from "../runtime/common/json";
+import { findViolations } from "./config/check";
 import {
   type ClusterConfig,
   type ClusterFile,
@@ -10,20 +10,19 @@ import {
   resolveStack,
   STACK_KEYS,
 } from "./config/cluster";
-import { pastedIn, templatesIn } from "./config/file-texts";
+import { findPastedCharacters, findTemplates } from "./config/file-texts";
 import { parseWritten, type Reading } from "./config/parse";
-import { printable } from "./config/reader/characters";
-import { ConfigError, type Finding, inAll, type Problem, problem } from "./config/reader/errors";
-import { pathFrom, readText } from "./config/reader/files";
+import { toPrintable } from "./config/reader/characters";
+import { ConfigError, createProblem, type Finding, intersectProblems, type Problem } from "./config/reader/errors";
+import { readText, resolveFilePath } from "./config/reader/files";
+import { findInvalidText } from "./config/reader/invalid-text";
 import { type Origin, PatchReader } from "./config/reader/patches";
-import { strangeText } from "./config/reader/strange-text";
 import { readYaml } from "./config/reader/yaml";
 import { FILE_RULES, RULES } from "./config/rules";
-import { fittedPatches } from "./config/rules/patch-fitting";
+import { fitPatches } from "./config/rules/patch-fitting";
 import type { Rule } from "./config/rules/rule";
-import { inClusterFile, inPatchFile } from "./machine/literals";
 import { manifestNames } from "./machine/manifest-names";
-import { patchSchema } from "./machine/patch-schema";
+import { createClusterLiteralResolver, patchSchema, resolvePatchLiteral } from "./machine/patch-schema";
 import { userDataSize } from "./machine/user-data";
 
 /** Options for a cluster that is not read from a file. */
@@ -52,7 +51,7 @@ const CLUSTER_RULES = [...RULES, patchSchema, manifestNames, userDataSize];
  */
 export function loadConfig(path: string): ResolvedFile {
   const file = readText(path);
-  if ("problem" in file) throw new ConfigError(path, [problem(path, undefined, [], file.problem)]);
+  if ("problem" in file) throw new ConfigError(path, [createProblem(path, undefined, [], file.problem)]);
   return loadText(file.text, path);
 }
 
@@ -66,15 +65,15 @@ export function loadText(text: string, path: string): ResolvedFile {
   const yaml = readYaml(
     text,
     path,
-    inClusterFile((remark) => remarks.push(remark)),
+    createClusterLiteralResolver((remark) => remarks.push(remark)),
   );
   const problems = [...yaml.problems];
   if (yaml.documents.length === 0 && problems.length === 0) {
-    problems.push(problem(path, { line: 1, column: 1 }, [], "is empty; a cluster needs at least a name"));
+    problems.push(createProblem(path, { line: 1, column: 1 }, [], "is empty; a cluster needs at least a name"));
   }
   if (yaml.documents.length > 1) {
     problems.push(
-      problem(
+      createProblem(
         path,
         yaml.locate([], 1),
         [],
@@ -93,7 +92,13 @@ export function loadText(text: string, path: string): ResolvedFile {
  * @throws ConfigError with every problem of the cluster and of its patches.
  */
 export function parseFile(raw: ClusterFile, { directory = ".", source = "config" }: ParseOptions = {}): ResolvedFile {
-  return check(raw, directory, { name: source, locate: () => undefined }, FILE_RULES, strangeIn(raw, source));
+  return check(
+    raw,
+    directory,
+    { name: source, locate: () => undefined },
+    FILE_RULES,
+    findInvalidTextProblems(raw, source),
+  );
 }
 
 /**
@@ -103,8 +108,8 @@ export function parseFile(raw: ClusterFile, { directory = ".", source = "config"
  */
 export function parseConfig(raw: ClusterConfig, options: ParseOptions = {}): ResolvedClusterConfig {
   const { directory = ".", source = "config" } = options;
-  const foreign = STACK_KEYS.filter((key) => valueAt(raw, key) !== undefined).map((key) =>
-    problem(source, undefined, key, "belongs to your own stack, not to the cluster in it; remove it"),
+  const stackKeyProblems = STACK_KEYS.filter((key) => getValueAt(raw, key) !== undefined).map((key) =>
+    createProblem(source, undefined, key, "belongs to your own stack, not to the cluster in it; remove it"),
   );
   // The construct may get a network instead.
   return check(
@@ -112,13 +117,13 @@ export function parseConfig(raw: ClusterConfig, options: ParseOptions = {}): Res
     directory,
     { name: source, locate: () => undefined },
     [],
-    [...strangeIn(raw, source), ...foreign],
+    [...findInvalidTextProblems(raw, source), ...stackKeyProblems],
   ).config;
 }
 
 /** Problems that the YAML reader finds in a file, for a cluster that was composed in TypeScript. */
-const strangeIn = (raw: unknown, source: string): Problem[] =>
-  Array.from(strangeText(raw), ({ path, message }) => problem(source, undefined, path, message));
+const findInvalidTextProblems = (raw: unknown, source: string): Problem[] =>
+  Array.from(findInvalidText(raw), ({ path, message }) => createProblem(source, undefined, path, message));
 
 function check(
   raw: unknown,
@@ -126,30 +131,33 @@ function check(
   origin: Origin,
   rules: readonly Rule[],
   earlier: readonly Problem[],
-  remarked: readonly Finding[] = [],
+  earlierRemarks: readonly Finding[] = [],
 ): ResolvedFile {
-  const place = ({ path, message }: Finding) => problem(origin.name, origin.locate(path), path, message);
-  const { findings, readings } = parseWritten(raw, origin.numberAt);
+  const toProblem = ({ path, message }: Finding) => createProblem(origin.name, origin.locate(path), path, message);
+  const { findings, readings } = parseWritten(raw, origin.getNumberText);
   const checked = readings.map((reading) => checkReading(reading, directory, origin, [...CLUSTER_RULES, ...rules]));
   const found = [
     ...earlier,
-    ...findings.map(place),
-    ...checked.slice(0, 1).flatMap(({ resolved }) => overTheFile(resolved, origin)),
-    ...inAll(checked.map((one, i) => [...(readings[i]?.findings ?? []).map(place), ...one.problems])),
+    ...findings.map(toProblem),
+    ...checked.slice(0, 1).flatMap(({ resolved }) => findOverwriteProblems(resolved, origin)),
+    ...intersectProblems(checked.map((one, i) => [...(readings[i]?.findings ?? []).map(toProblem), ...one.problems])),
   ];
   // One problem for each text is enough.
   const paths = new Set(found.map(({ path }) => path));
-  const problems = [...found, ...Array.from(templatesIn(raw), place).filter(({ path }) => !paths.has(path))];
+  const problems = [...found, ...Array.from(findTemplates(raw), toProblem).filter(({ path }) => !paths.has(path))];
   const [first] = checked;
   if (problems.length > 0 || first === undefined) throw new ConfigError(origin.name, problems);
-  const remarks = [...remarked, ...pastedIn(raw)].map(({ path, message }) =>
-    printable(`${formatPath(path)}: ${message}`),
+  const remarks = [...earlierRemarks, ...findPastedCharacters(raw)].map(({ path, message }) =>
+    toPrintable(`${formatPath(path)}: ${message}`),
   );
   return remarks.length === 0 ? first.resolved : { ...first.resolved, remarks };
 }
 
 /** Problems with paths at which the apply would overwrite the cluster file itself. */
-function overTheFile({ config, settings: { state } }: ResolvedFile, { name, locate }: Origin): readonly Problem[] {
+function findOverwriteProblems(
+  { config, settings: { state } }: ResolvedFile,
+  { name, locate }: Origin,
+): readonly Problem[] {
   const places: readonly (readonly [string, KeyPath])[] = [
     ...(state.kind === "local" ? [[state.path, ["state", "path"]] as const] : []),
     [config.directories.talosconfig, ["directories", "talosconfig"]],
@@ -157,27 +165,27 @@ function overTheFile({ config, settings: { state } }: ResolvedFile, { name, loca
   ];
   return places
     .filter(([path]) => resolve(path) === resolve(name))
-    .map(([path, key]) => problem(name, locate(key), key, `is this file itself; got ${path}; use another path`));
+    .map(([path, key]) => createProblem(name, locate(key), key, `is this file itself; got ${path}; use another path`));
 }
 
 /** Resolved cluster from one reading of its file, with the violations of the cluster and its patches. */
 function checkReading({ written }: Reading, directory: string, origin: Origin, rules: readonly Rule[]) {
-  const reader = new PatchReader(directory, origin, inPatchFile);
-  const surroundings = {
-    path: (path: string) => pathFrom(directory, path),
+  const reader = new PatchReader(directory, origin, resolvePatchLiteral);
+  const fileAccess = {
+    path: (path: string) => resolveFilePath(directory, path),
     patches: reader.readAll.bind(reader),
     text: reader.readText.bind(reader),
   };
   const resolved: ResolvedFile = {
-    config: resolveCluster(written, surroundings),
-    settings: resolveStack(written, surroundings),
+    config: resolveCluster(written, fileAccess),
+    settings: resolveStack(written, fileAccess),
   };
   // Pools and nodes share these objects, and how a patch fits depends on all others.
-  for (const [patch, fitted] of fittedPatches(resolved.config)) Object.assign(patch, { fitted });
-  const violations = violationsOf(resolved, written, rules).map(({ path, message, inPatch }) =>
+  for (const [patch, fitted] of fitPatches(resolved.config)) Object.assign(patch, { fitted });
+  const violations = findViolations(resolved, written, rules).map(({ path, message, inPatch }) =>
     inPatch === undefined
-      ? problem(origin.name, origin.locate(path), path, message)
-      : reader.problemIn(inPatch.patch, inPatch.document, path, message),
+      ? createProblem(origin.name, origin.locate(path), path, message)
+      : reader.createPatchProblem(inPatch.patch, inPatch.document, path, message),
   );
   return { resolved, problems: [...reader.problems, ...violations] };
 }

@@ -2,23 +2,23 @@
 import { type IResolvable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import type { ResolvedClusterConfig } from "./config/cluster";
-import { familiesOf } from "./config/families";
-import { allPools, fixedAddresses } from "./config/nodes";
+import { resolveFamilies } from "./config/families";
+import { listFixedAddresses, listPools } from "./config/nodes";
 import type { MachineType } from "./config/sections/pool";
 import type { INode, INodeNetwork } from "./contracts";
 import { ClusterDns } from "./dns";
 import { ClusterGuard } from "./guard";
 import { Cloud } from "./openstack/cloud";
 import { SecurityGroups } from "./openstack/firewall/groups";
-import { firewallInputs } from "./openstack/firewall/inputs";
+import { buildFirewallInputs } from "./openstack/firewall/inputs";
 import { NodeImage } from "./openstack/image";
-import { loadBalancer } from "./openstack/load-balancer";
-import { addressFor } from "./openstack/load-balancer/address";
-import { ingressNodes } from "./openstack/load-balancer/ingress";
+import { createLoadBalancer } from "./openstack/load-balancer";
+import { selectClientAddress } from "./openstack/load-balancer/address";
+import { getIngressBackends } from "./openstack/load-balancer/ingress";
 import { MadeByKubernetes } from "./openstack/made-by-kubernetes";
-import { nodeNetwork } from "./openstack/network";
-import { nodePools } from "./openstack/nodes";
-import { providerSettings } from "./openstack/provider";
+import { resolveNodeNetwork } from "./openstack/network";
+import { createNodePools } from "./openstack/nodes";
+import { getProviderSettings } from "./openstack/provider";
 import { ServiceAddresses } from "./openstack/service-addresses";
 import { Access } from "./talos/access";
 import { AddressPools } from "./talos/address-pools";
@@ -30,8 +30,7 @@ import { Rollout } from "./talos/lifecycle/rollout";
 import { MachineConfigs } from "./talos/machine-configs";
 import { NodesReady } from "./talos/nodes-ready";
 import { PatchCheck } from "./talos/patch-check";
-import { hashOfServerIds } from "./talos/server-ids";
-import { StateCheckpoint } from "./talos/state-checkpoint";
+import { hashServerIds, StateCheckpoint } from "./talos/state-checkpoint";
 import { TalosBootstrap } from "./talos/talos-bootstrap";
 import { TalosSecrets } from "./talos/talos-secrets";
 import { UnmountFirst } from "./talos/unmount-first";
@@ -51,14 +50,18 @@ export interface Context {
   readonly talosconfigPath: string;
   readonly kubeconfigPath: string;
   /** Address in the state of the resource that is missing only if the complete cluster is destroyed, see `Members`. */
-  readonly whole: string;
+  readonly clusterMarker: string;
 }
 
 /** Network and security groups. What Kubernetes has created in them is removed before they are. */
-export function addNetwork({ scope, config, extraGroupIds, whole }: Context, given: INodeNetwork | undefined) {
+export function addNetwork({ scope, config, extraGroupIds, clusterMarker }: Context, given: INodeNetwork | undefined) {
   const { name } = config;
   const cloud = new Cloud(scope, "cloud", config.openstack);
-  const own = nodeNetwork(scope, "network", config.network, { name, fixedAddresses: fixedAddresses(config), given });
+  const own = resolveNodeNetwork(scope, "network", config.network, {
+    name,
+    fixedAddresses: listFixedAddresses(config),
+    existingNetwork: given,
+  });
   const cleanup = new MadeByKubernetes(scope, "made-by-kubernetes", {
     cluster: name,
     cloud,
@@ -67,30 +70,34 @@ export function addNetwork({ scope, config, extraGroupIds, whole }: Context, giv
     groupId: Lazy.stringValue({ produce: () => groups.controlPlaneGroupId }),
     keepVolumes: config.openstack.keepPersistentVolumes,
     timeoutSeconds: config.timeouts.octavia,
-    whole,
+    clusterMarker,
   });
-  const firewall = firewallInputs(config, extraGroupIds.worker);
-  const groups: SecurityGroups = new SecurityGroups(scope, "security-groups", { name, projectId: cloud.projectId, ...firewall });
+  const firewall = buildFirewallInputs(config, extraGroupIds.worker);
+  const groups: SecurityGroups = new SecurityGroups(scope, "security-groups", {
+    name,
+    projectId: cloud.projectId,
+    ...firewall,
+  });
   const known = { made_by_kubernetes: cleanup.resource };
   return { cloud, network: cleanup.network, subnets: own.subnets, groups, known };
 }
 
 /** Address and names of the APIs, which certificates and machine configs contain. */
 export function addEndpoint({ scope, config, talosconfigDir }: Context, { network, groups }: Network) {
-  const balancer = loadBalancer(scope, config.loadBalancer, {
+  const balancer = createLoadBalancer(scope, config.loadBalancer, {
     network,
     securityGroupIds: groups.loadBalancer,
     access: config.access,
     knownHostsDir: talosconfigDir,
     deletion: config.openstack,
     timeoutSeconds: config.timeouts.loadBalancer,
-    octaviaSeconds: config.timeouts.octavia,
+    octaviaTimeoutSeconds: config.timeouts.octavia,
   });
   const dns = new ClusterDns(scope, "dns", {
     dns: config.dns,
     name: config.fqdn,
     endpoint: balancer.endpoint,
-    families: familiesOf(config),
+    families: resolveFamilies(config),
     timeoutSeconds: config.timeouts.dns,
   });
   return { balancer, dns };
@@ -108,10 +115,9 @@ export function addMachineConfigs(context: Context, { balancer, dns }: Endpoint,
     endpointAddresses: dns.nodeAddresses,
     certificateNames: dns.certificateNames,
     sharedAddress: balancer.sharedAddress,
-    nodes,
+    listNodes: nodes,
     directory,
   });
-  PatchCheck.addTo(scope, "patches", config, secrets);
   return { secrets, configs };
 }
 
@@ -127,23 +133,23 @@ export function addNodes(context: Context, { network, groups, balancer, configs 
   const serviceAddresses =
     desired &&
     new ServiceAddresses(scope, "service-addresses", { ...desired, network, securityGroupIds: groups.worker }).all;
-  const pools = nodePools(scope, "pools", allPools(config), {
+  const pools = createNodePools(scope, "pools", listPools(config), {
     cluster: config.name,
     image,
     network,
     groups,
     extraGroupIds: context.extraGroupIds,
     talos: config.talos,
-    imageSeconds: config.timeouts.image,
+    imageTimeoutSeconds: config.timeouts.image,
     forceDelete: config.openstack.forceDelete,
     detachPorts: config.openstack.detachPorts,
     sharedAddress: balancer.sharedAddress,
     serviceAddresses: serviceAddresses?.map(({ address }) => address),
-    userData: (node) => configs.userDataOf(node),
+    userData: (node) => configs.getUserData(node),
   });
   const [nodes, servers] = [pools.flatMap((pool) => pool.nodes), pools.flatMap((pool) => pool.servers)];
   const controlPlanes = nodes.filter(({ machineType }) => machineType === "controlplane");
-  const served = balancer.serve({ controlPlanes, ...ingressNodes(config.loadBalancer.ingress, pools), servers });
+  const served = balancer.serve({ controlPlanes, ...getIngressBackends(config.loadBalancer.ingress, pools), servers });
   return { image, serviceAddresses, pools, nodes, servers, served, first: controlPlanes[0] };
 }
 
@@ -151,7 +157,7 @@ export function addNodes(context: Context, { network, groups, balancer, configs 
 export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes) {
   const { scope, config, talosconfigPath } = context;
   const { balancer, dns, secrets, nodes, served } = parts;
-  const serverIds = hashOfServerIds(scope, "servers", nodes);
+  const serverIds = hashServerIds(scope, "servers", nodes);
   const checkpoint = new StateCheckpoint(scope, "checkpoint", {
     trigger: serverIds,
     dependsOn: [...parts.servers, ...served.resources, ...dns.records],
@@ -168,20 +174,24 @@ export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes
   const { done: bootstrap } = new TalosBootstrap(scope, "bootstrap", {
     api,
     firstServerId: parts.first?.serverId ?? "",
-    loadBalancerAddress: addressFor(balancer.endpoint, config.access, "kubernetesApi"),
+    loadBalancerAddress: selectClientAddress(balancer.endpoint, config.access, "kubernetesApi"),
     talosconfigPath,
     timeouts: config.timeouts,
-    whole: context.whole,
+    whole: context.clusterMarker,
     dependsOn: [secrets.done, ...dns.done, served.done, checkpoint.done],
   });
   const { kubeconfigHours } = parts.configs;
   const { done: access } = new Access(scope, "access", { api, files: context, bootstrap, kubeconfigHours });
   // A zone label in the file is set by the machine config.
-  const labelled = allPools(config).flatMap(({ name, labels }) => ("topology.kubernetes.io/zone" in labels ? name : []));
+  const labelled = listPools(config).flatMap(({ name, labels }) =>
+    "topology.kubernetes.io/zone" in labels ? name : [],
+  );
   const { done: ready } = new NodesReady(scope, "nodes-ready", {
     api,
     servers: serverIds,
-    nodeZones: nodes.flatMap(({ name, pool, zone }) => (zone === undefined || labelled.includes(pool) ? [] : { name, zone })),
+    nodeZones: nodes.flatMap(({ name, pool, zone }) =>
+      zone === undefined || labelled.includes(pool) ? [] : { name, zone },
+    ),
     talosconfigPath,
     cni: config.cni.kind,
     timeoutSeconds: config.timeouts.nodesReady,
@@ -201,7 +211,7 @@ export function addRollout({ scope, config }: Context, parts: Network & Configs 
   const provider =
     node &&
     (loadBalancers ?? volumes) &&
-    new CloudProvider(scope, "cloud-provider", { ...common, cloud, provider: () => providerSettings(scope), node });
+    new CloudProvider(scope, "cloud-provider", { ...common, cloud, provider: () => getProviderSettings(scope), node });
   const rollout = new Rollout(scope, "rollout", { ...common, configs });
   // After the rollout, which gives a running Cilium the values for it.
   const afterRollout = { api, bootstrap, timeoutSeconds: config.timeouts.nodesReady, dependsOn: [rollout.done] };
@@ -215,9 +225,9 @@ export function addRollout({ scope, config }: Context, parts: Network & Configs 
   return { rollout, known };
 }
 
-/** What protects a running cluster: nodes leave it before their servers go, and a plan that would end it is refused. */
+/** What protects a running cluster: nodes leave it before their servers go; plans that would end it and bad patches are refused. */
 export function addSafeguards(
-  { scope, config, whole }: Context,
+  { scope, config, clusterMarker }: Context,
   { api, bootstrap, cloud, configs, ...parts }: Network & Configs & Nodes & Bootstrap,
   protect: boolean | IResolvable | undefined,
 ) {
@@ -238,7 +248,8 @@ export function addSafeguards(
     servers: parts.servers,
     leaving: [members.controlPlanes],
   });
-  new UnmountFirst(scope, "unmount", { config, api, configs, whole, carrier: guard.counted });
+  new UnmountFirst(scope, "unmount", { config, api, configs, clusterMarker, carrier: guard.counted });
+  PatchCheck.addTo(scope, "patches", config, parts.secrets);
   const workers = Object.fromEntries(members.workers.map((block, number) => [`members_${number}`, block]));
   return { members, known: { ...guard.known, members: members.controlPlanes, ...workers } };
 }

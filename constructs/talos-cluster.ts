@@ -12,7 +12,7 @@ import type {
   IServiceAddress,
   KnownResources,
 } from "./contracts";
-import { fromStack } from "./core/paths";
+import { toStackPath } from "./core/paths";
 import { Tags } from "./core/tags";
 import type { SecurityGroups } from "./openstack/firewall/groups";
 import {
@@ -25,7 +25,7 @@ import {
   addSafeguards,
   type Context,
 } from "./phases";
-import { warnOfSharedSecrets } from "./talos/shared-secrets";
+import { warnOfSharedSecrets } from "./talos/talos-secrets";
 
 export interface TalosClusterProps {
   /** The cluster, from `parseConfig`, or from `loadConfig`. */
@@ -103,8 +103,8 @@ export class TalosCluster extends Construct {
     const { tags } = config.openstack;
     if (tags !== false) Aspects.of(this).add(new Tags([`cluster=${config.name}`, ...tags]));
     warnOfSharedSecrets(this, props.talosconfigDir ?? config.directories.talosconfig);
-    const talosconfigDir = props.talosconfigDir ?? fromStack(this, config.directories.talosconfig);
-    const kubeconfigsDir = props.kubeconfigsDir ?? fromStack(this, config.directories.kubeconfigs);
+    const talosconfigDir = props.talosconfigDir ?? toStackPath(this, config.directories.talosconfig);
+    const kubeconfigsDir = props.kubeconfigsDir ?? toStackPath(this, config.directories.kubeconfigs);
     this.talosconfigPath = `${talosconfigDir}/talosconfig`;
     this.kubeconfigPath = `${kubeconfigsDir}/kubeconfig-${config.fqdn}`;
     const context: Context = {
@@ -114,7 +114,7 @@ export class TalosCluster extends Construct {
       talosconfigDir,
       talosconfigPath: this.talosconfigPath,
       kubeconfigPath: this.kubeconfigPath,
-      whole: Lazy.stringValue({ produce: () => safeguards.members.whole.address }),
+      clusterMarker: Lazy.stringValue({ produce: () => safeguards.members.clusterMarker.address }),
     };
 
     const network = addNetwork(context, props.network);
@@ -134,7 +134,7 @@ export class TalosCluster extends Construct {
     this.serviceAddresses = nodes.serviceAddresses;
     this.pools = nodes.pools;
     this.ready = bootstrap.ready;
-    this.rollout = changes.rollout.words;
+    this.rollout = changes.rollout.summary;
     this.manifests = changes.rollout.manifests;
     const parts = [endpoint.dns, nodes.served, network, safeguards, bootstrap, changes];
     this.known = Object.assign({}, ...parts.map(({ known }) => known)) as KnownResources;

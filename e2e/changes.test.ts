@@ -2,16 +2,16 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { NEW_CLUSTERS } from "../constructs/config/releases";
 import { CLUSTER, OTHER_NETWORK } from "./lab/cluster";
-import { ended, prints } from "./support/commands";
-import { type ClusterClient, isReady } from "./support/kubernetes";
-import * as neutron from "./support/neutron";
-import { servers } from "./support/nova";
-import { becomeStranger, reaches, routerReaches, serverReaches, STRANGER } from "./lab/reach";
+import { addUnlistedAddress, reaches, routerReaches, serverReaches, UNLISTED_ADDRESS } from "./lab/reach";
 import { useRun } from "./lab/run";
 import { LOCK_KEY } from "./lab/state";
-import { later } from "./lab/versions";
-import { story } from "./support/story";
+import { bumpVersion } from "./lab/versions";
+import { waitForExit, waitForOutput } from "./support/commands";
+import { type ClusterClient, isReady } from "./support/kubernetes";
+import { servers } from "./support/nova";
+import { createScenario } from "./support/scenario";
 import { waitUntil } from "./support/wait";
+import * as neutron from "./support/neutron";
 
 const [CONTROL_PLANE, OLD_WORKER, NEW_WORKER] = [
   `${CLUSTER}-control-plane-0`,
@@ -20,7 +20,7 @@ const [CONTROL_PLANE, OLD_WORKER, NEW_WORKER] = [
 ] as const;
 const API_PORTS = [6443, 50000] as const;
 /** What the lab has besides the default. */
-const NEXT_KUBERNETES = later(NEW_CLUSTERS.kubernetes, "patch");
+const NEXT_KUBERNETES = bumpVersion(NEW_CLUSTERS.kubernetes, "patch");
 /** A manifest in the control planes' config, as an operator of storage has one. */
 const STORAGE = {
   cluster: {
@@ -31,13 +31,13 @@ const STORAGE = {
 };
 
 /** What a plan would do, one address a line, without the null_resources whose scripts change nothing in the cloud. */
-const planned = (text: string) =>
+const parsePlannedChanges = (text: string) =>
   Array.from(text.matchAll(/^ {2}# (openstack_\S+) (.+)$/gm), ([, address, what]) => `${address ?? ""} ${what ?? ""}`);
 
 describe("a cluster that lives: interrupted, changed, closed to strangers", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let client: ClusterClient;
   let file: ReturnType<typeof smallCluster>;
   let ids: Record<string, string>;
@@ -56,20 +56,20 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
     Object.fromEntries(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]));
   const apply = async () => {
     await run.first.synth(file);
-    const plan = planned(await run.first.tofu("plan", "-input=false"));
+    const plan = parsePlannedChanges(await run.first.tofu("plan", "-input=false"));
     await run.first.tofu("apply", "-input=false", "-auto-approve");
     return plan;
   };
-  const nodeAddress = async (name: string) => (await neutron.nodeAddresses(run.project.cloud, [name]))[name] ?? "";
+  const nodeAddress = async (name: string) => (await neutron.getNodeAddresses(run.project.cloud, [name]))[name] ?? "";
 
   step("the first apply is killed while it waits for the bootstrap", async () => {
     file = smallCluster();
     await run.first.prepare(file);
     const apply: ChildProcess = run.first.start("apply", "-input=false", "-auto-approve");
-    await prints(apply, "talos_bootstrap (local-exec): waiting for");
+    await waitForOutput(apply, "talos_bootstrap (local-exec): waiting for");
     // The one that runs tofu; unshare and bash have made way for it.
     apply.kill("SIGKILL");
-    expect((await ended(apply)).code).toBeNull();
+    expect((await waitForExit(apply)).code).toBeNull();
   });
 
   step("after force-unlock, the next apply completes a killed first apply with the same secrets", async () => {
@@ -93,36 +93,33 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
   });
 
   check("both APIs are closed to unlisted addresses, on the load balancer and on the nodes", async () => {
-    becomeStranger();
-    const floating = await neutron.floatingIp(run.project.cloud);
+    addUnlistedAddress();
+    const floating = await neutron.getFloatingIp(run.project.cloud);
     for (const port of API_PORTS) {
       expect([port, await reaches(floating, port)]).toEqual([port, true]);
-      expect([port, await reaches(floating, port, STRANGER)]).toEqual([port, false]);
+      expect([port, await reaches(floating, port, UNLISTED_ADDRESS)]).toEqual([port, false]);
       // From outside there is no way to the nodes' addresses; who is routed into their network finds them closed.
-      const router = await neutron.routerId(run.project.cloud);
+      const router = await neutron.getRouterId(run.project.cloud);
       for (const node of [CONTROL_PLANE, OLD_WORKER]) {
         expect([node, port, routerReaches(router, await nodeAddress(node), port)]).toEqual([node, port, false]);
       }
     }
   });
 
-  check(
-    "etcd is closed to all but control planes, and the floating IP's Talos API is closed to workers",
-    async () => {
-      ids = await serverIds();
-      const address = await nodeAddress(CONTROL_PLANE);
-      const worker = ids[OLD_WORKER] ?? "";
-      const router = await neutron.routerId(run.project.cloud);
-      // The same way of asking finds open what is open.
-      expect(serverReaches(worker, address, 6443)).toBe(true);
-      for (const port of [2379, 2380]) {
-        expect([port, routerReaches(router, address, port)]).toEqual([port, false]);
-        expect([port, serverReaches(worker, address, port)]).toEqual([port, false]);
-        expect([port, serverReaches(ids[`${CLUSTER}-lb`] ?? "", address, port)]).toEqual([port, false]);
-      }
-      expect(serverReaches(worker, await neutron.floatingIp(run.project.cloud), 50000)).toBe(false);
-    },
-  );
+  check("etcd is closed to all but control planes, and the floating IP's Talos API is closed to workers", async () => {
+    ids = await serverIds();
+    const address = await nodeAddress(CONTROL_PLANE);
+    const worker = ids[OLD_WORKER] ?? "";
+    const router = await neutron.getRouterId(run.project.cloud);
+    // The same way of asking finds open what is open.
+    expect(serverReaches(worker, address, 6443)).toBe(true);
+    for (const port of [2379, 2380]) {
+      expect([port, routerReaches(router, address, port)]).toEqual([port, false]);
+      expect([port, serverReaches(worker, address, port)]).toEqual([port, false]);
+      expect([port, serverReaches(ids[`${CLUSTER}-lb`] ?? "", address, port)]).toEqual([port, false]);
+    }
+    expect(serverReaches(worker, await neutron.getFloatingIp(run.project.cloud), 50000)).toBe(false);
+  });
 
   step("adding a worker creates one server and one port, and changes nothing else", async () => {
     ids = await serverIds();
@@ -213,9 +210,9 @@ describe("a cluster that lives: interrupted, changed, closed to strangers", () =
       "openstack_dns_recordset_v2 will be updated in-place",
       "openstack_networking_secgroup_rule_v2 will be created",
     ]);
-    const floating = await neutron.floatingIp(run.project.cloud);
+    const floating = await neutron.getFloatingIp(run.project.cloud);
     await waitUntil("the stranger is one no more", 30, async () =>
-      (await reaches(floating, 6443, STRANGER)) ? true : undefined,
+      (await reaches(floating, 6443, UNLISTED_ADDRESS)) ? true : undefined,
     );
     expect(await serverIds()).toEqual(ids);
   });

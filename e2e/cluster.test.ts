@@ -1,19 +1,19 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { serverCertificate, daysLeft, pem } from "./support/certificates";
 import { Checkout } from "./lab/checkout";
-import { CLUSTER, CONTROL_PLANES, fqdnOf, NODES, shippedFile, TALOS_IMAGE, WORKERS } from "./lab/cluster";
-import { inventory } from "./support/inventory";
-import { type ClusterClient, internalAddress, isReady } from "./support/kubernetes";
-import * as neutron from "./support/neutron";
+import { buildShippedFile, CLUSTER, CONTROL_PLANES, getFqdn, NODES, TALOS_IMAGE, WORKERS } from "./lab/cluster";
 import { recordVersions } from "./lab/ran";
-import { useRunOf } from "./lab/run";
-import { needles, publicPlaces, search } from "./lab/secrets";
+import { useRunWith } from "./lab/run";
+import { extractNeedles, readPublicOutputs, search } from "./lab/secrets";
 import { STATE_KEY } from "./lab/state";
-import { promiseChecks } from "./promises";
-import { story } from "./support/story";
+import { registerWorkloadChecks } from "./promises";
+import { countDaysLeft, decodePem, fetchServerCertificate } from "./support/certificates";
+import { takeInventory } from "./support/inventory";
+import { type ClusterClient, getInternalAddress, isReady } from "./support/kubernetes";
+import { createScenario } from "./support/scenario";
 import { waitUntil } from "./support/wait";
+import * as neutron from "./support/neutron";
 
 interface Kubeconfig {
   readonly clusters: readonly { cluster: { server: string; "certificate-authority-data": string } }[];
@@ -29,9 +29,9 @@ const readKubeconfig = (path: string) => parse(readFileSync(path, "utf8")) as Ku
 const readTalosconfig = (path: string) => parse(readFileSync(path, "utf8")) as Talosconfig;
 
 describe("the shipped file: from nothing to a cluster that keeps its promises", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRunOf(shippedFile, tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRunWith(buildShippedFile, scenario);
   let client: ClusterClient;
 
   step("one apply brings up 3 control planes and 2 workers", async () => {
@@ -42,12 +42,12 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
 
   check("kubectl lists five Ready nodes, each with the address of its Neutron port", async () => {
     const nodes = await client.nodes();
-    const addresses = await neutron.nodeAddresses(run.project.cloud, NODES);
+    const addresses = await neutron.getNodeAddresses(run.project.cloud, NODES);
     expect([...nodes.keys()].sort()).toEqual([...NODES].sort());
     expect(NODES.filter((name) => !isReady(nodes.get(name)))).toEqual([]);
-    expect(Object.fromEntries(NODES.map((name) => [name, internalAddress(nodes.get(name))]))).toEqual(addresses);
+    expect(Object.fromEntries(NODES.map((name) => [name, getInternalAddress(nodes.get(name))]))).toEqual(addresses);
     const kubeconfig = readKubeconfig(client.kubeconfig);
-    expect(kubeconfig.clusters.map(({ cluster }) => cluster.server)).toEqual([`https://${fqdnOf(run.project)}:6443`]);
+    expect(kubeconfig.clusters.map(({ cluster }) => cluster.server)).toEqual([`https://${getFqdn(run.project)}:6443`]);
     process.stdout.write(await client.kubectl("get", "nodes", "-o", "wide"));
   });
 
@@ -61,9 +61,9 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
 
   check("talosctl reaches every node with the written talosconfig, through the load balancer", async () => {
     const config = readTalosconfig(client.talosconfig);
-    const addresses = await neutron.nodeAddresses(run.project.cloud, NODES);
+    const addresses = await neutron.getNodeAddresses(run.project.cloud, NODES);
     expect(config.contexts[config.context]).toMatchObject({
-      endpoints: [fqdnOf(run.project)],
+      endpoints: [getFqdn(run.project)],
       nodes: CONTROL_PLANES.map((name) => addresses[name]),
     });
     expect((await client.talosctl("version", "--short")).match(/NODE:/g)).toHaveLength(CONTROL_PLANES.length);
@@ -73,37 +73,37 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
   });
 
   check("the certificates on ports 6443 and 50000 are valid for the floating IP and the DNS name", async () => {
-    const address = await neutron.floatingIp(run.project.cloud);
+    const address = await neutron.getFloatingIp(run.project.cloud);
     const kubernetesCa = readKubeconfig(client.kubeconfig).clusters[0]?.cluster["certificate-authority-data"];
     const talos = readTalosconfig(client.talosconfig);
     for (const [port, ca] of [
       [6443, kubernetesCa],
       [50000, talos.contexts[talos.context]?.ca],
     ] as const) {
-      const certificate = await serverCertificate(address, port, pem(ca ?? ""));
-      expect(certificate.checkHost(fqdnOf(run.project))).toBe(fqdnOf(run.project));
+      const certificate = await fetchServerCertificate(address, port, decodePem(ca ?? ""));
+      expect(certificate.checkHost(getFqdn(run.project))).toBe(getFqdn(run.project));
       expect(certificate.checkIP(address)).toBe(address);
     }
   });
 
   check("the admin certificate expires in 90 days, and kubeconfig and talosconfig have mode 0600", () => {
     const certificate = readKubeconfig(client.kubeconfig).users[0]?.user["client-certificate-data"];
-    expect(Math.abs(daysLeft(certificate ?? "") - 90)).toBeLessThan(0.1);
+    expect(Math.abs(countDaysLeft(certificate ?? "") - 90)).toBeLessThan(0.1);
     for (const path of [client.kubeconfig, client.talosconfig]) expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
   check("no cluster secret or client key appears in the state, cdktf.out or the logs", () => {
     const secrets = [
-      ...needles(run.first.read("talosconfig", CLUSTER, "secrets.yaml")),
-      ...needles(readFileSync(client.talosconfig, "utf8"), (path) => path.endsWith(".key")),
-      ...needles(readFileSync(client.kubeconfig, "utf8"), (path) => path.endsWith("client-key-data")),
+      ...extractNeedles(run.first.read("talosconfig", CLUSTER, "secrets.yaml")),
+      ...extractNeedles(readFileSync(client.talosconfig, "utf8"), (path) => path.endsWith(".key")),
+      ...extractNeedles(readFileSync(client.kubeconfig, "utf8"), (path) => path.endsWith("client-key-data")),
     ];
     expect(new Set(secrets.map(({ what }) => what.replace(/.*\./, "")))).toContain("client-key-data");
-    expect(search(publicPlaces(run.project, run.first), secrets)).toEqual([]);
+    expect(search(readPublicOutputs(run.project, run.first), secrets)).toEqual([]);
   });
 
-  promiseChecks(
-    tale,
+  registerWorkloadChecks(
+    scenario,
     () => ({ client, directory: run.project.directory }),
     () => run.project,
   );
@@ -143,12 +143,12 @@ describe("the shipped file: from nothing to a cluster that keeps its promises", 
   step("a destroy with protect=false leaves only the Talos image behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve", "-var=protect=false", "-suppress-forget-errors");
     const images = [...(run.before["images"] ?? []), TALOS_IMAGE].sort();
-    expect(await inventory(run.project.cloud)).toEqual({ ...run.before, images });
+    expect(await takeInventory(run.project.cloud)).toEqual({ ...run.before, images });
     expect(JSON.parse(run.project.bucket.get(STATE_KEY) ?? "")).toMatchObject({ resources: [] });
   });
 
   const firstAddress = async () => {
-    const addresses = await neutron.nodeAddresses(run.project.cloud, CONTROL_PLANES);
+    const addresses = await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES);
     return addresses[`${CLUSTER}-control-plane-0`] ?? "";
   };
 });

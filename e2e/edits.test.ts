@@ -2,33 +2,33 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../constructs/config/cluster";
 import { addLoadBalancerImage } from "./bench/large-cluster";
-import { withoutWaiting } from "./edits/at-once";
-import { commandChecks } from "./edits/commands";
+import { buildEditedCluster, type EditedFile, PROTECTION_ERROR } from "./edits/cluster";
+import { registerCommandChecks } from "./edits/commands";
+import { type Edit, set } from "./edits/edit";
 import { plan, type Planned } from "./edits/plan";
 import { report, type Row } from "./edits/report";
-import { reviewChecks } from "./edits/reviews";
-import { SECOND_REGION, secondRegion } from "./edits/second-region";
-import { editedCluster, type EditedFile, WORD_OF_PROTECTION } from "./edits/cluster";
-import { type Edit, set } from "./edits/edit";
+import { registerReviewChecks } from "./edits/reviews";
+import { SECOND_REGION, serveSecondRegion } from "./edits/second-region";
+import { stubWaitingSteps } from "./edits/stub-waits";
 import { EDITS } from "./edits/table";
 import { Checkout } from "./lab/checkout";
-import { labDirectory } from "./lab/directory";
 import { CLUSTER, TALOS_IMAGE } from "./lab/cluster";
+import { getLabDirectory } from "./lab/directory";
 import { useRun } from "./lab/run";
 import { STATE_KEY } from "./lab/state";
-import { inventory } from "./support/inventory";
-import { story } from "./support/story";
+import { takeInventory } from "./support/inventory";
+import { createScenario } from "./support/scenario";
 
 const UNPROTECTED = "-var=protect=false";
 const IMAGE = "debian-12-none";
 /** What every plan may replace: rules, and records of nothing. */
-const MAY_GO = /^openstack_networking_secgroup_rule_v2\./;
+const REPLACEABLE = /^openstack_networking_secgroup_rule_v2\./;
 
 describe("a cluster file that is edited, and everything else that a plan is made with", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const wait = withoutWaiting();
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const wait = stubWaitingSteps();
+  const run = useRun(scenario);
   const rows: Row[] = [];
   const others: Row[] = [];
   let file: EditedFile;
@@ -54,7 +54,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
 
   step("a cluster with default protection is applied, and the next plan shows no changes", async () => {
     await addLoadBalancerImage(run.project);
-    file = editedCluster(run.file, IMAGE);
+    file = buildEditedCluster(run.file, IMAGE);
     // The default counts the control planes of the cluster, and not only those of the file.
     set("protect", undefined)(file as never);
     await run.first.prepare(file);
@@ -67,13 +67,13 @@ describe("a cluster file that is edited, and everything else that a plan is made
       const changed = edited(edit);
       const { outcome } = edit;
       if (outcome.is === "refused") {
-        const said = await planned(changed).catch((error: unknown) => ({
+        const output = await planned(changed).catch((error: unknown) => ({
           passes: false,
           text: String(error),
         }));
-        expectRefused(said as Planned, outcome.by);
+        expectRefused(output as Planned, outcome.by);
       } else if (outcome.is === "asked for twice") {
-        expectRefused(await planned(changed), WORD_OF_PROTECTION);
+        expectRefused(await planned(changed), PROTECTION_ERROR);
         const second = await planned(changed, [UNPROTECTED]);
         expect(second.passes).toBe(true);
         expect(second.kept.filter((address) => address.includes("volume_v3"))).toHaveLength(outcome.keeps);
@@ -81,7 +81,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
       } else {
         const { passes, lost, text } = await planned(changed);
         expect({ passes, text }).toEqual({ passes: true, text });
-        expect(lost.filter((address) => !MAY_GO.test(address))).toEqual([]);
+        expect(lost.filter((address) => !REPLACEABLE.test(address))).toEqual([]);
       }
       rows.push([edit.edit, outcome.is, edit.plan]);
     });
@@ -94,7 +94,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     );
     const elsewhere = new Checkout(run.project, "elsewhere");
     await elsewhere.synth(renamed);
-    const options = { cwd: elsewhere.stackOf("other") };
+    const options = { cwd: elsewhere.getStackDirectory("other") };
     await run.project.commands.run("tofu", ["init", "-no-color", "-input=false"], options);
     expectRefused(
       await plan(run.project, elsewhere, renamed),
@@ -104,20 +104,20 @@ describe("a cluster file that is edited, and everything else that a plan is made
   });
 
   check("credentials of another project are refused, for a plan and for a destroy", async () => {
-    const environment = { OS_CLIENT_CONFIG_FILE: join(labDirectory(), "clouds.yaml"), OS_CLOUD: "lab-demo" };
+    const environment = { OS_CLIENT_CONFIG_FILE: join(getLabDirectory(), "clouds.yaml"), OS_CLOUD: "lab-demo" };
     const sentence = new RegExp(
       `is in project ${run.project.name} \\(\\w+\\), but the credentials are for project demo \\(\\w+\\): use credentials of its project`,
     );
     expectRefused(await planned(file, [], environment), sentence);
     // The zone of the cluster's record is not there either, and that comes first.
     const destroy = await planned(file, ["-destroy", UNPROTECTED], environment);
-    expectRefused(destroy, new RegExp(`returned no results|${WORD_OF_PROTECTION.source}`));
+    expectRefused(destroy, new RegExp(`returned no results|${PROTECTION_ERROR.source}`));
     other("credentials of another project", "refused", "would make a second cluster, and forget this one");
     other("the same, `destroy -var protect=false`", "refused", "would forget a cluster that lives");
   });
 
   check("a plan for another region of the same cloud is refused", async () => {
-    const cloud = await secondRegion(run.project);
+    const cloud = await serveSecondRegion(run.project);
     try {
       await run.first.synth(file);
       expect((await planned(file, [], cloud.environment)).passes).toBe(true);
@@ -150,25 +150,22 @@ describe("a cluster file that is edited, and everything else that a plan is made
     other("no `secrets.yaml`", "protected", "nothing");
   });
 
-  commandChecks(tale, run, { file: () => file, planned, other });
-  reviewChecks(tale, run, () => file);
+  registerCommandChecks(scenario, run, { file: () => file, planned, other });
+  registerReviewChecks(scenario, run, () => file);
 
-  step(
-    "an unconfirmed destroy is refused, and OpenTofu's -exclude hint deletes no node either",
-    async () => {
-      expectRefused(await planned(file, ["-destroy"]), WORD_OF_PROTECTION);
-      const hint = "-exclude=terraform_data.protected_unless_var_protect_is_false";
-      const { lost } = await planned(file, ["-destroy", hint]);
-      expect(lost.filter((address) => address.includes(`compute_instance_v2.cluster_pools`))).toEqual([]);
-      other("`destroy`", "asked for twice", "everything; images and data volumes stay in the cloud");
-      other(`\`destroy ${hint}\``, "protected", "the servers stay");
-    },
-  );
+  step("an unconfirmed destroy is refused, and OpenTofu's -exclude hint deletes no node either", async () => {
+    expectRefused(await planned(file, ["-destroy"]), PROTECTION_ERROR);
+    const hint = "-exclude=terraform_data.protected_unless_var_protect_is_false";
+    const { lost } = await planned(file, ["-destroy", hint]);
+    expect(lost.filter((address) => address.includes(`compute_instance_v2.cluster_pools`))).toEqual([]);
+    other("`destroy`", "asked for twice", "everything; images and data volumes stay in the cloud");
+    other(`\`destroy ${hint}\``, "protected", "the servers stay");
+  });
 
   step("a destroy with protect=false leaves the image and the data volumes, which have keep: true", async () => {
     // Without the flag, OpenTofu ends with 1 when it has left something behind, as it was told to.
     await run.first.tofu("destroy", "-input=false", "-auto-approve", UNPROTECTED, "-suppress-forget-errors");
-    const left = await inventory(run.project.cloud);
+    const left = await takeInventory(run.project.cloud);
     expect(left).toEqual({
       ...run.before,
       images: [...(run.before["images"] ?? []), IMAGE, TALOS_IMAGE].sort(),

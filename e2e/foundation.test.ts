@@ -1,17 +1,17 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { computeChecks } from "./foundation/compute";
-import { machineConfigChecks } from "./foundation/machine-configs";
-import { networkChecks } from "./foundation/network";
-import { secrecyChecks } from "./foundation/secrecy";
+import { registerComputeChecks } from "./foundation/compute";
+import { registerMachineConfigChecks } from "./foundation/machine-configs";
+import { registerNetworkChecks } from "./foundation/network";
+import { registerSecretChecks } from "./foundation/secrets";
 import { Checkout } from "./lab/checkout";
 import { CLUSTER } from "./lab/cluster";
-import { ended, prints } from "./support/commands";
-import { inventory } from "./support/inventory";
 import { useRun } from "./lab/run";
-import { filesBelow } from "./lab/secrets";
+import { listFiles } from "./lab/secrets";
 import { LOCK_KEY, STATE_KEY } from "./lab/state";
-import { story } from "./support/story";
+import { waitForExit, waitForOutput } from "./support/commands";
+import { takeInventory } from "./support/inventory";
+import { createScenario } from "./support/scenario";
 
 /** The bootstrap, and whatever waits for it, is another test's. */
 const BEFORE_BOOTSTRAP = "-exclude=null_resource.talos_bootstrap";
@@ -19,9 +19,9 @@ const PLAN = "plan.tfplan";
 const LOCK_FILE = ".terraform.lock.hcl";
 
 describe("from a cluster file to servers on an OpenStack", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   let fresh: Checkout;
 
   step("the cluster file synthesizes, and tofu validate accepts the result", async () => {
@@ -33,16 +33,16 @@ describe("from a cluster file to servers on an OpenStack", () => {
 
   step("saving a plan creates nothing in the cloud", async () => {
     await run.first.tofu("plan", "-input=false", BEFORE_BOOTSTRAP, `-out=${PLAN}`);
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   step("the saved plan applies without an error", async () => {
     await run.first.tofu("apply", "-input=false", PLAN);
   });
 
-  networkChecks(tale, run);
-  computeChecks(tale, run);
-  machineConfigChecks(tale, run);
+  registerNetworkChecks(scenario, run);
+  registerComputeChecks(scenario, run);
+  registerMachineConfigChecks(scenario, run);
 
   step("a plan after the apply shows no changes", () => run.first.expectNoDiff(BEFORE_BOOTSTRAP));
 
@@ -62,13 +62,13 @@ describe("from a cluster file to servers on an OpenStack", () => {
     await fresh.synth(run.file);
     await fresh.tofu("init", "-input=false", "-lockfile=readonly");
     await fresh.expectNoDiff(BEFORE_BOOTSTRAP);
-    expect(filesBelow(fresh.directory).filter((path) => path.startsWith(fresh.talosconfigDir))).toEqual([]);
+    expect(listFiles(fresh.directory).filter((path) => path.startsWith(fresh.talosconfigDir))).toEqual([]);
   });
 
   step("a second apply is refused while the first holds the state lock, which is released afterwards", async () => {
     const apply = run.first.start("apply");
-    const end = ended(apply);
-    await prints(apply, "Enter a value:");
+    const end = waitForExit(apply);
+    await waitForOutput(apply, "Enter a value:");
     expect(run.project.bucket.get(LOCK_KEY)).toContain("OperationTypeApply");
     const refused = await fresh.attempt("apply", "-input=false", "-auto-approve", BEFORE_BOOTSTRAP);
     expect(refused.text).toContain("Error acquiring the state lock");
@@ -79,13 +79,13 @@ describe("from a cluster file to servers on an OpenStack", () => {
     await fresh.expectNoDiff(BEFORE_BOOTSTRAP);
   });
 
-  secrecyChecks(tale, run, PLAN);
+  registerSecretChecks(scenario, run, PLAN);
 
   step("a destroy from a fresh directory leaves nothing of the cluster in any service", async () => {
     const elsewhere = new Checkout(run.project, "elsewhere");
     await elsewhere.prepare(run.file);
     await elsewhere.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     expect(run.before).toMatchObject({ servers: [], ports: [], networks: [], routers: [], recordsets: [] });
     expect(JSON.parse(run.project.bucket.get(STATE_KEY) ?? "")).toMatchObject({ resources: [], outputs: {} });
     expect(run.project.bucket.keys()).toEqual([STATE_KEY]);

@@ -5,52 +5,52 @@ import { join } from "node:path";
 import { Testing } from "cdktf";
 import { parse } from "yaml";
 import { good } from "../__tests__/config/good";
-import { formOf, loadAccepted } from "../__tests__/support/hostile-file";
+import { createForm, loadAccepted } from "../__tests__/support/hostile-file";
 import { TEXTS } from "../__tests__/support/hostile-texts";
-import { clusterStack } from "../__tests__/support/synth";
-import { contractOf, NEW_CLUSTERS } from "../constructs/config/releases";
+import { createClusterStack } from "../__tests__/support/synth";
+import { getVersionContract, NEW_CLUSTERS } from "../constructs/config/releases";
 import { escapeTemplate } from "../constructs/core/escape";
-import { nativeValue } from "../constructs/core/native";
+import { toNativeValue } from "../constructs/core/native";
 import { loadText } from "../constructs/load";
 import { render } from "../runtime/node/render";
-import { clusterJsonSchema } from "../tools/schema/json-schema";
+import { buildClusterJsonSchema } from "../tools/schema/json-schema";
 
 const texts = Object.values(TEXTS);
-const numbered = (key: string) => Object.fromEntries(texts.map((_, i) => [`${key}${i}`, "as before"]));
+const buildNumberedKeys = (key: string) => Object.fromEntries(texts.map((_, i) => [`${key}${i}`, "as before"]));
 
 /** Has a key and a value for each text wherever any text may stand; it is escaped on its way. */
-const FORM = formOf(
+const FORM = createForm(
   {
     ...good,
-    image: { properties: numbered("hw_") },
-    workers: { general: { count: 1, flavor: "m1.large", annotations: numbered("example.org/") } },
-    patches: { global: [{ machine: { env: numbered("KEY") } }] },
-    cni: { cilium: { values: numbered("key") } },
+    image: { properties: buildNumberedKeys("hw_") },
+    workers: { general: { count: 1, flavor: "m1.large", annotations: buildNumberedKeys("example.org/") } },
+    patches: { global: [{ machine: { env: buildNumberedKeys("KEY") } }] },
+    cni: { cilium: { values: buildNumberedKeys("key") } },
   },
-  clusterJsonSchema(),
+  buildClusterJsonSchema(),
 );
 
 /** The stack of the file with all texts as values, or as keys, that are accepted there. */
-function stackWith(what: "values" | "keys") {
+function synthHostileStack(what: "values" | "keys") {
   const places = FORM.places.filter(({ isKey, original }) =>
     what === "keys" ? isKey && /\d$/.test(String(original)) : original === "as before",
   );
-  const wanted = new Map(places.map((place, i) => [place, texts[i % texts.length] ?? ""]));
-  const { accepted, loaded } = loadAccepted(FORM, wanted, (text) => loadText(text, "cluster.yaml"));
-  return { accepted, json: Testing.synth(clusterStack(loaded)) };
+  const desired = new Map(places.map((place, i) => [place, texts[i % texts.length] ?? ""]));
+  const { accepted, loaded } = loadAccepted(FORM, desired, (text) => loadText(text, "cluster.yaml"));
+  return { accepted, json: Testing.synth(createClusterStack(loaded)) };
 }
 
 /** What OpenTofu makes of a text without expressions. */
-const unescaped = (text: string): string => text.replace(/([$%])\1\{/g, "$1{");
+const unescapeTemplate = (text: string): string => text.replace(/([$%])\1\{/g, "$1{");
 
 let directory: string;
-let values: ReturnType<typeof stackWith>;
+let values: ReturnType<typeof synthHostileStack>;
 let keys: typeof values;
 
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), "hostile-"));
-  values = stackWith("values");
-  keys = stackWith("keys");
+  values = synthHostileStack("values");
+  keys = synthHostileStack("keys");
 });
 afterAll(() => {
   rmSync(directory, { recursive: true });
@@ -73,7 +73,7 @@ test("OpenTofu reads hostile strings from the cluster file literally, and evalua
       values: { value: plain },
       keys: { value: numbers },
       // The inputs of steps are written in OpenTofu's own language.
-      native: { value: `\${${nativeValue([plain, numbers])}}` },
+      native: { value: `\${${toNativeValue([plain, numbers])}}` },
     },
   };
   writeFileSync(join(directory, "main.tf.json"), JSON.stringify(module));
@@ -86,11 +86,11 @@ test("OpenTofu reads hostile strings from the cluster file literally, and evalua
     keys: { value: Record<string, number> };
     native: { value: [string[], Record<string, number>] };
   };
-  const wanted = plain.map(unescaped);
-  expect(read.values.value).toEqual(wanted);
-  expect(Object.keys(read.keys.value).sort()).toEqual([...new Set(wanted)].sort());
+  const desired = plain.map(unescapeTemplate);
+  expect(read.values.value).toEqual(desired);
+  expect(Object.keys(read.keys.value).sort()).toEqual([...new Set(desired)].sort());
   expect(read.native.value).toEqual([read.values.value, read.keys.value]);
-  expect(wanted.filter((text) => /[$%]\{/.test(text)).length).toBeGreaterThan(10);
+  expect(desired.filter((text) => /[$%]\{/.test(text)).length).toBeGreaterThan(10);
   expect(read.values.value.filter((text) => text.trim() === hostname())).toEqual([]);
 });
 
@@ -107,9 +107,9 @@ test("talosctl copies hostile strings from a patch into the machine config uncha
     endpointAddresses: [],
     sans: ["full.example.org"],
     kubernetesVersion: NEW_CLUSTERS.kubernetes,
-    contract: contractOf(NEW_CLUSTERS.talos),
+    contract: getVersionContract(NEW_CLUSTERS.talos),
     secrets,
-    rolePatches: patches.map(unescaped),
+    rolePatches: patches.map(unescapeTemplate),
     nodePatches: [],
     secretPatches: [],
     pinnedManifests: [],
@@ -119,7 +119,7 @@ test("talosctl copies hostile strings from a patch into the machine config uncha
     images: [],
     registryCredentials: [],
     encryptsDisks: false,
-   
+
     blocksMetadata: false,
     maxBytes: 1000000,
   });
@@ -127,9 +127,11 @@ test("talosctl copies hostile strings from a patch into the machine config uncha
     machine: { env: Record<string, string> };
   };
   // Talos writes YAML 1.1, where a line separator breaks lines; what reads it here knows 1.2 only.
-  const whole = (all: readonly string[]) => all.filter((text) => !/^a\s*b$/.test(text)).sort();
+  const dropLineSeparators = (all: readonly string[]) => all.filter((text) => !/^a\s*b$/.test(text)).sort();
   const written = [...values.accepted].flatMap(([{ name }, text]) => (name.startsWith("patches.") ? [text] : []));
   expect(written.length).toBeGreaterThan(30);
-  expect(whole(Object.values(machine.env).filter((text) => text !== "as before"))).toEqual(whole(written));
+  expect(dropLineSeparators(Object.values(machine.env).filter((text) => text !== "as before"))).toEqual(
+    dropLineSeparators(written),
+  );
   expect(existsSync(join(directory, "canary"))).toBe(false);
 });

@@ -1,66 +1,66 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { schematicYaml } from "../constructs/machine/schematic";
-import { apply, applyWell } from "./full/support/apply";
-import { killed, unlock } from "./full/support/kill";
-import { formatSteps } from "./image/formats";
-import { hash, target, usable, whole } from "./image/glance";
+import { apply, expectApply } from "./full/support/apply";
+import { killApply, unlock } from "./full/support/kill";
+import { registerFormatSteps } from "./image/formats";
+import { hash, listActiveImages, matchCompleteImage, readImageTarget } from "./image/glance";
 import { TALOS_IMAGE } from "./lab/cluster";
 import { useRun } from "./lab/run";
-import { story } from "./support/story";
+import { createScenario } from "./support/scenario";
 import { waitUntil } from "./support/wait";
 
 describe("the nodes' image is the whole one, and the one that was meant", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
 
   step("a file planted in the provider's image cache is not uploaded to Glance", async () => {
     await run.first.prepare(run.file);
-    const { option, url, address } = target(run);
+    const { option, url, address } = readImageTarget(run);
     // Its name in provider 1.x, and in 3.x.
     for (const name of [hash("md5", url), hash("md5", `${url}true`)]) {
       const cache = join(run.project.directory, ".terraform", "image_cache");
       mkdirSync(cache, { recursive: true });
       writeFileSync(join(cache, `${name}.img`), "PLANTED");
     }
-    const { text } = await applyWell(run.project, run.first, [option]);
-    expect(await usable(run)).toEqual([whole(run)]);
-    expect(text).toContain(`has the SHA-256 ${hash("sha256", run.images.contentOf(address))}; image.sha256 pins it`);
+    const { text } = await expectApply(run.project, run.first, [option]);
+    expect(await listActiveImages(run)).toEqual([matchCompleteImage(run)]);
+    expect(text).toContain(`has the SHA-256 ${hash("sha256", run.images.getContent(address))}; image.sha256 pins it`);
     expect(existsSync(join(run.first.stack, "images", TALOS_IMAGE))).toBe(false);
   });
 
   step("a plan after the image upload shows no changes, although the download path differs each time", () =>
-    run.first.expectNoDiff(target(run).option),
+    run.first.expectNoDiff(readImageTarget(run).option),
   );
 
   step("a truncated image download fails the apply, and the next apply uploads the complete image", async () => {
-    run.images.trouble = "cut";
-    const { option, again } = target(run);
+    run.images.problem = "cut";
+    const { option, again } = readImageTarget(run);
     const { code, text } = await apply(run.project, run.first, again);
     expect(code).toBe(1);
     expect(text).toContain("unexpected EOF");
-    run.images.trouble = "none";
-    await applyWell(run.project, run.first, [option]);
-    expect(await usable(run)).toContainEqual(whole(run));
+    run.images.problem = "none";
+    await expectApply(run.project, run.first, [option]);
+    expect(await listActiveImages(run)).toContainEqual(matchCompleteImage(run));
   });
 
   step("a partial download from a killed apply is not uploaded by the next apply", async () => {
-    run.images.trouble = "silent";
-    const { option, again } = target(run);
-    const { moment } = await killed(run.project, run.first, /images_image_v2\..*: Still creating/, "all", again);
+    run.images.problem = "silent";
+    const { option, again } = readImageTarget(run);
+    const { moment } = await killApply(run.project, run.first, /images_image_v2\..*: Still creating/, "all", again);
     expect(moment).toBeDefined();
     await waitUntil("the lock to be removed", 30, async () =>
       (await unlock(run.project, run.first)) ? true : undefined,
     );
-    run.images.trouble = "none";
-    await applyWell(run.project, run.first, [option]);
-    expect(await usable(run)).toContainEqual(whole(run));
+    run.images.problem = "none";
+    await expectApply(run.project, run.first, [option]);
+    expect(await listActiveImages(run)).toContainEqual(matchCompleteImage(run));
   });
 
   step("an image that does not match image.sha256 fails the apply, and the correct checksum passes", async () => {
-    const { option, again, address } = target(run);
-    const sum = hash("sha256", run.images.contentOf(address));
+    const { option, again, address } = readImageTarget(run);
+    const sum = hash("sha256", run.images.getContent(address));
     await run.first.synth({ ...run.file, image: { ...run.file.image, sha256: "ab".repeat(32) } });
     await run.first.expectNoDiff(option);
     const { code, text } = await apply(run.project, run.first, again);
@@ -69,7 +69,7 @@ describe("the nodes' image is the whole one, and the one that was meant", () => 
       `it has the SHA-256 ${sum} instead of ${"ab".repeat(32)}. No server uses it.`,
     );
     await run.first.synth({ ...run.file, image: { ...run.file.image, sha256: sum } });
-    const right = await applyWell(run.project, run.first, [option]);
+    const right = await expectApply(run.project, run.first, [option]);
     expect(right.text).toContain("has the SHA-256 that image.sha256 names");
     await run.first.expectNoDiff(option);
   });
@@ -80,10 +80,10 @@ describe("the nodes' image is the whole one, and the one that was meant", () => 
     await fetch(`${run.images.url}/schematics`, { method: "POST", body: schematicYaml(schematic) });
     run.images.schematics = "none";
     await run.first.synth(file);
-    await applyWell(run.project, run.first, target(run).again);
+    await expectApply(run.project, run.first, readImageTarget(run).again);
     run.images.schematics = "take";
-    expect(await usable(run)).toEqual([whole(run)]);
+    expect(await listActiveImages(run)).toEqual([matchCompleteImage(run)]);
   });
 
-  formatSteps(tale, run);
+  registerFormatSteps(scenario, run);
 });

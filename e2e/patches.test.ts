@@ -3,13 +3,13 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { configOf, PATCH_CASES, type Patched } from "../__tests__/support/patch-cases";
-import { patchedNodes } from "../constructs/config/rules/patch-order";
+import { loadCase, PATCH_CASES, type Patched } from "../__tests__/support/patch-cases";
+import { listPatchedNodes } from "../constructs/config/rules/patch-order";
 import { buildNodeInput, type NodeValues } from "../constructs/machine/node-input";
-import { samplesOf } from "../constructs/machine/samples";
-import { removeWork } from "../runtime/files";
-import { documentsIn } from "../runtime/node/differences";
-import { refusalsOf } from "../runtime/node/validate-patches";
+import { buildSamples } from "../constructs/machine/samples";
+import { removeWorkDir } from "../runtime/files";
+import { parseConfigDocuments } from "../runtime/node/differences";
+import { validatePatches } from "../runtime/node/validate-patches";
 import { renderMachineConfig } from "../steps/machine-config";
 
 const directory = mkdtempSync(join(tmpdir(), "patches-"));
@@ -23,13 +23,13 @@ beforeAll(() => {
 });
 afterAll(() => {
   jest.restoreAllMocks();
-  removeWork();
+  removeWorkDir();
   rmSync(directory, { recursive: true });
 });
 
 /** Validated configs of a control plane and a worker; the step fails if talosctl refuses one. */
-async function rendered(patched: Patched): Promise<readonly string[]> {
-  const config = configOf(patched, directory);
+async function renderConfigs(patched: Patched): Promise<readonly string[]> {
+  const config = loadCase(patched, directory);
   const output = join(directory, "node.yaml");
   const configs: string[] = [];
   const addresses = { address: "192.0.2.1", endpointAddresses: ["192.0.2.1"], macAddress: "fa:16:3e:00:00:01" };
@@ -41,36 +41,41 @@ async function rendered(patched: Patched): Promise<readonly string[]> {
     getMacAddress: () => addresses.macAddress,
     getVolumeId: () => "00000000-0000-4000-8000-000000000000",
   };
-  for (const { pool, node } of patchedNodes(config)) {
+  for (const { pool, node } of listPatchedNodes(config)) {
     await renderMachineConfig({ ...buildNodeInput(config, [pool, node], values), output });
     configs.push(readFileSync(output, "utf8"));
   }
   return configs;
 }
 
-async function refusals(patched: Patched): Promise<readonly string[]> {
-  const found = await refusalsOf(samplesOf(configOf(patched, directory)));
+async function listPatchErrors(patched: Patched): Promise<readonly string[]> {
+  const found = await validatePatches(buildSamples(loadCase(patched, directory)));
   return found.map(({ text, remedy }) => `${text}; ${remedy}`.replace(`${directory}/`, ""));
 }
 
-test.each(PATCH_CASES.filter(([, { then }]) => then === undefined))("the rendered machine configs are as expected for %s", async (_, patched) => {
-  expect.hasAssertions();
-  const configs = await rendered(patched);
-  for (const [i, role] of (["control plane", "worker"] as const).entries()) {
-    const config = configs[i] ?? "";
-    const [holds, lacks] = [patched[`${role} holds`], patched[`${role} lacks`]];
-    for (const part of [patched[`${role} has`] ?? []].flat()) {
-      expect(documentsIn(config)[[part["kind"], part["name"]].filter(Boolean).join(" ")]).toMatchObject(part);
+test.each(PATCH_CASES.filter(([, { then }]) => then === undefined))(
+  "the rendered machine configs are as expected for %s",
+  async (_, patched) => {
+    expect.hasAssertions();
+    const configs = await renderConfigs(patched);
+    for (const [i, role] of (["control plane", "worker"] as const).entries()) {
+      const config = configs[i] ?? "";
+      const [holds, lacks] = [patched[`${role} holds`], patched[`${role} lacks`]];
+      for (const part of [patched[`${role} has`] ?? []].flat()) {
+        expect(parseConfigDocuments(config)[[part["kind"], part["name"]].filter(Boolean).join(" ")]).toMatchObject(
+          part,
+        );
+      }
+      if (holds !== undefined) expect(config.includes(holds)).toBe(true);
+      if (lacks !== undefined) expect(config.includes(lacks)).toBe(false);
     }
-    if (holds !== undefined) expect(config.includes(holds)).toBe(true);
-    if (lacks !== undefined) expect(config.includes(lacks)).toBe(false);
-  }
-});
+  },
+);
 
 test.each(PATCH_CASES.filter(([, { invalid }]) => invalid !== undefined))(
   "talosctl refuses %s, and the error names the line in cluster.yaml",
   async (_, patched) => {
-    const found = await refusals(patched);
+    const found = await listPatchErrors(patched);
     expect(found.join("\n")).toContain(patched.invalid);
     for (const text of found)
       expect(text).toMatch(/^cluster\.yaml:\d+ \(patches\.\w+\[\d\]\): talosctl refuses this patch for demo-/);
@@ -85,7 +90,7 @@ test.each(
     ([, then], i) => advised.findIndex(([, other]) => JSON.stringify(other) === JSON.stringify(then)) === i,
   ),
 )("following the error's advice for %s gives valid machine configs", async (_, then) => {
-  expect(await rendered(then)).toHaveLength(2);
+  expect(await renderConfigs(then)).toHaveLength(2);
 });
 
 test("each error in a patch file is reported with its line, and a secret patch's content is not printed", async () => {
@@ -97,7 +102,7 @@ test("each error in a patch file is reported with its line, and a secret patch's
   ];
   writeFileSync(join(directory, "four.yaml"), documents.join("\n---\n"));
   writeFileSync(join(directory, "secret.yaml"), "machine: { nodeLabels: { token: hunter 2 } }\n");
-  const found = await refusals({ file: { patches: { global: ["four.yaml"], secret: ["secret.yaml"] } } });
+  const found = await listPatchErrors({ file: { patches: { global: ["four.yaml"], secret: ["secret.yaml"] } } });
   expect(found.map((text) => text.split(": ")[0]).sort()).toEqual([
     "four.yaml:3",
     "four.yaml:5",
@@ -109,7 +114,7 @@ test("each error in a patch file is reported with its line, and a secret patch's
 
 test("talosctl accepts partial patches that complete each other or a volume from the cluster file", async () => {
   const cases = PATCH_CASES.filter(([title]) => /later patch completes|a volume of the file/.test(title));
-  expect(await Promise.all(cases.map(([, patched]) => refusals(patched)))).toEqual([[], []]);
+  expect(await Promise.all(cases.map(([, patched]) => listPatchErrors(patched)))).toEqual([[], []]);
 });
 
 test("a secret patch adds a passphrase to a data volume, and the volume keeps its disk selector", async () => {
@@ -118,11 +123,11 @@ test("a secret patch adds a passphrase to a data volume, and the volume keeps it
   writeFileSync(join(directory, "passphrase.yaml"), JSON.stringify(patch));
   const pool = { count: 1, flavor: "m1.large", volumes: [{ name: "data", sizeGiB: 10, filesystem: "xfs" }] };
   const file = { controlPlane: pool, workers: { general: pool }, patches: { secret: ["passphrase.yaml"] } };
-  const configs = await rendered({ file });
+  const configs = await renderConfigs({ file });
   const provisioning = { diskSelector: { match: expect.stringContaining("disk.serial") as unknown } };
-  expect(configs.map((config) => documentsIn(config)["UserVolumeConfig data"])).toMatchObject([
+  expect(configs.map((config) => parseConfigDocuments(config)["UserVolumeConfig data"])).toMatchObject([
     { encryption, provisioning },
     { encryption, provisioning },
   ]);
-  expect(await refusals({ file })).toEqual([]);
+  expect(await listPatchErrors({ file })).toEqual([]);
 });

@@ -3,49 +3,49 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import type { Preflight } from "../bin/lib/preflight/preflight";
 import type { ClusterFile } from "../constructs/config/cluster";
-import { openStore } from "./full/support/store-door";
-import { fqdnOf } from "./lab/cluster";
+import { startStoreProxy } from "./full/support/store-proxy";
+import { getFqdn } from "./lab/cluster";
 import { useRun } from "./lab/run";
-import { credentialsFile, ec2Credential, S3_ENDPOINT } from "./lab/s3";
-import { inventory } from "./support/inventory";
-import { story } from "./support/story";
+import { ensureEc2Credential, renderCredentialsFile, S3_ENDPOINT } from "./lab/s3";
+import { takeInventory } from "./support/inventory";
+import { createScenario } from "./support/scenario";
 
 describe("a cloud that is asked whether an apply can work", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
 
   const path = () => join(run.first.directory, "cluster.yaml");
   /** Runs the command on the file with some keys changed: its exit status, and what needs attention, by check. */
-  const ask = async (changes: Partial<ClusterFile> = {}) => {
+  const runPreflight = async (changes: Partial<ClusterFile> = {}) => {
     writeFileSync(path(), stringify({ ...run.file, ...changes }));
     const { code, text } = await run.first.preflight("--json");
     const { checks } = JSON.parse(text) as Preflight;
     const unknown = checks.filter(({ status }) => status === "unknown").map(({ name, text }) => `${name}: ${text}`);
-    const troubles = checks.flatMap(({ name, troubles }) => troubles.map(({ text }) => `${name}: ${text}`));
-    return { code, unknown, troubles };
+    const problems = checks.flatMap(({ name, troubles: problems }) => problems.map(({ text }) => `${name}: ${text}`));
+    return { code, unknown, troubles: problems };
   };
   /** What is expected where something is provoked, and nothing else is wrong. */
-  const only = (trouble: string | RegExp) => ({
+  const matchOnlyProblem = (problem: string | RegExp) => ({
     code: 2,
     unknown: [],
-    troubles: [expect.stringMatching(trouble) as unknown],
+    troubles: [expect.stringMatching(problem) as unknown],
   });
 
   step("preflight passes for a valid cluster file, and leaves nothing in the cloud or the bucket", async () => {
-    expect(await ask()).toEqual({ code: 0, unknown: [], troubles: [] });
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await runPreflight()).toEqual({ code: 0, unknown: [], troubles: [] });
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     expect(run.project.bucket.keys()).toEqual([]);
   });
 
   check("preflight reports a state store that does not support locking", async () => {
-    const door = await openStore();
-    door.locks = false;
+    const proxy = await startStoreProxy();
+    proxy.locks = false;
     try {
-      const state = { ...run.file.state, endpoint: door.url };
-      expect(await ask({ state })).toEqual(only(/^state: the store does not lock/));
+      const state = { ...run.file.state, endpoint: proxy.url };
+      expect(await runPreflight({ state })).toEqual(matchOnlyProblem(/^state: the store does not lock/));
     } finally {
-      door.close();
+      proxy.close();
     }
     expect(run.project.bucket.keys()).toEqual([]);
   });
@@ -53,15 +53,15 @@ describe("a cloud that is asked whether an apply can work", () => {
   check(
     "preflight tests and releases the real lock if the credentials may write only the state and its lock",
     async () => {
-      const door = await openStore();
-      door.refuses = /preflight-/;
+      const proxy = await startStoreProxy();
+      proxy.refuses = /preflight-/;
       try {
-        const state = { ...run.file.state, endpoint: door.url };
-        expect(await ask({ state })).toEqual({ code: 0, unknown: [], troubles: [] });
-        door.locks = false;
-        expect(await ask({ state })).toEqual(only(/^state: the store does not lock/));
+        const state = { ...run.file.state, endpoint: proxy.url };
+        expect(await runPreflight({ state })).toEqual({ code: 0, unknown: [], troubles: [] });
+        proxy.locks = false;
+        expect(await runPreflight({ state })).toEqual(matchOnlyProblem(/^state: the store does not lock/));
       } finally {
-        door.close();
+        proxy.close();
       }
       expect(run.project.bucket.keys()).toEqual([]);
     },
@@ -69,13 +69,15 @@ describe("a cloud that is asked whether an apply can work", () => {
 
   check("preflight reports a flavor that does not exist", async () => {
     const controlPlane = { ...run.file.controlPlane, flavor: "m1.nowhere" };
-    expect(await ask({ controlPlane })).toEqual(only(/^flavors: controlPlane: the cloud has no flavor m1\.nowhere$/));
+    expect(await runPreflight({ controlPlane })).toEqual(
+      matchOnlyProblem(/^flavors: controlPlane: the cloud has no flavor m1\.nowhere$/),
+    );
   });
 
   check("preflight reports compute and volume zones that do not exist", async () => {
     const { general } = run.file.workers;
     const volumes = [{ name: "data", sizeGiB: 1, zone: "nowhere" }];
-    expect(await ask({ workers: { general: { ...general, zones: ["elsewhere"], volumes } } })).toEqual({
+    expect(await runPreflight({ workers: { general: { ...general, zones: ["elsewhere"], volumes } } })).toEqual({
       code: 2,
       unknown: [],
       troubles: [
@@ -90,7 +92,7 @@ describe("a cloud that is asked whether an apply can work", () => {
     const path = `/os-quota-sets/${cloud.projectId}`;
     await admin.send("PUT", "compute", path, { quota_set: { cores: 3 } });
     try {
-      expect(await ask()).toEqual(only(/^compute quota: cores: \d+ more needed, 3 of 3 free$/));
+      expect(await runPreflight()).toEqual(matchOnlyProblem(/^compute quota: cores: \d+ more needed, 3 of 3 free$/));
     } finally {
       await admin.send("DELETE", "compute", path);
     }
@@ -99,9 +101,9 @@ describe("a cloud that is asked whether an apply can work", () => {
   check("preflight reports that the cluster's DNS name is already taken", async () => {
     const { cloud, zone } = run.project;
     const { zones } = await cloud.get<{ zones: { id: string }[] }>("dns", `/v2/zones?name=${zone}.`);
-    const record = { name: `${fqdnOf(run.project)}.`, type: "A", records: ["192.0.2.7"] };
+    const record = { name: `${getFqdn(run.project)}.`, type: "A", records: ["192.0.2.7"] };
     const made = await cloud.send<{ id: string }>("POST", "dns", `/v2/zones/${zones[0]?.id ?? ""}/recordsets`, record);
-    expect(await ask()).toEqual(only(/^DNS: \S+ is taken: A 192\.0\.2\.7, which the state/));
+    expect(await runPreflight()).toEqual(matchOnlyProblem(/^DNS: \S+ is taken: A 192\.0\.2\.7, which the state/));
     await cloud.send("DELETE", "dns", `/v2/zones/${zones[0]?.id ?? ""}/recordsets/${made.id}`);
   });
 
@@ -110,40 +112,39 @@ describe("a cloud that is asked whether an apply can work", () => {
     const quota = `/v2/lbaas/quotas/${cloud.projectId}`;
     await admin.send("PUT", "load-balancer", quota, { quota: { load_balancer: 0 } });
     try {
-      expect(await ask({ loadBalancer: { kind: "octavia" } })).toEqual(
-        only(/^load balancer quota: load balancers: 1 more needed, 0 of 0 free$/),
+      expect(await runPreflight({ loadBalancer: { kind: "octavia" } })).toEqual(
+        matchOnlyProblem(/^load balancer quota: load balancers: 1 more needed, 0 of 0 free$/),
       );
     } finally {
       await admin.send("DELETE", "load-balancer", quota);
     }
   });
 
-  check(
-    "preflight --write replaces an unavailable Octavia provider, and changes no other line",
-    async () => {
-      expect(await ask({ loadBalancer: { kind: "octavia", provider: "ovn" } })).toEqual(
-        only(/^Octavia: the cloud has no provider ovn$/),
-      );
-      const before = `# Ours.\n${readFileSync(path(), "utf8")}`;
-      writeFileSync(path(), before);
-      const { code, text } = await run.first.preflight("--write");
-      expect([code, text]).toEqual([0, expect.stringContaining("cluster.yaml is written")]);
-      expect(readFileSync(path(), "utf8")).toBe(before.replace("provider: ovn", "provider: amphora"));
-    },
-  );
+  check("preflight --write replaces an unavailable Octavia provider, and changes no other line", async () => {
+    expect(await runPreflight({ loadBalancer: { kind: "octavia", provider: "ovn" } })).toEqual(
+      matchOnlyProblem(/^Octavia: the cloud has no provider ovn$/),
+    );
+    const before = `# Ours.\n${readFileSync(path(), "utf8")}`;
+    writeFileSync(path(), before);
+    const { code, text } = await run.first.preflight("--write");
+    expect([code, text]).toEqual([0, expect.stringContaining("cluster.yaml is written")]);
+    expect(readFileSync(path(), "utf8")).toBe(before.replace("provider: ovn", "provider: amphora"));
+  });
 
   check("preflight checks the backup store's credentials and bucket, and leaves no object there", async () => {
     const { bucket, cloud } = run.project;
     const backup = (name: string) => ({
       etcd: { s3: { endpoint: S3_ENDPOINT, region: "RegionOne", bucket: name, credentialsFile: "backup.ini" } },
     });
-    expect(await ask({ backup: backup(bucket.name) })).toEqual(only(/^backup: backup\.ini is not on this machine$/));
-    const keys = credentialsFile(await ec2Credential(cloud));
-    writeFileSync(join(run.first.directory, "backup.ini"), keys, { mode: 0o600 });
-    expect(await ask({ backup: backup("nobody-has-this") })).toEqual(
-      only(/^backup: there is no bucket nobody-has-this$/),
+    expect(await runPreflight({ backup: backup(bucket.name) })).toEqual(
+      matchOnlyProblem(/^backup: backup\.ini is not on this machine$/),
     );
-    expect(await ask({ backup: backup(bucket.name) })).toEqual({ code: 0, unknown: [], troubles: [] });
+    const keys = renderCredentialsFile(await ensureEc2Credential(cloud));
+    writeFileSync(join(run.first.directory, "backup.ini"), keys, { mode: 0o600 });
+    expect(await runPreflight({ backup: backup("nobody-has-this") })).toEqual(
+      matchOnlyProblem(/^backup: there is no bucket nobody-has-this$/),
+    );
+    expect(await runPreflight({ backup: backup(bucket.name) })).toEqual({ code: 0, unknown: [], troubles: [] });
     expect(bucket.keys()).toEqual([]);
   });
 
@@ -160,6 +161,8 @@ describe("a cloud that is asked whether an apply can work", () => {
   // What Ceph RGW 16.2 does, and nobody would expect.
   check("preflight reports a state store that does not lock in a versioned bucket", async () => {
     run.project.bucket.keepVersions();
-    expect(await ask()).toEqual(only(/^state: the store does not lock in a bucket that keeps versions/));
+    expect(await runPreflight()).toEqual(
+      matchOnlyProblem(/^state: the store does not lock in a bucket that keeps versions/),
+    );
   });
 });

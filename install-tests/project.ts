@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { PACKAGE } from "../bin/lib/cli/package";
-import packageJson from "../package.json";
+import { PACKAGE } from "../bin/lib/cli/commands";
 import { type Kind, PACKAGE_MANAGERS, STRICT } from "./matrix";
+import packageJson from "../package.json";
 
 const EXAMPLES = join(__dirname, "..", "examples");
 
@@ -66,7 +66,7 @@ export class Project {
     this.write(join(name, "package.json"), { type });
     this.write(join(name, "tsconfig.json"), { compilerOptions: { ...STRICT, ...compilerOptions }, include: ["*.ts"] });
     for (const file of PROGRAMS.map((program) => `${program}.ts`))
-      writeFileSync(join(folder, file), asOutsider(readFileSync(join(EXAMPLES, file), "utf8")));
+      writeFileSync(join(folder, file), rewriteImports(readFileSync(join(EXAMPLES, file), "utf8")));
     run([process.execPath, join(this.directory, "node_modules", "typescript", "bin", "tsc"), "-p", "."], folder);
   }
 
@@ -81,16 +81,16 @@ export class Project {
   }
 
   /** Help output of the command that the package manager installed. */
-  public help(): string {
+  public readHelp(): string {
     return run([join(this.directory, "node_modules", ".bin", PACKAGE), "--help"], this.directory);
   }
 
   /** Creates a cluster file with the package's command, without a cloud, and synthesizes it. */
   public synthByCommand(node: string, name: string): void {
-    const door = join(this.directory, "node_modules", packageJson.name, packageJson.bin[PACKAGE]);
+    const binPath = join(this.directory, "node_modules", packageJson.name, packageJson.bin[PACKAGE]);
     const environment = { PATH: process.env["PATH"], HOME: this.directory, CLUSTER_FILE: `${name}.yaml` };
-    run([node, door, "init", "--yes", "--name", name], this.directory, environment);
-    run([node, door, "synth"], this.directory, environment);
+    run([node, binPath, "init", "--yes", "--name", name], this.directory, environment);
+    run([node, binPath, "synth"], this.directory, environment);
   }
 
   /** The files of the installed package, without its bundled dependencies. */
@@ -113,7 +113,7 @@ export class Project {
 }
 
 /** An example with the imports that it has outside of this repository. */
-const asOutsider = (text: string): string =>
+const rewriteImports = (text: string): string =>
   text
     .replaceAll('"../constructs"', JSON.stringify(packageJson.name))
     .replaceAll("@cdktf/provider-openstack/", `${packageJson.name}/openstack/`);

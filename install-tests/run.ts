@@ -12,7 +12,7 @@ const REPORT = join(__dirname, "report.md");
 const MAX_SIZE = 1_000_000;
 
 /** The binary of a major version of Node: the one that runs this, or one from the registry. */
-function nodeBinary(major: number, directory: string): string {
+function resolveNodeBinary(major: number, directory: string): string {
   if (process.version.startsWith(`v${major}.`)) return process.execPath;
   const name = `node-${process.platform}-${process.arch}`;
   const place = join(directory, `node-${major}`);
@@ -33,24 +33,24 @@ function pack(directory: string): { tarball: string; size: number } {
 /** Every row of the table: how it was installed, compiled, and with which Node it synthesized the examples. */
 function measure(directory: string): { rows: string[][]; size: number } {
   const { tarball, size } = pack(directory);
-  const binaries = NODES.map((major) => nodeBinary(major, directory));
+  const binaries = NODES.map((major) => resolveNodeBinary(major, directory));
   const versions = binaries.map((binary) => run([binary, "--version"], directory).trim());
-  const wanted = synthHere(directory);
+  const expected = synthHere(directory);
   const all = `${PROGRAMS.length} of ${PROGRAMS.length}`;
   const rows: string[][] = [["Package manager", "Modules", "Compiled, strict", ...versions.map((v) => `Node ${v}`)]];
   for (const manager of Object.keys(PACKAGE_MANAGERS) as (keyof typeof PACKAGE_MANAGERS)[]) {
     const project = new Project(join(directory, manager), manager, `file:${tarball}`);
-    if (!project.help().startsWith("usage: ")) throw new Error(`${manager} has put no command there`);
-    const made = binaries.map((binary, i) => {
+    if (!project.readHelp().startsWith("usage: ")) throw new Error(`${manager} has put no command there`);
+    const synthesized = binaries.map((binary, i) => {
       project.synthByCommand(binary, `node-${NODES[i] ?? ""}`);
       return "init, synth";
     });
-    rows.push([manager, "the command", "", ...made]);
+    rows.push([manager, "the command", "", ...synthesized]);
     for (const kind of KINDS) {
       project.compile(kind);
       const results = binaries.map((binary) => {
-        const made = project.synth(binary, kind);
-        const other = [...wanted].find(([name, json]) => made.get(name) !== json);
+        const synthesized = project.synth(binary, kind);
+        const other = [...expected].find(([name, json]) => synthesized.get(name) !== json);
         if (other !== undefined)
           throw new Error(`${other[0]} is another stack than in this repository, with ${binary}`);
         return all;
@@ -59,31 +59,39 @@ function measure(directory: string): { rows: string[][]; size: number } {
       console.error(rows.at(-1)?.join(", "));
     }
   }
-  rows.push(["npm, from Git", "the command", "", ...fromGit(directory, tarball, binaries)]);
+  rows.push(["npm, from Git", "the command", "", ...installFromGit(directory, tarball, binaries)]);
   return { rows, size };
 }
 
 /** Installs the last commit of this repository, which must match the packed package. */
-function fromGit(directory: string, tarball: string, binaries: readonly string[]): readonly string[] {
+function installFromGit(directory: string, tarball: string, binaries: readonly string[]): readonly string[] {
   const packed = new Project(join(directory, "packed"), "npm", `file:${tarball}`);
   const project = new Project(join(directory, "git"), "npm", `git+${pathToFileURL(ROOT).href}`);
-  for (const of of ["files", "exported"] as const) {
-    const [wanted, got] = [packed[of](), project[of]()];
-    const differing = [...wanted.filter((one) => !got.includes(one)), ...got.filter((one) => !wanted.includes(one))];
-    if (differing.length > 0) throw new Error(`from Git, ${of} of the package differ: ${differing.join(", ")}`);
+  for (const method of ["files", "exported"] as const) {
+    const [expected, actual] = [packed[method](), project[method]()];
+    const differing = [
+      ...expected.filter((one) => !actual.includes(one)),
+      ...actual.filter((one) => !expected.includes(one)),
+    ];
+    if (differing.length > 0) throw new Error(`from Git, ${method} of the package differ: ${differing.join(", ")}`);
   }
-  if (!project.help().startsWith("usage: ")) throw new Error("npm has put no command there from Git");
+  if (!project.readHelp().startsWith("usage: ")) throw new Error("npm has put no command there from Git");
   return binaries.map((binary, i) => {
     project.synthByCommand(binary, `git-${NODES[i] ?? ""}`);
     return "init, synth";
   });
 }
 
-function report(rows: readonly (readonly string[])[], size: number): string {
+function renderReport(rows: readonly (readonly string[])[], size: number): string {
   const [head = [], ...body] = rows;
   const widths = head.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
-  const line = (cells: readonly string[]) => `| ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(" | ")} |`;
-  const table = [line(head), `| ${widths.map((width) => "-".repeat(width)).join(" | ")} |`, ...body.map(line)];
+  const formatRow = (cells: readonly string[]) =>
+    `| ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(" | ")} |`;
+  const table = [
+    formatRow(head),
+    `| ${widths.map((width) => "-".repeat(width)).join(" | ")} |`,
+    ...body.map(formatRow),
+  ];
   return `# The package in projects of others
 
 Written by \`npm run test:install\`. It packs the package (${(size / 1000).toFixed(0)} kB; at most ${MAX_SIZE / 1000}), installs it into empty
@@ -106,7 +114,7 @@ writes install-tests/report.md. Needs the npm registry, and two minutes.`,
     const directory = mkdtempSync(join(tmpdir(), "install-tests-"));
     try {
       const { rows, size } = measure(directory);
-      writeFileSync(REPORT, report(rows, size));
+      writeFileSync(REPORT, renderReport(rows, size));
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }

@@ -22,20 +22,20 @@ type NewerTls = typeof tls & { readonly getCACertificates?: (type: "system") => 
  * Node ships its own list. On Linux, Go programs read these files:
  * https://github.com/golang/go/blob/go1.25.0/src/crypto/x509/root_unix.go
  */
-export function machineAuthorities(variables: NodeJS.ProcessEnv): readonly string[] | undefined {
+export function readSystemCaCertificates(variables: NodeJS.ProcessEnv): readonly string[] | undefined {
   if (process.platform !== "linux") {
     const found = (tls as NewerTls).getCACertificates?.("system");
     return found && [...found, ...tls.rootCertificates];
   }
   const file = variables["SSL_CERT_FILE"] || FILES.find((one) => existsSync(one));
   const directories = variables["SSL_CERT_DIR"] ? variables["SSL_CERT_DIR"].split(":") : DIRECTORIES;
-  const files = directories.flatMap((directory) => listOf(directory).map((name) => join(directory, name)));
-  return certificatesIn([...(file === undefined ? [] : [file]), ...files]);
+  const files = directories.flatMap((directory) => listDirectory(directory).map((name) => join(directory, name)));
+  return readCertificates([...(file === undefined ? [] : [file]), ...files]);
 }
 
-const listOf = (directory: string): readonly string[] => (existsSync(directory) ? readdirSync(directory) : []);
+const listDirectory = (directory: string): readonly string[] => (existsSync(directory) ? readdirSync(directory) : []);
 
-const certificatesIn = (files: readonly string[]): readonly string[] => [
+const readCertificates = (files: readonly string[]): readonly string[] => [
   ...new Set(
     files.flatMap((file) => readText(file).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []),
   ),

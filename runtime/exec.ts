@@ -1,20 +1,20 @@
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { type Answer, Failure, known, unknown } from "./result";
+import { err, Failure, ok, type Result } from "./result";
 
 /** A program to run without a shell. */
-export interface Call {
+export interface Command {
   readonly program: string;
   readonly args: readonly string[];
   /** Timeout; `Infinity` for none. */
-  readonly seconds: number;
+  readonly timeoutSeconds: number;
   readonly input?: string;
   /** Environment variables to add; undefined removes one. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly directory?: string;
   /** File for its output. The program then continues if this process is interrupted. */
-  readonly log?: string;
+  readonly logFile?: string;
   /** True to give it the terminal; its output is not read then. */
   readonly isInteractive?: boolean;
   /** Called with its PID as soon as it runs. */
@@ -22,11 +22,11 @@ export interface Call {
   /** Called for each line of output. */
   readonly onLine?: (line: string) => void;
   /** Uses the complete output as the reason of a failure instead of its last line. */
-  readonly wholeReason?: boolean;
+  readonly hasFullReason?: boolean;
 }
 
 /** Result of a program. */
-export interface Ended {
+export interface ExecResult {
   /** `missing` if it is not installed, `late` if it reached its time limit. */
   readonly status: number | "missing" | "late";
   readonly stdout: string;
@@ -34,27 +34,27 @@ export interface Ended {
 }
 
 /** Milliseconds between SIGTERM and SIGKILL at the time limit. */
-const GRACE = 5_000;
+const KILL_DELAY_MS = 5_000;
 
 /** Replaced in tests. */
 export const programs = { run };
 
 /** Runs a program until it ends or reaches its time limit. */
-function run(call: Call): Promise<Ended> {
-  const { program, args, seconds, input, environment, directory, log, onStart, onLine } = call;
-  const channel = log === undefined ? "pipe" : openSync(log, "a", 0o600);
+function run(command: Command): Promise<ExecResult> {
+  const { program, args, timeoutSeconds, input, environment, directory, logFile, onStart, onLine } = command;
+  const channel = logFile === undefined ? "pipe" : openSync(logFile, "a", 0o600);
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
       cwd: directory,
-      detached: log !== undefined,
+      detached: logFile !== undefined,
       env: { ...process.env, ...environment },
-      stdio: call.isInteractive === true ? "inherit" : [input === undefined ? "ignore" : "pipe", channel, channel],
+      stdio: command.isInteractive === true ? "inherit" : [input === undefined ? "ignore" : "pipe", channel, channel],
     });
     if (child.pid !== undefined) onStart?.(child.pid);
     if (typeof channel === "number") closeSync(channel);
-    const [printed, complained]: [Buffer[], Buffer[]] = [[], []];
-    child.stdout?.on("data", (part: Buffer) => printed.push(part));
-    child.stderr?.on("data", (part: Buffer) => complained.push(part));
+    const [stdoutParts, stderrParts]: [Buffer[], Buffer[]] = [[], []];
+    child.stdout?.on("data", (part: Buffer) => stdoutParts.push(part));
+    child.stderr?.on("data", (part: Buffer) => stderrParts.push(part));
     if (onLine !== undefined) {
       for (const output of [child.stdout, child.stderr]) {
         if (output !== null) createInterface({ input: output }).on("line", onLine);
@@ -62,12 +62,12 @@ function run(call: Call): Promise<Ended> {
     }
     // A program may exit before it has read its input.
     child.stdin?.on("error", () => undefined).end(input);
-    let status: Ended["status"] | undefined;
+    let status: ExecResult["status"] | undefined;
     const end = () => {
       timers.forEach(clearTimeout);
       child.stdout?.destroy();
       child.stderr?.destroy();
-      const [stdout, stderr] = [Buffer.concat(printed).toString(), Buffer.concat(complained).toString()];
+      const [stdout, stderr] = [Buffer.concat(stdoutParts).toString(), Buffer.concat(stderrParts).toString()];
       resolve({ status: status ?? 1, stdout, stderr });
     };
     const stop = () => {
@@ -78,10 +78,10 @@ function run(call: Call): Promise<Ended> {
           child.kill("SIGKILL");
           // A child process may keep stdout and stderr open.
           end();
-        }, GRACE),
+        }, KILL_DELAY_MS),
       );
     };
-    const timers = seconds === Infinity ? [] : [setTimeout(stop, seconds * 1000)];
+    const timers = timeoutSeconds === Infinity ? [] : [setTimeout(stop, timeoutSeconds * 1000)];
     child.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOENT") {
         timers.forEach(clearTimeout);
@@ -108,32 +108,35 @@ const PURPOSES: Readonly<Record<string, string>> = {
 };
 
 /** Runs a program and returns its output; the last line is the reason of a failure. */
-export async function ask(call: Call): Promise<Answer<string>> {
-  const { program, seconds, wholeReason = false } = call;
-  const { status, stdout, stderr } = await programs.run(call);
-  if (status === 0) return known(stdout);
+export async function exec(command: Command): Promise<Result<string>> {
+  const { program, timeoutSeconds, hasFullReason = false } = command;
+  const { status, stdout, stderr } = await programs.run(command);
+  if (status === 0) return ok(stdout);
   if (status === "missing") {
     throw new Failure(
       `${program} is not installed on this machine; it is needed to ${PURPOSES[program] ?? "continue"}`,
     );
   }
   // What a program had done until its time limit is no reason.
-  const said = stderr.trim() !== "" ? stderr : status === "late" ? "" : stdout;
-  const reason = wholeReason ? said.trim().replace(/\s+/g, " ") : lastLine(said);
-  return unknown(reason || (status === "late" ? `${program} gave no answer in ${seconds}s` : `${program} failed`));
+  const output = stderr.trim() !== "" ? stderr : status === "late" ? "" : stdout;
+  const reason = hasFullReason ? output.trim().replace(/\s+/g, " ") : getLastLine(output);
+  return err(reason || (status === "late" ? `${program} gave no answer in ${timeoutSeconds}s` : `${program} failed`));
 }
 
 /** Why a program has failed, for programs that mark their errors: the first line that begins with "error:", otherwise the last one. */
-export function explainFailure({ program, seconds }: Pick<Call, "program" | "seconds">, ended: Ended): string {
-  if (ended.status === "missing") return `${program} is not installed on this machine`;
-  if (ended.status === "late") return `${program} took longer than ${seconds} seconds`;
-  const lines = `${ended.stderr}\n${ended.stdout}`.split("\n").map((line) => line.replace(/^[│╷╵\s]+/, "").trim());
+export function explainFailure(
+  { program, timeoutSeconds }: Pick<Command, "program" | "timeoutSeconds">,
+  result: ExecResult,
+): string {
+  if (result.status === "missing") return `${program} is not installed on this machine`;
+  if (result.status === "late") return `${program} took longer than ${timeoutSeconds} seconds`;
+  const lines = `${result.stderr}\n${result.stdout}`.split("\n").map((line) => line.replace(/^[│╷╵\s]+/, "").trim());
   const error = lines.find((line) => /^error: /i.test(line)) ?? lines.filter((line) => line !== "").at(-1);
   return (error ?? "it printed no reason").replace(/^error: /i, "");
 }
 
 /** Last non-empty line, without a list marker. */
-export const lastLine = (text: string): string =>
+export const getLastLine = (text: string): string =>
   text
     .trimEnd()
     .split("\n")

@@ -19,11 +19,11 @@ import {
 } from "node:fs";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { say } from "./log";
-import { startOf } from "./process";
+import { log } from "./log";
+import { getStartTime } from "./process";
 
 /** Unique suffix of this process: host, PID and start time. */
-const OWN = `${hostname()}.${process.pid}.${startOf(process.pid)}`;
+const PROCESS_SUFFIX = `${hostname()}.${process.pid}.${getStartTime(process.pid)}`;
 const DAY = 86_400_000;
 
 /** Files and directories that an apply writes beside secrets.yaml, and the file that macOS adds to a directory that was looked at. */
@@ -33,98 +33,98 @@ const WRITTEN = /^(\.DS_Store|secrets\.yaml|talosconfig|nodes|snapshots|known_ho
  * Creates a directory with mode 0700 and a .gitignore for all its files. An existing directory gets the .gitignore only if it
  * holds nothing but files of an apply.
  */
-function privateDirectory(directory: string): void {
+function createPrivateDirectory(directory: string): void {
   if (!existsSync(directory)) mkdirSync(directory, { recursive: true, mode: 0o700 });
   else if (!readdirSync(directory).every((name) => WRITTEN.test(name))) return;
   writeFileSync(join(directory, ".gitignore"), "*\n");
 }
 
 /** Removes files of killed processes: names with this prefix, followed by the suffix of a process. */
-function removeLeft(directory: string, beginning: string): void {
+function removeStale(directory: string, prefix: string): void {
   for (const name of existsSync(directory) ? readdirSync(directory) : []) {
-    if (!name.startsWith(beginning)) continue;
+    if (!name.startsWith(prefix)) continue;
     const path = join(directory, name);
-    const rest = name.slice(beginning.length);
-    const isOfHere = rest.startsWith(`${hostname()}.`);
+    const rest = name.slice(prefix.length);
+    const isLocal = rest.startsWith(`${hostname()}.`);
     const [pid, start] = rest.slice(hostname().length + 1).split(".");
     // Processes of other machines cannot be checked, so only their old files are removed.
-    const isLeft = isOfHere ? startOf(Number(pid)) !== start : Date.now() - statSync(path).mtimeMs > DAY;
-    if (isLeft) rmSync(path, { recursive: true, force: true });
+    const isStale = isLocal ? getStartTime(Number(pid)) !== start : Date.now() - statSync(path).mtimeMs > DAY;
+    if (isStale) rmSync(path, { recursive: true, force: true });
   }
 }
 
 /** New directory with mode 0700 in one that all users share. The caller removes it; after a kill, the next call does. */
-export function scratchIn(shared: string, name: string): string {
-  const beginning = `${name}.${process.getuid?.() ?? 0}.`;
-  removeLeft(shared, beginning);
-  return mkdtempSync(join(shared, `${beginning}${OWN}.`));
+export function createScratchDir(shared: string, name: string): string {
+  const prefix = `${name}.${process.getuid?.() ?? 0}.`;
+  removeStale(shared, prefix);
+  return mkdtempSync(join(shared, `${prefix}${PROCESS_SUFFIX}.`));
 }
 
-let work: string | undefined;
+let workDir: string | undefined;
 
 /** Working directory of this process, below the directory of the cluster's files; removed when the process ends. */
-export function workBeside(file: string): string {
-  if (work !== undefined) return work;
+export function ensureWorkDir(file: string): string {
+  if (workDir !== undefined) return workDir;
   const directory = dirname(file);
-  privateDirectory(directory);
-  removeLeft(join(directory, ".work"), "");
-  work = join(directory, ".work", OWN);
-  mkdirSync(work, { recursive: true, mode: 0o700 });
-  process.on("exit", removeWork);
-  return work;
+  createPrivateDirectory(directory);
+  removeStale(join(directory, ".work"), "");
+  workDir = join(directory, ".work", PROCESS_SUFFIX);
+  mkdirSync(workDir, { recursive: true, mode: 0o700 });
+  process.on("exit", removeWorkDir);
+  return workDir;
 }
 
 /** Removes the working directory of this process, if there is one. */
-export function removeWork(): void {
-  if (work !== undefined) rmSync(work, { recursive: true, force: true });
-  work = undefined;
-  process.off("exit", removeWork);
+export function removeWorkDir(): void {
+  if (workDir !== undefined) rmSync(workDir, { recursive: true, force: true });
+  workDir = undefined;
+  process.off("exit", removeWorkDir);
 }
 
 /** Writes a file atomically, with mode 0600. */
-export const keep = (path: string, text: string): void => {
-  place(path, (draft) => {
-    writeFileSync(draft, text, { mode: 0o600, flag: "wx" });
+export const writePrivate = (path: string, text: string): void => {
+  writeAtomically(path, (tempFile) => {
+    writeFileSync(tempFile, text, { mode: 0o600, flag: "wx" });
   });
 };
 
 /** Copies a file atomically, with mode 0600. */
-export const keepCopy = (path: string, from: string): void => {
-  place(path, (draft) => {
-    writeFileSync(draft, "", { mode: 0o600, flag: "wx" });
+export const copyPrivate = (path: string, from: string): void => {
+  writeAtomically(path, (tempFile) => {
+    writeFileSync(tempFile, "", { mode: 0o600, flag: "wx" });
     // copyFile keeps the permissions of the source, which another program has written.
     chmodSync(from, 0o600);
-    copyFileSync(from, draft);
+    copyFileSync(from, tempFile);
   });
 };
 
-function place(path: string, write: (draft: string) => void): void {
+function writeAtomically(path: string, write: (tempFile: string) => void): void {
   const [directory, name] = [dirname(path), basename(path)];
-  privateDirectory(directory);
-  removeLeft(directory, `.${name}.new.`);
-  const draft = join(directory, `.${name}.new.${OWN}.${randomBytes(4).toString("hex")}`);
-  write(draft);
+  createPrivateDirectory(directory);
+  removeStale(directory, `.${name}.new.`);
+  const tempFile = join(directory, `.${name}.new.${PROCESS_SUFFIX}.${randomBytes(4).toString("hex")}`);
+  write(tempFile);
   // Without fsync, a power cut can leave a truncated file under the final name.
-  const file = openSync(draft, "r+");
+  const file = openSync(tempFile, "r+");
   fsyncSync(file);
   closeSync(file);
-  if (!existsSync(path)) warnOf(path);
-  renameSync(draft, path);
+  if (!existsSync(path)) warnIfExposed(path);
+  renameSync(tempFile, path);
 }
 
 /** Warns if other users, or a commit, could reach a file that holds keys. */
-export function warnOf(path: string): void {
+export function warnIfExposed(path: string): void {
   const directory = dirname(path);
   if ((statSync(directory).mode & 0o002) !== 0) {
-    say(`warning: every user of this machine can write to ${directory}, which holds keys; chmod 700 ${directory}`);
+    log.info(`warning: every user of this machine can write to ${directory}, which holds keys; chmod 700 ${directory}`);
   }
   const { status } = spawnSync("git", ["-C", directory, "check-ignore", "--quiet", basename(path)]);
   // 1: not ignored; more: not a repository.
-  if (status === 1) say(`warning: git does not ignore ${path}, which holds keys; add it to a .gitignore`);
+  if (status === 1) log.info(`warning: git does not ignore ${path}, which holds keys; add it to a .gitignore`);
 }
 
 /** SHA-256 of a file, or of its first `length` bytes, in lower-case hex. */
-export async function sha256Of(path: string, length?: number): Promise<string> {
+export async function hashFile(path: string, length?: number): Promise<string> {
   const hash = createHash("sha256");
   if (length === 0) return hash.digest("hex");
   for await (const part of createReadStream(path, length === undefined ? {} : { end: length - 1 })) {
@@ -134,10 +134,10 @@ export async function sha256Of(path: string, length?: number): Promise<string> {
 }
 
 /** Output directory of all clusters, the same as that of the cdktf CLI. */
-export const outputDirectory = (): string => process.env["CDKTF_OUTDIR"] ?? "cdktf.out";
+export const getOutputDirectory = (): string => process.env["CDKTF_OUTDIR"] ?? "cdktf.out";
 
 /** Directory of the stacks, one for each cluster. */
-export const stacksDirectory = (): string => join(outputDirectory(), "stacks");
+export const getStacksDirectory = (): string => join(getOutputDirectory(), "stacks");
 
 /** Text of a file; undefined if it does not exist. */
 export const readIfExists = (path: string): string | undefined =>

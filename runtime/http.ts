@@ -5,16 +5,16 @@ import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { HttpProxyAgent } from "http-proxy-agent";
 import { HttpsProxyAgent } from "https-proxy-agent";
 import { getProxyForUrl } from "proxy-from-env";
-import { machineAuthorities } from "./ca-certificates";
-import { Failure, messageOf } from "./result";
+import { readSystemCaCertificates } from "./ca-certificates";
+import { Failure, getMessage } from "./result";
 import { clock } from "./wait";
 
 /** TLS settings: trusted CAs and the client certificate. */
-export interface Trust {
+export interface TlsSettings {
   /** CA certificates in PEM, or the path of their file; by default those of Node and of the machine. */
   readonly cacert?: string | undefined;
   /** CA certificates that replace Node's own list if there is no `cacert`. */
-  readonly authorities?: (() => readonly string[] | undefined) | undefined;
+  readonly getCaCertificates?: (() => readonly string[] | undefined) | undefined;
   /** False to accept any server certificate. */
   readonly verify?: boolean | undefined;
   /** Client certificate and its key. */
@@ -23,7 +23,7 @@ export interface Trust {
 }
 
 /** Response with its body as text. */
-export interface Answer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
@@ -33,11 +33,11 @@ export interface Answer {
 export class UntrustedError extends Failure {}
 
 /** A server that did not answer, and may do so later. */
-export class NoAnswerError extends Error {}
+export class UnreachableError extends Error {}
 
 /** Limits of a response: time in total, and size. */
-const SECONDS = 60;
-const MEBIBYTES = 64;
+const REQUEST_TIMEOUT = 60;
+const MAX_RESPONSE_MIB = 64;
 
 /**
  * Sends an HTTP request and returns the response, whatever its status. `fetch` cannot use other CAs.
@@ -49,66 +49,67 @@ export async function send(
   url: string,
   headers: Readonly<Record<string, string>> = {},
   body?: string,
-  trust: Trust = {},
-  seconds = SECONDS,
-): Promise<Answer> {
-  const signal = AbortSignal.timeout(seconds * 1000);
-  const ask = (by: Trust) => exchange(url, { method, headers, signal, ...secrecyOf(url, by), ...proxyOf(url) }, body);
+  tlsSettings: TlsSettings = {},
+  timeoutSeconds = REQUEST_TIMEOUT,
+): Promise<HttpResponse> {
+  const signal = AbortSignal.timeout(timeoutSeconds * 1000);
+  const attempt = (settings: TlsSettings) =>
+    exchange(url, { method, headers, signal, ...getTlsOptions(url, settings), ...getProxyOptions(url) }, body);
   try {
-    return await ask(trust).catch((error: unknown) => {
+    return await attempt(tlsSettings).catch((error: unknown) => {
       // Company CAs are often installed in the system's store, which Node does not read.
-      const isOfMachine = trust.cacert === undefined && trust.authorities === undefined;
-      if (isOfMachine && isOfCertificate(error)) return ask(BY_MACHINE);
+      const usesDefaultCas = tlsSettings.cacert === undefined && tlsSettings.getCaCertificates === undefined;
+      if (usesDefaultCas && isUnknownCaError(error)) return attempt(SYSTEM_TRUST);
       throw error;
     });
   } catch (error) {
-    const reason = signal.aborted ? `no answer in ${seconds} seconds` : messageOf(error);
-    const text = `${method} ${withoutSecrets(url)}: ${reason}`;
-    if (isOfCertificate(error)) throw new UntrustedError(text);
+    const reason = signal.aborted ? `no answer in ${timeoutSeconds} seconds` : getMessage(error);
+    const text = `${method} ${redactUrl(url)}: ${reason}`;
+    if (isUnknownCaError(error)) throw new UntrustedError(text);
     if (error instanceof Failure) throw new Failure(text);
-    throw (error as NodeJS.ErrnoException).code === "ENOTFOUND" ? new Error(text) : new NoAnswerError(text);
+    throw (error as NodeJS.ErrnoException).code === "ENOTFOUND" ? new Error(text) : new UnreachableError(text);
   }
 }
 
 /** URL for messages: without its user, password and query. */
-export const withoutSecrets = (url: string): string => url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/\?.*/, "");
+export const redactUrl = (url: string): string => url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/\?.*/, "");
 
 /** True if a proxy of the environment applies, by the rules of Go programs: never for this machine itself. */
 export const hasProxy = (url: string): boolean =>
   getProxyForUrl(url) !== "" && !/^(localhost|127\..*|\[::1\])$/.test(new URL(url).hostname);
 
-function proxyOf(url: string): Pick<RequestOptions, "agent"> {
+function getProxyOptions(url: string): Pick<RequestOptions, "agent"> {
   if (!hasProxy(url)) return {};
   const proxy = getProxyForUrl(url);
   return { agent: url.startsWith("https:") ? new HttpsProxyAgent(proxy) : new HttpProxyAgent(proxy) };
 }
 
-const BY_MACHINE: Trust = { authorities: () => machineAuthorities(process.env) };
+const SYSTEM_TRUST: TlsSettings = { getCaCertificates: () => readSystemCaCertificates(process.env) };
 
 /**
  * Cached TLS contexts: parsing a hundred certificates takes a tenth of a second. Each has its own agent, since Node's would reuse a
  * connection that other certificates have opened.
  */
-const contexts = new WeakMap<Trust, Options>();
+const contexts = new WeakMap<TlsSettings, Options>();
 
 type Options = RequestOptions & Pick<ConnectionOptions, "secureContext">;
 
-function secrecyOf(url: string, trust: Trust): Options {
+function getTlsOptions(url: string, tlsSettings: TlsSettings): Options {
   if (!url.startsWith("https:")) return {};
-  const { cacert, authorities, verify = true, cert, key } = trust;
-  const ca = cacert === undefined ? authorities?.() : existsSync(cacert) ? readFileSync(cacert, "utf8") : cacert;
-  const context = contexts.get(trust) ?? {
+  const { cacert, getCaCertificates, verify = true, cert, key } = tlsSettings;
+  const ca = cacert === undefined ? getCaCertificates?.() : existsSync(cacert) ? readFileSync(cacert, "utf8") : cacert;
+  const context = contexts.get(tlsSettings) ?? {
     agent: new Agent({ keepAlive: true, timeout: 5000 }),
     secureContext: createSecureContext({
       ...(ca === undefined ? {} : { ca: typeof ca === "string" ? ca : [...ca] }),
       ...(cert === undefined || key === undefined ? {} : { cert, key }),
     }),
   };
-  contexts.set(trust, context);
+  contexts.set(tlsSettings, context);
   return { rejectUnauthorized: verify, ...context };
 }
 
-function exchange(url: string, options: Options, body: string | undefined): Promise<Answer> {
+function exchange(url: string, options: Options, body: string | undefined): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const request = (url.startsWith("https:") ? secure : plain)(url, options, (response) => {
       const chunks: Buffer[] = [];
@@ -116,7 +117,8 @@ function exchange(url: string, options: Options, body: string | undefined): Prom
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
         bytes += chunk.length;
-        if (bytes > MEBIBYTES * 2 ** 20) response.destroy(new Failure(`the answer has more than ${MEBIBYTES} MiB`));
+        if (bytes > MAX_RESPONSE_MIB * 2 ** 20)
+          response.destroy(new Failure(`the answer has more than ${MAX_RESPONSE_MIB} MiB`));
       });
       response.on("error", reject);
       response.on("end", () => {
@@ -146,19 +148,20 @@ const UNKNOWN_AUTHORITY = new Set([
   "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
 ]);
 
-const isOfCertificate = (error: unknown): boolean => UNKNOWN_AUTHORITY.has((error as NodeJS.ErrnoException).code ?? "");
+const isUnknownCaError = (error: unknown): boolean =>
+  UNKNOWN_AUTHORITY.has((error as NodeJS.ErrnoException).code ?? "");
 
 /** Attempts for a server that fails or is unreachable. */
-const TRIES = 4;
+const MAX_ATTEMPTS = 4;
 
 /** Retries a request while the server fails or is unreachable, but not one that would fail in the same way. */
-export async function persistently(ask: () => Promise<Answer>): Promise<Answer> {
+export async function sendWithRetry(attempt: () => Promise<HttpResponse>): Promise<HttpResponse> {
   for (let tries = 1; ; tries++) {
     try {
-      const answer = await ask();
-      if (answer.status < 500 || tries === TRIES) return answer;
+      const response = await attempt();
+      if (response.status < 500 || tries === MAX_ATTEMPTS) return response;
     } catch (error) {
-      if (tries === TRIES || error instanceof Failure) throw error;
+      if (tries === MAX_ATTEMPTS || error instanceof Failure) throw error;
     }
     await clock.sleep(tries);
   }
@@ -166,7 +169,7 @@ export async function persistently(ask: () => Promise<Answer>): Promise<Answer> 
 
 /** Fetches text and follows redirects; a response above the limit in bytes is refused. */
 export async function fetchText(url: string, limit: number, redirects = 5): Promise<string> {
-  const { status, headers, text } = await persistently(() => send("GET", url));
+  const { status, headers, text } = await sendWithRetry(() => send("GET", url));
   const { location } = headers;
   if (status >= 300 && status < 400 && location !== undefined && redirects > 0) {
     return await fetchText(new URL(location, url).href, limit, redirects - 1);

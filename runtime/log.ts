@@ -1,11 +1,13 @@
-/** Prints text on one line, without the carriage returns that ssh adds. */
-export const say = (text: string): void => {
-  process.stdout.write(`${line(text)}\n`);
+/** Output for the operator, one line for each message. */
+export const log = {
+  info: (text: string): void => {
+    process.stdout.write(`${toOneLine(text)}\n`);
+  },
+  /** An error, which is the last line of a failed step. */
+  error: (text: string): void => {
+    process.stderr.write(`error: ${toOneLine(text)}\n`);
+  },
 };
 
-/** Prints an error, which is the last line of a failed step. */
-export const complain = (text: string): void => {
-  process.stderr.write(`error: ${line(text)}\n`);
-};
-
-const line = (text: string): string => text.replaceAll("\r", "").trimEnd().replaceAll("\n", " ");
+/** Without the carriage returns that ssh adds. */
+const toOneLine = (text: string): string => text.replaceAll("\r", "").trimEnd().replaceAll("\n", " ");

@@ -11,7 +11,7 @@ import {
 import { Failure } from "./result";
 
 /** Changes a parsed document before it becomes data; `lineAt` gives the line of an offset. */
-type Prepare = (document: Document.Parsed, lineAt: (offset?: number) => number) => void;
+type Prepare = (document: Document.Parsed, getLine: (offset?: number) => number) => void;
 
 /**
  * Data of the first document of a text; undefined if there is none.
@@ -25,19 +25,19 @@ export function parseSecretYaml(
   prepare?: Prepare,
 ): unknown {
   const lineCounter = new LineCounter();
-  const lineAt = (offset = 0) => Math.max(lineCounter.linePos(offset).line, 1);
-  const invalid = (offset: number | undefined, advice: string) =>
-    new Failure(`${name} cannot be read: line ${lineAt(offset)} is not valid YAML${advice}`);
+  const getLine = (offset = 0) => Math.max(lineCounter.linePos(offset).line, 1);
+  const createError = (offset: number | undefined, advice: string) =>
+    new Failure(`${name} cannot be read: line ${getLine(offset)} is not valid YAML${advice}`);
   const [document] = parseAllDocuments(text, { ...options, lineCounter, logLevel: "silent" });
   if (document === undefined) return undefined;
   const [error] = document.errors;
-  if (error !== undefined) throw invalid(error.pos[0], adviceFor(text, error));
+  if (error !== undefined) throw createError(error.pos[0], suggestFix(text, error));
   visit(document, {
     Alias: (_, alias) => {
-      if (alias.resolve(document) === undefined) throw invalid(alias.range?.[0], QUOTES);
+      if (alias.resolve(document) === undefined) throw createError(alias.range?.[0], QUOTES);
     },
   });
-  prepare?.(document, lineAt);
+  prepare?.(document, getLine);
   try {
     return document.toJS();
   } catch {
@@ -47,7 +47,7 @@ export function parseSecretYaml(
 
 const QUOTES = "; if a value there has special characters, put it in quotes";
 
-function adviceFor(text: string, { code, message }: YAMLError): string {
+function suggestFix(text: string, { code, message }: YAMLError): string {
   if (/^```/m.test(text)) return "; remove the lines that begin with ```, which mark code in Markdown";
   if (/^ *([\w-]+:)?\u00a0/m.test(text)) return "; replace the no-break spaces with ordinary ones";
   if (code === "TAB_AS_INDENT") return "; indent with spaces, not with tabs";

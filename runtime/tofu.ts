@@ -1,9 +1,9 @@
-import { type Call, type Ended, explainFailure, programs } from "./exec";
-import { type Answer, known, unknown } from "./result";
+import { type Command, type ExecResult, explainFailure, programs } from "./exec";
+import { err, ok, type Result } from "./result";
 import { runningTofu } from "./supervisor";
 
 /** Runs OpenTofu: the one in PATH or, if that fails in a step, the one that runs the step. `reason` says why it has failed. */
-export async function runTofu(call: Omit<Call, "program">): Promise<Ended & { readonly reason?: string }> {
+export async function runTofu(call: Omit<Command, "program">): Promise<ExecResult & { readonly reason?: string }> {
   let ended = await programs.run({ ...call, program: "tofu" });
   if (ended.status !== 0 && runningTofu.program !== "") {
     const other = await programs.run({ ...call, program: runningTofu.program });
@@ -16,22 +16,22 @@ export async function runTofu(call: Omit<Call, "program">): Promise<Ended & { re
 export const NO_STATE = /No state file was found/;
 
 /** True if OpenTofu's state has a resource, by its address. While an apply runs, this is the state that was stored last. */
-export async function isInState(address: string): Promise<Answer<boolean>> {
+export async function isInState(address: string): Promise<Result<boolean>> {
   const listed = await queryState("list");
-  if (!listed.known) return listed;
+  if (!listed.ok) return listed;
   // A state that a step runs from has resources, so an empty list says nothing about one of them.
-  if (listed.value.trim() === "") return unknown("No state file was found with any resource");
-  return known(listed.value.split("\n").includes(address));
+  if (listed.value.trim() === "") return err("No state file was found with any resource");
+  return ok(listed.value.split("\n").includes(address));
 }
 
 /** Output of `tofu state`, in the directory of the running apply. */
-async function queryState(command: "list" | "pull"): Promise<Answer<string>> {
+async function queryState(command: "list" | "pull"): Promise<Result<string>> {
   // Replaces the operator's options for every command, since some, such as -input=false, are errors in this one.
-  const call = { args: ["state", command], environment: { TF_CLI_ARGS: "-no-color" }, seconds: 60 };
+  const call = { args: ["state", command], environment: { TF_CLI_ARGS: "-no-color" }, timeoutSeconds: 60 };
   const { status, stdout, stderr } = await runTofu(call);
-  if (status === 0) return known(stdout);
-  if (status === "missing") return unknown("there is no OpenTofu");
-  return unknown(`'tofu state ${command}' fails: ${stderr.trim().replace(/\s+/g, " ")}`);
+  if (status === 0) return ok(stdout);
+  if (status === "missing") return err("there is no OpenTofu");
+  return err(`'tofu state ${command}' fails: ${stderr.trim().replace(/\s+/g, " ")}`);
 }
 
 /** Attributes that steps read, of several types of resources. */
@@ -41,7 +41,7 @@ interface Attributes {
   readonly instance_id?: string;
   readonly volume_id?: string;
   readonly triggers?: Readonly<Record<string, string>> | null;
-  /** Of a `terraform_data`; see `memberInput`. */
+  /** Of a `terraform_data`; see `buildMemberInput`. */
   readonly input?: {
     readonly value?: Readonly<Partial<Record<"address" | "machine_type" | "endpoint" | "secrets", string>>> | null;
   } | null;
@@ -70,17 +70,20 @@ interface State {
 }
 
 /** Managed resources in the state that OpenTofu has stored last. */
-export async function instancesInState(): Promise<Answer<readonly Instance[]>> {
+export async function listStateInstances(): Promise<Result<readonly Instance[]>> {
   const pulled = await queryState("pull");
-  if (!pulled.known) return pulled;
+  if (!pulled.ok) return pulled;
   // Warnings may come first. A local state is empty while OpenTofu writes it.
   const json = /^\{[^]*\}$/m.exec(pulled.value)?.[0];
-  if (json === undefined) return unknown("'tofu state pull' prints no state");
+  if (json === undefined) return err("'tofu state pull' prints no state");
   const managed = (JSON.parse(json) as State).resources.filter(({ mode }) => mode === "managed");
-  return known(
+  return ok(
     managed.flatMap(({ type, name, instances }) =>
       instances.map(({ index_key: key, attributes, dependencies = [] }) => ({
-        ...{ address: `${type}.${name}`, key, attributes, dependencies },
+        address: `${type}.${name}`,
+        key,
+        attributes,
+        dependencies,
       })),
     ),
   );

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { say } from "./log";
-import { type Answer, orFail } from "./result";
+import { log } from "./log";
+import { type Result, unwrap } from "./result";
 
 /** Clock, replaced in tests. */
 export const clock = {
@@ -30,32 +30,32 @@ const SECONDS_BETWEEN_LINES = 10;
  * Repeats a check until it succeeds or the time limit is reached. Prints the reason for waiting every 10 seconds, and nothing if
  * the first check succeeds.
  */
-export async function waitFor<T>(seconds: number, what: string, probe: () => Promise<Answer<T>>): Promise<Answer<T>> {
+export async function waitFor<T>(seconds: number, what: string, probe: () => Promise<Result<T>>): Promise<Result<T>> {
   const start = clock.now();
-  const passed = () => Math.floor(clock.now() - start);
-  for (let told = -SECONDS_BETWEEN_LINES; ;) {
-    const answer = await probe();
-    if (answer.known && told >= 0) say(`${what}: done after ${passed()}s`);
-    if (answer.known || passed() >= seconds) return answer;
-    if (passed() - told >= SECONDS_BETWEEN_LINES) {
-      told = passed();
+  const getElapsed = () => Math.floor(clock.now() - start);
+  for (let lastLoggedAt = -SECONDS_BETWEEN_LINES; ;) {
+    const result = await probe();
+    if (result.ok && lastLoggedAt >= 0) log.info(`${what}: done after ${getElapsed()}s`);
+    if (result.ok || getElapsed() >= seconds) return result;
+    if (getElapsed() - lastLoggedAt >= SECONDS_BETWEEN_LINES) {
+      lastLoggedAt = getElapsed();
       const limit = seconds === Infinity ? "" : ` of at most ${seconds}s`;
-      say(`waiting for ${what}: ${told}s${limit} (${answer.reason})`);
+      log.info(`waiting for ${what}: ${lastLoggedAt}s${limit} (${result.reason})`);
     }
     await clock.sleep(SECONDS_BETWEEN_PROBES);
   }
 }
 
 /** Asks up to three times, since a busy or new API server may not answer at first. */
-export async function insist<T>(ask: () => Promise<Answer<T>>, isOver = () => false): Promise<Answer<T>> {
+export async function retryQuery<T>(query: () => Promise<Result<T>>, isOver = () => false): Promise<Result<T>> {
   for (let tries = 1; ; tries++) {
-    const answer = await ask();
-    if (answer.known || tries === 3) return answer;
+    const result = await query();
+    if (result.ok || tries === 3) return result;
     await clock.sleep(SECONDS_BETWEEN_PROBES);
-    if (isOver()) return answer;
+    if (isOver()) return result;
   }
 }
 
 /** What the cluster lists; fails if it gives no answer within a minute. */
-export const listed = async <T>(what: string, ask: () => Promise<Answer<T>>): Promise<T> =>
-  orFail(await waitFor(60, what, ask), (reason) => `${what} cannot be listed: ${reason}. Apply again`);
+export const listOrFail = async <T>(what: string, query: () => Promise<Result<T>>): Promise<T> =>
+  unwrap(await waitFor(60, what, query), (reason) => `${what} cannot be listed: ${reason}. Apply again`);

@@ -1,4 +1,4 @@
-import { say } from "../runtime/log";
+import { log } from "../runtime/log";
 import { clock } from "../runtime/wait";
 
 export interface CheckpointInput {
@@ -10,7 +10,7 @@ export interface CheckpointInput {
  * all resources before it, so an apply that is killed in the long waits afterwards loses no server.
  */
 export async function checkpoint({ seconds }: CheckpointInput): Promise<void> {
-  say(`waiting ${seconds}s until the state is saved; everything else goes on`);
+  log.info(`waiting ${seconds}s until the state is saved; everything else goes on`);
   await clock.sleep(seconds);
-  say("all resources made so far are in the state");
+  log.info("all resources made so far are in the state");
 }

@@ -4,9 +4,9 @@ import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
 import type { KubernetesObject } from "../runtime/cluster/kubernetes";
 import { BACKUP, backUp } from "../runtime/cluster/snapshot";
 import type { Json } from "../runtime/common/json";
-import { say } from "../runtime/log";
-import { Failure, orFail, unknown, YES, type Yes } from "../runtime/result";
-import { listed, waitFor } from "../runtime/wait";
+import { log } from "../runtime/log";
+import { err, Failure, OK, type Status, unwrap } from "../runtime/result";
+import { listOrFail, waitFor } from "../runtime/wait";
 
 export interface EtcdBackupInput extends ClusterInput {
   /** Kubernetes objects of the backup; none if the cluster takes no backups. */
@@ -14,41 +14,43 @@ export interface EtcdBackupInput extends ClusterInput {
   /** Paths of the store's credentials and of the snapshots' password; the second may be empty. */
   readonly credentials: string;
   readonly encryptionKey: string;
-  readonly seconds: number;
+  readonly timeoutSeconds: number;
 }
 
 /** Name of the Secret with the keys. */
 const KEYS = "store";
 
 /** Creates, updates or removes the cluster's own backup, and takes one at once. */
-export async function etcdBackup(input: EtcdBackupInput): Promise<void> {
-  const { objects, seconds } = input;
+export async function configureEtcdBackup(input: EtcdBackupInput): Promise<void> {
+  const { objects, timeoutSeconds } = input;
   const cluster = await Cluster.open(input);
   const { kubernetes } = cluster;
-  await cluster.needKubeconfig(120);
+  await cluster.requireKubeconfig(120);
   if (objects.length === 0) {
     if (await isForeign(cluster)) {
-      say(`the cluster file has no backup.etcd; the namespace ${BACKUP} stays, since it has no backup of this program`);
+      log.info(
+        `the cluster file has no backup.etcd; the namespace ${BACKUP} stays, since it has no backup of this program`,
+      );
       return;
     }
-    orFail(
+    unwrap(
       await kubernetes.do(["delete", "namespace", BACKUP, "--ignore-not-found", "--wait=false"]),
       (reason) => `the namespace ${BACKUP} cannot be deleted: ${reason}. Apply again`,
     );
-    say("the cluster file has no backup.etcd: the cluster takes no backups");
+    log.info("the cluster file has no backup.etcd: the cluster takes no backups");
     return;
   }
-  const keys = secretOf(input);
-  const cannot = (reason: string) => `the objects of the backup cannot be applied: ${reason}. Apply again`;
+  const keys = buildSecret(input);
+  const formatFailure = (reason: string) => `the objects of the backup cannot be applied: ${reason}. Apply again`;
   await applyObjects(cluster, "the objects of the backup", objects);
-  orFail(await waitFor(60, "the keys of the backup", () => applyJson(cluster, keys)), cannot);
-  orFail(
-    await waitFor(seconds, "Talos to let the backup read etcd", () => mayReadEtcd(cluster)),
+  unwrap(await waitFor(60, "the keys of the backup", () => applyJson(cluster, keys)), formatFailure);
+  unwrap(
+    await waitFor(timeoutSeconds, "Talos to let the backup read etcd", () => mayReadEtcd(cluster)),
     (reason) =>
-      `Talos does not let the backup read etcd after ${seconds}s: ${reason}. See machine.features.kubernetesTalosAPIAccess of the control planes' machine configs, then apply again`,
+      `Talos does not let the backup read etcd after ${timeoutSeconds}s: ${reason}. See machine.features.kubernetesTalosAPIAccess of the control planes' machine configs, then apply again`,
   );
   // A first backup finds wrong credentials before a restore depends on them.
-  await backUp(cluster, seconds);
+  await backUp(cluster, timeoutSeconds);
 }
 
 interface CronJob extends KubernetesObject {
@@ -57,14 +59,16 @@ interface CronJob extends KubernetesObject {
 
 /** True if the namespace exists without the CronJob of an apply, which mounts the Secret with the keys. */
 async function isForeign({ kubernetes }: Cluster): Promise<boolean> {
-  if ((await listed("the namespaces", () => kubernetes.find(["namespace", BACKUP]))) === undefined) return false;
-  const job = await listed("the CronJobs", () => kubernetes.find<CronJob>(["cronjob", BACKUP, "--namespace", BACKUP]));
+  if ((await listOrFail("the namespaces", () => kubernetes.find(["namespace", BACKUP]))) === undefined) return false;
+  const job = await listOrFail("the CronJobs", () =>
+    kubernetes.find<CronJob>(["cronjob", BACKUP, "--namespace", BACKUP]),
+  );
   return !JSON.stringify(job?.spec ?? {}).includes(`"secretName":"${KEYS}"`);
 }
 
 /** Secret with the keys, read from files so that no command line, log or annotation holds them. */
-function secretOf({ credentials, encryptionKey }: EtcdBackupInput): string {
-  const contentOf = (path: string): string => {
+function buildSecret({ credentials, encryptionKey }: EtcdBackupInput): string {
+  const readBase64 = (path: string): string => {
     try {
       return readFileSync(path, "base64");
     } catch {
@@ -74,20 +78,23 @@ function secretOf({ credentials, encryptionKey }: EtcdBackupInput): string {
     }
   };
   const data = {
-    credentials: contentOf(credentials),
-    ...(encryptionKey === "" ? {} : { key: contentOf(encryptionKey) }),
+    credentials: readBase64(credentials),
+    ...(encryptionKey === "" ? {} : { key: readBase64(encryptionKey) }),
   };
   return JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: KEYS, namespace: BACKUP }, data });
 }
 
 /** Check that Talos has made the pod's credentials, which a control plane's machine config must allow. */
-async function mayReadEtcd({ kubernetes }: Cluster): Promise<Yes> {
+async function mayReadEtcd({ kubernetes }: Cluster): Promise<Status> {
   const secret = await kubernetes.find(["secret", BACKUP, "--namespace", BACKUP]);
-  if (!secret.known) return secret;
-  if (secret.value !== undefined) return YES;
+  if (!secret.ok) return secret;
+  if (secret.value !== undefined) return OK;
   const account = await kubernetes.find<KubernetesObject & { readonly status?: { readonly failureReason?: string } }>([
-    ...["serviceaccounts.talos.dev", BACKUP, "--namespace", BACKUP],
+    "serviceaccounts.talos.dev",
+    BACKUP,
+    "--namespace",
+    BACKUP,
   ]);
-  if (!account.known) return account;
-  return unknown(account.value?.status?.failureReason ?? "Talos has not answered yet");
+  if (!account.ok) return account;
+  return err(account.value?.status?.failureReason ?? "Talos has not answered yet");
 }

@@ -1,10 +1,10 @@
 import { accessSync, constants, existsSync, symlinkSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { join, resolve } from "node:path";
-import { ask } from "../runtime/exec";
-import { workBeside } from "../runtime/files";
-import { say } from "../runtime/log";
-import { type Answer, Failure, known, orFail, unknown, YES, type Yes } from "../runtime/result";
+import { exec } from "../runtime/exec";
+import { ensureWorkDir } from "../runtime/files";
+import { log } from "../runtime/log";
+import { err, Failure, OK, ok, type Result, type Status, unwrap } from "../runtime/result";
 import { clock, waitFor } from "../runtime/wait";
 
 export interface HaproxyInput {
@@ -25,13 +25,13 @@ export interface HaproxyInput {
   /** Directory of the known_hosts file. */
   readonly knownHosts: string;
   /** Configuration to load, and the script that loads it on the server as root. */
-  readonly haproxy: Load;
+  readonly haproxy: ServiceConfig;
   /** Virtual address shared with other load balancers, and its configuration; undefined if there is none. */
-  readonly keepalived?: Load & { readonly address: string };
-  readonly seconds: number;
+  readonly keepalived?: ServiceConfig & { readonly address: string };
+  readonly timeoutSeconds: number;
 }
 
-interface Load {
+interface ServiceConfig {
   readonly configuration: string;
   readonly script: string;
 }
@@ -40,19 +40,19 @@ interface Load {
  * Quotes text for a shell, here or on the server. Uses backslashes, since ssh parses quotes in its options in its own way:
  * https://man.openbsd.org/ssh_config
  */
-const quoted = (word: string): string =>
-  word.replace(/^$|[^\w@%+=:,./\u0080-\u{10ffff}-]/gu, (sign) => (/^\n?$/.test(sign) ? `'${sign}'` : `\\${sign}`));
-const command = (words: readonly string[]): string => words.map(quoted).join(" ");
+const quote = (arg: string): string =>
+  arg.replace(/^$|[^\w@%+=:,./\u0080-\u{10ffff}-]/gu, (char) => (/^\n?$/.test(char) ? `'${char}'` : `\\${char}`));
+const command = (args: readonly string[]): string => args.map(quote).join(" ");
 
-const within = (seconds: number): readonly string[] => ["-o", `ConnectTimeout=${seconds}`];
+const buildTimeoutArgs = (seconds: number): readonly string[] => ["-o", `ConnectTimeout=${seconds}`];
 
 /**
  * Options for a connection through another host. -J would ignore these options on the first hop. ssh expands percent signs in the
  * command, and a shell runs it: https://man.openbsd.org/ssh_config#ProxyCommand
  */
-function through(host: string, options: readonly string[]): readonly string[] {
-  const escaped = (...words: readonly string[]) => command(words).replaceAll("%", "%%");
-  return ["-o", `ProxyCommand=${escaped("ssh", ...options)} -W '[%h]:%p' -- ${escaped(host)}`];
+function buildProxyArgs(host: string, options: readonly string[]): readonly string[] {
+  const escapeCommand = (...args: readonly string[]) => command(args).replaceAll("%", "%%");
+  return ["-o", `ProxyCommand=${escapeCommand("ssh", ...options)} -W '[%h]:%p' -- ${escapeCommand(host)}`];
 }
 
 /** A server that is reached by SSH. */
@@ -63,7 +63,7 @@ class Server {
   public constructor({ host, server, user, keyFile, bastion, entrance, knownHosts }: HaproxyInput) {
     // ssh splits file names at spaces and expands %, $ and ~ in them, and the quoting depends on its version. So it gets symbolic
     // links with plain names in a private directory.
-    this.#directory = workBeside(join(knownHosts, "known_hosts"));
+    this.#directory = ensureWorkDir(join(knownHosts, "known_hosts"));
     const link = (file: string, name: string) => {
       symlinkSync(resolve(file), join(this.#directory, name));
     };
@@ -76,84 +76,114 @@ class Server {
     const options = [
       // Only the cluster file configures the connection. ~/.ssh/config could forward an agent or ports to an unknown machine, run
       // commands, or share a connection.
-      ...["-F", "/dev/null", "-o", "ForwardAgent=no", "-o", "ClearAllForwardings=yes", "-o", "ControlPath=none"],
-      ...["-o", "BatchMode=yes", "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3", "-o", "LogLevel=ERROR"],
+      "-F",
+      "/dev/null",
+      "-o",
+      "ForwardAgent=no",
+      "-o",
+      "ClearAllForwardings=yes",
+      "-o",
+      "ControlPath=none",
+      "-o",
+      "BatchMode=yes",
+      "-o",
+      "ServerAliveInterval=5",
+      "-o",
+      "ServerAliveCountMax=3",
+      "-o",
+      "LogLevel=ERROR",
       // The first host key is stored; a different one is refused later.
-      ...["-o", "StrictHostKeyChecking=accept-new", "-o", "UserKnownHostsFile=known_hosts"],
+      "-o",
+      "StrictHostKeyChecking=accept-new",
+      "-o",
+      "UserKnownHostsFile=known_hosts",
       ...(keyFile === "" ? [] : ["-o", "IdentitiesOnly=yes", "-i", "key"]),
     ];
-    const jump = [...options, ...within(10), "-p", bastion.port, "-l", bastion.user];
+    const jump = [...options, ...buildTimeoutArgs(10), "-p", bastion.port, "-l", bastion.user];
     // ConnectTimeout includes the login at the jump host.
-    const direct = [...options, ...(bastion.host === "" ? within(5) : [...within(30), ...through(bastion.host, jump)])];
+    const direct = [
+      ...options,
+      ...(bastion.host === "" ? buildTimeoutArgs(5) : [...buildTimeoutArgs(30), ...buildProxyArgs(bastion.host, jump)]),
+    ];
     // Any load balancer may hold the shared address, so its host key is not checked. It only forwards the connection; the host
     // key of the target is checked. ssh uses the first value of a repeated option.
     const anyHost = ["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null"];
-    const enter = entrance === "" ? [] : [...within(60), ...through(entrance, [...anyHost, ...direct, "-l", user])];
-    this.#args = [...enter, ...direct, "-o", `HostKeyAlias=${server}`, "-l", user, "--", host];
+    const entranceArgs =
+      entrance === ""
+        ? []
+        : [...buildTimeoutArgs(60), ...buildProxyArgs(entrance, [...anyHost, ...direct, "-l", user])];
+    this.#args = [...entranceArgs, ...direct, "-o", `HostKeyAlias=${server}`, "-l", user, "--", host];
   }
 
-  public run(remote: string, { input = "", seconds = 60 } = {}): Promise<Answer<string>> {
+  public run(remote: string, { input = "", timeoutSeconds = 60 } = {}): Promise<Result<string>> {
     const args = [...this.#args, remote];
-    return ask({ program: "ssh", args, directory: this.#directory, input, seconds, wholeReason: true });
+    return exec({
+      program: "ssh",
+      args,
+      directory: this.#directory,
+      input,
+      timeoutSeconds,
+      hasFullReason: true,
+    });
   }
 }
 
 const REFUSED = /Permission denied|Too many authentication failures/;
 
 /** Seconds for which a refused key is retried: SSH may answer before cloud-init has installed the key. */
-const WITHOUT_KEY = 60;
+const KEY_INSTALL_TIMEOUT = 60;
 
 /** Sends a configuration to a load balancer, which checks it and reloads, or rolls back. */
 export async function configureHaproxy(input: HaproxyInput): Promise<void> {
-  const { host, resource, user, keyFile, knownHosts, seconds, haproxy, keepalived } = input;
+  const { host, resource, user, keyFile, knownHosts, timeoutSeconds, haproxy, keepalived } = input;
   if (keyFile !== "" && !isReadable(keyFile)) {
     throw new Failure(
       `the private key ${keyFile} cannot be read; loadBalancer.sshPrivateKeyFile names it. Put the key there, or remove that setting to use the SSH agent`,
     );
   }
   const server = new Server(input);
-  const forKey = `the load balancer refuses the SSH key of ${user}: put the key of loadBalancer.keyPair into the SSH agent, or name its file in loadBalancer.sshPrivateKeyFile; if its image has another user, set loadBalancer.sshUser; then apply again`;
+  const keyRefusedMessage = `the load balancer refuses the SSH key of ${user}: put the key of loadBalancer.keyPair into the SSH agent, or name its file in loadBalancer.sshPrivateKeyFile; if its image has another user, set loadBalancer.sshUser; then apply again`;
   let refusedSince: number | undefined;
-  const reachable = async (): Promise<Yes> => {
-    const answer = await server.run("true");
-    if (answer.known) return YES;
-    if (REFUSED.test(answer.reason)) {
+  const isReachable = async (): Promise<Status> => {
+    const result = await server.run("true");
+    if (result.ok) return OK;
+    if (REFUSED.test(result.reason)) {
       refusedSince ??= clock.now();
-      if (clock.now() - refusedSince >= WITHOUT_KEY) throw new Failure(forKey);
+      if (clock.now() - refusedSince >= KEY_INSTALL_TIMEOUT) throw new Failure(keyRefusedMessage);
     }
-    if (/host key/i.test(answer.reason)) {
+    if (/host key/i.test(result.reason)) {
       throw new Failure(
-        `the load balancer ${host} has another host key than before: ${answer.reason}. If it was rebuilt, remove its line from ${knownHosts}/known_hosts`,
+        `the load balancer ${host} has another host key than before: ${result.reason}. If it was rebuilt, remove its line from ${knownHosts}/known_hosts`,
       );
     }
-    return answer;
+    return result;
   };
-  orFail(await waitFor(seconds, `SSH of the load balancer ${host}`, reachable), (reason) =>
+  unwrap(await waitFor(timeoutSeconds, `SSH of the load balancer ${host}`, isReachable), (reason) =>
     REFUSED.test(reason)
-      ? forKey
-      : `the load balancer ${host} cannot be reached by SSH after ${seconds}s: ${reason}. Check access.ssh, ${isIPv6(host) ? "that this machine has IPv6," : "the floating IP"} and the server's console, then apply again; timeouts.loadBalancer sets the timeout`,
+      ? keyRefusedMessage
+      : `the load balancer ${host} cannot be reached by SSH after ${timeoutSeconds}s: ${reason}. Check access.ssh, ${isIPv6(host) ? "that this machine has IPv6," : "the floating IP"} and the server's console, then apply again; timeouts.loadBalancer sets the timeout`,
   );
-  orFail(
-    await waitFor(seconds, "cloud-init of the load balancer", () => isInitialised(server)),
+  unwrap(
+    await waitFor(timeoutSeconds, "cloud-init of the load balancer", () => isInitialised(server)),
     (reason) =>
-      `the load balancer has no haproxy after ${seconds}s: ${reason}. See /var/log/cloud-init-output.log there. It is installed only at the first boot, so correct the cause, and apply again with -replace=${resource}`,
+      `the load balancer has no haproxy after ${timeoutSeconds}s: ${reason}. See /var/log/cloud-init-output.log there. It is installed only at the first boot, so correct the cause, and apply again with -replace=${resource}`,
   );
   await load(server, host, haproxy);
   if (keepalived !== undefined) await load(server, host, keepalived, "keepalived", keepalived.address);
   const { ipv6Address } = input;
   if (ipv6Address === undefined) return;
   // HAProxy binds all addresses, so it starts without this one too.
-  orFail(
-    await waitFor(seconds, `the load balancer to have ${ipv6Address}`, () => hasAddress(server, ipv6Address)),
+  unwrap(
+    await waitFor(timeoutSeconds, `the load balancer to have ${ipv6Address}`, () => hasAddress(server, ipv6Address)),
     (reason) =>
-      `the load balancer ${host} does not serve ${ipv6Address} after ${seconds}s: ${reason}. A server that is older than the address learns it from router advertisements only. Configure it there, or apply again with -replace=${resource}`,
+      `the load balancer ${host} does not serve ${ipv6Address} after ${timeoutSeconds}s: ${reason}. A server that is older than the address learns it from router advertisements only. Configure it there, or apply again with -replace=${resource}`,
   );
 }
 
-async function hasAddress(server: Server, address: string): Promise<Yes> {
-  const answer = await server.run(command(["ip", "-o", "-6", "address", "show", "to", address]));
-  if (!answer.known) return answer;
-  return answer.value.includes(address) ? YES : unknown("none of its interfaces has the address");
+async function hasAddress(server: Server, address: string): Promise<Status> {
+  const result = await server.run(command(["ip", "-o", "-6", "address", "show", "to", address]));
+  if (!result.ok) return result;
+  return result.value.includes(address) ? OK : err("none of its interfaces has the address");
 }
 
 function isReadable(path: string): boolean {
@@ -166,20 +196,25 @@ function isReadable(path: string): boolean {
 }
 
 /** The exit status of cloud-init is ignored, since modules of the image may fail; haproxy must be installed. */
-async function isInitialised(server: Server): Promise<Yes> {
+async function isInitialised(server: Server): Promise<Status> {
   const script = "cloud-init status 2>&1 | head -n 1; command -v haproxy || test -x /usr/sbin/haproxy";
-  const answer = await server.run(script);
-  if (!answer.known) return answer;
+  const result = await server.run(script);
+  if (!result.ok) return result;
   // cloud-init before 24.1 prints "not run".
-  return /running|not run|not started/.test(answer.value) ? unknown(answer.value.trim()) : known(true);
+  return /running|not run|not started/.test(result.value) ? err(result.value.trim()) : ok(true);
 }
 
-async function load(server: Server, host: string, { configuration, script }: Load, ...args: string[]): Promise<void> {
+async function load(
+  server: Server,
+  host: string,
+  { configuration, script }: ServiceConfig,
+  ...args: string[]
+): Promise<void> {
   const remote = `sudo timeout 120 bash -c ${command([script, ...args])} 2>&1`;
-  const said = await server.run(remote, { input: configuration, seconds: 180 });
-  say(
-    orFail(
-      said,
+  const output = await server.run(remote, { input: configuration, timeoutSeconds: 180 });
+  log.info(
+    unwrap(
+      output,
       (reason) =>
         `the load balancer did not take its configuration: ${reason}. Correct that on ${host}, then apply again`,
     ),

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sha256Of } from "../runtime/files";
-import { say } from "../runtime/log";
+import { hashFile } from "../runtime/files";
+import { log } from "../runtime/log";
 import { Failure } from "../runtime/result";
 
 export interface ImageInput {
@@ -23,31 +23,31 @@ export interface ImageInput {
  */
 export async function checkImage({ image, format, file, cache, source, sha256 }: ImageInput): Promise<void> {
   const remove = `openstack image delete ${image}`;
-  const files = cache === "" ? [file] : imagesIn(cache);
+  const files = cache === "" ? [file] : listImages(cache);
   const [path = ""] = files;
   if (files.length !== 1 || !existsSync(path) || statSync(path).size === 0) {
     throw new Failure(
       `the image ${image} was uploaded from ${cache || file}, but the file is gone, so it cannot be checked; delete the image with "${remove}", and apply again`,
     );
   }
-  const sum = await sha256Of(path);
-  const begin = Buffer.alloc(512);
+  const sum = await hashFile(path);
+  const header = Buffer.alloc(512);
   const descriptor = openSync(path, "r");
-  const length = readSync(descriptor, begin);
+  const length = readSync(descriptor, header);
   closeSync(descriptor);
   // Includes the directories of interrupted downloads.
   if (cache !== "") rmSync(dirname(cache), { recursive: true, force: true });
-  if (sha256 === "" && !isDisk(begin, format)) {
-    const words = begin
+  if (sha256 === "" && !isDisk(header, format)) {
+    const preview = header
       .subarray(0, Math.min(length, 60))
       .toString("latin1")
       .replace(/[^ -~]+/g, " ");
     throw new Failure(
-      `the image ${image} is not a ${format} disk: the download from ${source} begins with "${words}". No server uses it. Delete it with "${remove}"; correct image.factoryUrl or image.format; then apply again`,
+      `the image ${image} is not a ${format} disk: the download from ${source} begins with "${preview}". No server uses it. Delete it with "${remove}"; correct image.factoryUrl or image.format; then apply again`,
     );
   }
-  if (sha256 === "") say(`the image ${image} has the SHA-256 ${sum}; image.sha256 pins it`);
-  else if (sum === sha256) say(`the image ${image} has the SHA-256 that image.sha256 names`);
+  if (sha256 === "") log.info(`the image ${image} has the SHA-256 ${sum}; image.sha256 pins it`);
+  else if (sum === sha256) log.info(`the image ${image} has the SHA-256 that image.sha256 names`);
   else {
     throw new Failure(
       `the image ${image} is not the one that image.sha256 names: it has the SHA-256 ${sum} instead of ${sha256}. No server uses it. Delete it with "${remove}"; correct image.sha256 if this is the image that you want, otherwise its URL; then apply again`,
@@ -55,7 +55,7 @@ export async function checkImage({ image, format, file, cache, source, sha256 }:
   }
 }
 
-const imagesIn = (directory: string): readonly string[] =>
+const listImages = (directory: string): readonly string[] =>
   existsSync(directory)
     ? readdirSync(directory)
         .filter((name) => name.endsWith(".img"))
@@ -66,7 +66,7 @@ const imagesIn = (directory: string): readonly string[] =>
  * A raw disk begins with a partition table, whose first sector ends with 55 AA; a qcow2 file begins with "QFI". This finds error
  * pages of a proxy and disks that are still compressed.
  */
-const isDisk = (begin: Buffer, format: string): boolean =>
+const isDisk = (header: Buffer, format: string): boolean =>
   format === "qcow2"
-    ? begin.subarray(0, 4).equals(Buffer.from("QFI\xfb", "latin1"))
-    : begin.readUInt16BE(510) === 0x55aa;
+    ? header.subarray(0, 4).equals(Buffer.from("QFI\xfb", "latin1"))
+    : header.readUInt16BE(510) === 0x55aa;

@@ -1,21 +1,21 @@
 import { restoreAccess } from "../runtime/cluster/access";
-import { addressPools } from "./address-pools";
+import { applyAddressPools } from "./address-pools";
 import { awaitNames } from "./await-names";
 import { bootstrap } from "./bootstrap";
 import { checkPatches } from "./check-patches";
 import { checkpoint } from "./checkpoint";
-import { cloudProvider } from "./cloud-provider/cloud-provider";
-import { noteDestroying } from "./destroying";
+import { installCloudProvider } from "./cloud-provider/cloud-provider";
+import { markDestroying } from "./destroy-marker";
 import { createRecord, removeRecord, updateRecords } from "./dns-records";
-import { etcdBackup } from "./etcd-backup";
+import { configureEtcdBackup } from "./etcd-backup";
 import { configureHaproxy } from "./haproxy";
 import { checkImage } from "./image";
 import { leave } from "./leave";
 import { awaitLoadBalancer } from "./load-balancer";
 import { renderMachineConfig } from "./machine-config";
 import { removeMadeByKubernetes } from "./made-by-kubernetes/made-by-kubernetes";
-import { makeSecrets } from "./make-secrets";
-import { nodesReady } from "./nodes-ready";
+import { createSecrets } from "./make-secrets";
+import { awaitNodesReady } from "./nodes-ready";
 import { rollOut } from "./rollout/rollout";
 import { registerSchematic } from "./schematic";
 import { unmountVolumes } from "./unmount-volumes";
@@ -25,7 +25,7 @@ export const STEPS = {
   "register-schematic": registerSchematic,
   "check-image": checkImage,
   "check-patches": checkPatches,
-  "make-secrets": makeSecrets,
+  "make-secrets": createSecrets,
   "render-machine-config": renderMachineConfig,
   "create-dns-record": createRecord,
   "update-dns-records": updateRecords,
@@ -36,14 +36,14 @@ export const STEPS = {
   checkpoint,
   bootstrap,
   "restore-access": restoreAccess,
-  "nodes-ready": nodesReady,
-  "etcd-backup": etcdBackup,
-  "cloud-provider": cloudProvider,
-  "address-pools": addressPools,
+  "nodes-ready": awaitNodesReady,
+  "etcd-backup": configureEtcdBackup,
+  "cloud-provider": installCloudProvider,
+  "address-pools": applyAddressPools,
   "roll-out": rollOut,
   "unmount-volumes": unmountVolumes,
   "leave-cluster": leave,
-  "note-destroying": noteDestroying,
+  "note-destroying": markDestroying,
   "remove-made-by-kubernetes": removeMadeByKubernetes,
 } as const;
 

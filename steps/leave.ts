@@ -1,18 +1,18 @@
 import { Cluster } from "../runtime/cluster/cluster";
 import { BROKEN_AFTER, drain, isForced, LEAVING, uncordon } from "../runtime/cluster/drain";
-import { etcdMembers, memberOn } from "../runtime/cluster/etcd";
-import { areReady, isReady, notReady, othersHealthy } from "../runtime/cluster/health";
+import { findEtcdMember, listEtcdMembers } from "../runtime/cluster/etcd";
+import { areOthersHealthy, areReady, isReady, listNotReady } from "../runtime/cluster/health";
 import type { KubernetesNode } from "../runtime/cluster/kubernetes";
-import { volumesOnRootDisk } from "../runtime/cluster/local-volumes";
+import { listVolumesOnRootDisk } from "../runtime/cluster/local-volumes";
 import { Lock } from "../runtime/cluster/lock";
 import { labelReturned } from "../runtime/cluster/node-labels";
 import { type ClusterNode, isControlPlane } from "../runtime/cluster/nodes";
 import { isOnlyVoter, mayStop } from "../runtime/cluster/quorum";
-import { say } from "../runtime/log";
-import { all, type Check, Failure, isNo, no, orFail, unknown, YES, type Yes } from "../runtime/result";
-import { needOpentofu } from "../runtime/supervisor";
-import { clock, listed, waitFor } from "../runtime/wait";
-import { isBeingDestroyed } from "./destroying";
+import { log } from "../runtime/log";
+import { type Check, checkAll, err, Failure, isNo, no, OK, type Status, unwrap } from "../runtime/result";
+import { requireOpentofu } from "../runtime/supervisor";
+import { clock, listOrFail, waitFor } from "../runtime/wait";
+import { isBeingDestroyed } from "./destroy-marker";
 
 /** Nodes of a pool whose names differ only in a final index. Every node has the list of all, which ranges keep short. */
 export interface NodeRange extends Pick<ClusterNode, "machineType" | "pool"> {
@@ -39,16 +39,16 @@ export interface LeaveInput {
   readonly secrets: string;
   readonly podNetwork: boolean;
   /** True if a new server replaces the node. */
-  readonly returns: boolean;
+  readonly isReplaced: boolean;
   /** Nodes of the cluster file, without addresses, which a step in a destroy cannot get. */
   readonly nodes: readonly NodeRange[];
   /** Number of other nodes that may be missing or unhealthy at the same time. */
-  readonly besides: number;
+  readonly maxOthersDown: number;
   /** Names of the data volumes that its new server takes over. */
   readonly volumes?: readonly string[];
   /** State address of a resource that is missing only if the cluster itself is being destroyed. */
-  readonly whole: string;
-  readonly seconds: number;
+  readonly clusterMarker: string;
+  readonly timeoutSeconds: number;
   readonly drainSeconds: number;
   readonly kubernetesApiSeconds: number;
 }
@@ -58,7 +58,7 @@ const API_TIMEOUT = 120;
 const LOST_API_TIMEOUT = 30;
 
 /** A node that is leaving the cluster. */
-class Leaving {
+class NodeRemoval {
   readonly #input: LeaveInput;
   readonly #cluster: Cluster;
   readonly #node: ClusterNode;
@@ -76,54 +76,57 @@ class Leaving {
     const machineType = input.machineType === "controlplane" ? "controlplane" : "worker";
     this.#node = { name: input.node, address: input.address, pool: "", machineType };
     this.#others = expandRanges(input.nodes).filter(({ name }) => name !== input.node);
-    this.#lock = new Lock(cluster, input.seconds);
+    this.#lock = new Lock(cluster, input.timeoutSeconds);
   }
 
   public async leave(): Promise<void> {
-    const { node: name, returns } = this.#input;
+    const { node: name, isReplaced } = this.#input;
     const node = this.#node;
     if (!(await this.#findNodes())) return;
     if (isControlPlane(node) && (await this.#isOnlyControlPlane())) return;
     await this.#protectData();
     if (this.#object === undefined && !isControlPlane(node)) {
       await this.#lock.drop(node);
-      say(`${name} is not in the cluster`);
+      log.info(`${name} is not in the cluster`);
       return;
     }
     if (await this.#isDown()) {
       await this.#forget();
       await this.#lock.drop(node);
-      say(`${name} was down, and has left the cluster`);
+      log.info(`${name} was down, and has left the cluster`);
       return;
     }
     // A broken worker takes nothing away, so it waits for no other node, which may be broken too.
     if (!isControlPlane(node) && (await this.#staysNotReady())) {
-      say(`${name} is not Ready, so its pods are not waited for`);
+      log.info(`${name} is not Ready, so its pods are not waited for`);
       await this.#stop();
       await this.#lock.drop(node);
-    } else await this.#leaveInTurn();
-    say(`${name} has left the cluster${returns ? ", and gets a new server" : ""}`);
+    } else await this.#leaveWithLock();
+    log.info(`${name} has left the cluster${isReplaced ? ", and gets a new server" : ""}`);
   }
 
-  async #leaveInTurn(): Promise<void> {
-    const { node: name, seconds, drainSeconds } = this.#input;
+  async #leaveWithLock(): Promise<void> {
+    const { node: name, timeoutSeconds, drainSeconds } = this.#input;
     const [cluster, node, lock] = [this.#cluster, this.#node, this.#lock];
     // A broken worker may be behind this one in OpenTofu's order.
-    const otherwise = this.#input.returns && !isControlPlane(node) ? ", or raise maxUnavailable of its pool" : "";
-    const refusal = (reason: string) =>
-      `${name} keeps its server, since the cluster is not healthy without it: ${reason}. Repair that${otherwise}, then apply again`;
-    await lock.take(node, { conditions: [{ holds: (_, isBroken) => this.#canDoWithout(isBroken), refusal }] });
+    const alternative = this.#input.isReplaced && !isControlPlane(node) ? ", or raise maxUnavailable of its pool" : "";
+    const formatRefusal = (reason: string) =>
+      `${name} keeps its server, since the cluster is not healthy without it: ${reason}. Repair that${alternative}, then apply again`;
+    await lock.acquire(node, { conditions: [{ holds: (_, isBroken) => this.#canRemove(isBroken), formatRefusal }] });
     try {
       if (this.#object !== undefined) await drain(cluster, node, drainSeconds, lock);
       // A pod may have got a volume here, or a member may have failed, during the waits.
       await this.#protectData();
       if (isControlPlane(node)) {
-        orFail(await waitFor(seconds, `etcd to do without ${name}`, () => mayStop(cluster, node, "leave")), refusal);
+        unwrap(
+          await waitFor(timeoutSeconds, `etcd to do without ${name}`, () => mayStop(cluster, node, "leave")),
+          formatRefusal,
+        );
       }
     } catch (error) {
       // The node is unchanged, so other nodes need not wait for it.
       await lock.check(node);
-      const isBack = this.#object === undefined || (await waitFor(60, name, () => uncordon(cluster, node))).known;
+      const isBack = this.#object === undefined || (await waitFor(60, name, () => uncordon(cluster, node))).ok;
       await (isBack ? lock.release(node) : lock.fail(node));
       throw error;
     }
@@ -141,41 +144,41 @@ class Leaving {
     return this.#seen.get(this.#input.node);
   }
 
-  get #forced(): string {
+  get #forceCommand(): string {
     return `FORCE_NODES=${this.#input.node} tofu apply`;
   }
 
   /** Reads the addresses of the nodes, which a destroy step does not get. False if the node has gone without Kubernetes. */
   async #findNodes(): Promise<boolean> {
-    const { node: name, kubernetesApiSeconds, returns } = this.#input;
+    const { node: name, kubernetesApiSeconds, isReplaced } = this.#input;
     const node = this.#node;
     // During a restore, all control planes are lost and no API can answer.
     const isRestored = isControlPlane(node) && (process.env["RESTORE_FROM"] ?? "") !== "";
     const limit = Math.min(kubernetesApiSeconds, isRestored ? LOST_API_TIMEOUT : API_TIMEOUT);
     const found = await waitFor(limit, "the Kubernetes API", () => this.#readNodes());
-    if (found.known) return true;
+    if (found.ok) return true;
     if (!isRestored && !isForced(node)) {
       // Releases up to c3bdb107 shut a member down before they removed it.
       const lost = isControlPlane(node)
         ? ` If its server is shut off, etcd may need it: openstack server start ${name}. If all control planes are lost: npm run restore -- SNAPSHOT.`
         : "";
       throw new Failure(
-        `${name} keeps its server, the Kubernetes API does not answer: ${found.reason}. Repair the cluster, then apply again.${lost} To remove the node without draining: ${this.#forced}`,
+        `${name} keeps its server, the Kubernetes API does not answer: ${found.reason}. Repair the cluster, then apply again.${lost} To remove the node without draining: ${this.#forceCommand}`,
       );
     }
     // FORCE_NODES skips the drain, but not the check of etcd's majority.
     if (isControlPlane(node) && !isRestored && !(await this.#isOnlyControlPlane())) await this.#leaveEtcd(true);
-    const object = returns ? "" : `. Its Node object stays; later: kubectl delete node ${name}`;
-    say(`${name} is removed without draining; the Kubernetes API does not answer: ${found.reason}${object}`);
+    const object = isReplaced ? "" : `. Its Node object stays; later: kubectl delete node ${name}`;
+    log.info(`${name} is removed without draining; the Kubernetes API does not answer: ${found.reason}${object}`);
     return false;
   }
 
   /** Reads the nodes of the cluster file; any others in Kubernetes neither count nor block. */
   async #readNodes(): Promise<Check> {
-    const { returns } = this.#input;
+    const { isReplaced } = this.#input;
     const [cluster, node] = [this.#cluster, this.#node];
-    const seen = await cluster.kubernetes.nodes([node, ...this.#others].map(({ name }) => name));
-    if (!seen.known) return seen;
+    const seen = await cluster.kubernetes.getNodes([node, ...this.#others].map(({ name }) => name));
+    if (!seen.ok) return seen;
     this.#seen = seen.value;
     const registered = this.#others.flatMap((other) => {
       const addresses = seen.value.get(other.name)?.status.addresses ?? [];
@@ -183,28 +186,28 @@ class Leaving {
       return address === undefined ? [] : [{ ...other, address }];
     });
     cluster.nodes = [...registered, node];
-    const isAway = (one: KubernetesNode | undefined) => one === undefined || !isReady(one, cluster.podNetwork);
+    const isUnavailable = (one: KubernetesNode | undefined) => one === undefined || !isReady(one, cluster.podNetwork);
     // A control plane waits for no worker: it goes first, and a broken worker may be next.
-    const counted = this.#others.filter((other) => returns && (isControlPlane(other) || !isControlPlane(node)));
-    this.#awaited = counted.flatMap(({ name }) => (isAway(seen.value.get(name)) ? [name] : []));
-    return YES;
+    const counted = this.#others.filter((other) => isReplaced && (isControlPlane(other) || !isControlPlane(node)));
+    this.#awaited = counted.flatMap(({ name }) => (isUnavailable(seen.value.get(name)) ? [name] : []));
+    return OK;
   }
 
   /** True if the cluster ends with this server and the operator has agreed; fails without that. */
   async #isOnlyControlPlane(): Promise<boolean> {
-    const { node: name, seconds } = this.#input;
-    const only = await waitFor(Math.min(seconds, API_TIMEOUT), "the members of etcd", () =>
+    const { node: name, timeoutSeconds } = this.#input;
+    const only = await waitFor(Math.min(timeoutSeconds, API_TIMEOUT), "the members of etcd", () =>
       isOnlyVoter(this.#cluster, this.#node),
     );
-    const anew = `To lose the cluster: RESTORE_FROM=nothing ${this.#forced}`;
-    if (only.known && !only.value) return false;
+    const resetCommand = `To lose the cluster: RESTORE_FROM=nothing ${this.#forceCommand}`;
+    if (only.ok && !only.value) return false;
     // In a cluster with one control plane, its name is enough: the bootstrap still refuses an empty etcd.
-    const isMeant = (process.env["RESTORE_FROM"] ?? "") !== "" || !this.#others.some(isControlPlane);
-    if (isForced(this.#node) && isMeant) return true;
+    const isConfirmed = (process.env["RESTORE_FROM"] ?? "") !== "" || !this.#others.some(isControlPlane);
+    if (isForced(this.#node) && isConfirmed) return true;
     throw new Failure(
-      only.known
-        ? `${name} is the only control plane, and the cluster would be lost with its server. ${anew}`
-        : `${name} keeps its server, since the members of etcd cannot be listed: ${only.reason}. ${NO_MAJORITY}. ${anew}`,
+      only.ok
+        ? `${name} is the only control plane, and the cluster would be lost with its server. ${resetCommand}`
+        : `${name} keeps its server, since the members of etcd cannot be listed: ${only.reason}. ${NO_MAJORITY}. ${resetCommand}`,
     );
   }
 
@@ -213,31 +216,32 @@ class Leaving {
     const { node: name, volumes } = this.#input;
     if (isForced(this.#node)) return;
     const found = await waitFor(60, "the PersistentVolumes", () =>
-      volumesOnRootDisk(this.#cluster, this.#node, volumes),
+      listVolumesOnRootDisk(this.#cluster, this.#node, volumes),
     );
-    const lost = orFail(
+    const lost = unwrap(
       found,
       (reason) =>
-        `${name} keeps its server, since its PersistentVolumes cannot be checked: ${reason}. Apply again. To delete whatever its root disk has: ${this.#forced}`,
+        `${name} keeps its server, since its PersistentVolumes cannot be checked: ${reason}. Apply again. To delete whatever its root disk has: ${this.#forceCommand}`,
     );
     if (lost.length === 0) return;
     throw new Failure(
-      `${name} keeps its server, whose root disk has the data of these PersistentVolumes: ${lost.join(", ")}. Move the data and delete them, then apply again. To delete the data: ${this.#forced}`,
+      `${name} keeps its server, whose root disk has the data of these PersistentVolumes: ${lost.join(", ")}. Move the data and delete them, then apply again. To delete the data: ${this.#forceCommand}`,
     );
   }
 
   /** True if the node is down and may be removed without draining. Being unreachable is not enough: it must also be not Ready. */
   async #isDown(): Promise<boolean> {
-    const { node: name, address, returns, seconds } = this.#input;
+    const { node: name, address, isReplaced, timeoutSeconds } = this.#input;
     const { talos } = this.#cluster;
     const isShutDown = this.#object?.metadata.annotations?.[LEAVING] !== undefined;
-    const limit = Math.min(seconds, isShutDown ? 10 : 60);
-    if ((await waitFor(limit, `the Talos API of ${name}`, () => talos.answers(address))).known) return false;
+    const limit = Math.min(timeoutSeconds, isShutDown ? 10 : 60);
+    if ((await waitFor(limit, `the Talos API of ${name}`, () => talos.ping(address))).ok) return false;
     if (isForced(this.#node) || isShutDown || this.#object === undefined) return true;
     // Replacing a broken node is allowed: that is the purpose of a replacement.
-    if (returns && (await listed(`the Node ${name}`, () => notReady(this.#cluster, [name]))).length > 0) return true;
+    if (isReplaced && (await listOrFail(`the Node ${name}`, () => listNotReady(this.#cluster, [name]))).length > 0)
+      return true;
     throw new Failure(
-      `${name} does not answer, so its pods cannot be moved: repair it, then apply again. To remove it without draining: ${this.#forced}`,
+      `${name} does not answer, so its pods cannot be moved: repair it, then apply again. To remove it without draining: ${this.#forceCommand}`,
     );
   }
 
@@ -251,38 +255,38 @@ class Leaving {
   }
 
   /** Check that the cluster stays healthy without the node, and that the nodes that were replaced before it have returned. */
-  async #canDoWithout(isBroken: () => Promise<boolean>): Promise<Check> {
+  async #canRemove(isBroken: () => Promise<boolean>): Promise<Check> {
     const [cluster, node] = [this.#cluster, this.#node];
     if (!isControlPlane(node)) return await this.#haveReturned();
     const returned = await this.#haveReturned();
-    const healthy = returned.known ? await othersHealthy(cluster, node) : returned;
+    const healthy = returned.ok ? await areOthersHealthy(cluster, node) : returned;
     // Two broken control planes must not wait for each other, but each waits for those that are getting a new server.
     const isMissing = this.#awaited.some((name) => !cluster.nodes.some((other) => other.name === name));
-    const mayGo = healthy.known || (isNo(healthy) && !isMissing && (await isBroken()));
+    const mayGo = healthy.ok || (isNo(healthy) && !isMissing && (await isBroken()));
     // etcd's own reason comes first: a member that is gone keeps new control planes from joining.
     const may = await mayStop(cluster, node, "leave");
-    return may.known && !mayGo ? healthy : may;
+    return may.ok && !mayGo ? healthy : may;
   }
 
   async #haveReturned(): Promise<Check> {
-    const { returns, besides } = this.#input;
+    const { isReplaced, maxOthersDown } = this.#input;
     const cluster = this.#cluster;
-    const fewEnough = (names: readonly string[]): Check => {
+    const checkMissingCount = (names: readonly string[]): Check => {
       const isAwaited = (other: ClusterNode) => isControlPlane(other) && names.includes(other.name);
-      const mayLack = this.#others.some(isAwaited) ? 0 : besides;
-      return names.length <= mayLack ? YES : no(`missing or not Ready: ${names.slice(0, 5).join(", ")}`);
+      const maxMissing = this.#others.some(isAwaited) ? 0 : maxOthersDown;
+      return names.length <= maxMissing ? OK : no(`missing or not Ready: ${names.slice(0, 5).join(", ")}`);
     };
-    if (!returns) return isControlPlane(this.#node) ? await this.#readNodes() : YES;
-    return await all(
+    if (!isReplaced) return isControlPlane(this.#node) ? await this.#readNodes() : OK;
+    return await checkAll(
       // All nodes are read again only when those that were in the way have returned.
       async () => {
-        if (isControlPlane(this.#node)) return YES;
-        const still = await notReady(cluster, this.#awaited);
-        return still.known ? fewEnough(still.value) : still;
+        if (isControlPlane(this.#node)) return OK;
+        const stillMissing = await listNotReady(cluster, this.#awaited);
+        return stillMissing.ok ? checkMissingCount(stillMissing.value) : stillMissing;
       },
       () => this.#readNodes(),
       () => labelReturned(cluster, this.#seen, this.#node),
-      () => Promise.resolve(fewEnough(this.#awaited)),
+      () => Promise.resolve(checkMissingCount(this.#awaited)),
     );
   }
 
@@ -290,7 +294,7 @@ class Leaving {
   async #stop(): Promise<void> {
     const { name } = this.#node;
     if (this.#object !== undefined) {
-      orFail(
+      unwrap(
         await this.#cluster.kubernetes.annotate(name, { [LEAVING]: "yes" }),
         (reason) => `${name} cannot be annotated as leaving: ${reason}. Apply again`,
       );
@@ -303,40 +307,40 @@ class Leaving {
   async #shutDown(): Promise<void> {
     const { talos } = this.#cluster;
     const { name, address } = this.#node;
-    await needOpentofu(name);
-    let told: Yes = unknown("it has not been asked");
+    await requireOpentofu(name);
+    let requested: Status = err("it has not been asked");
     const down = await waitFor(180, `${name} to shut down`, async () => {
-      if (!told.known) {
+      if (!requested.ok) {
         // Without --force, Talos would drain the node again.
-        const answer = await talos.call(address, ["shutdown", "--force", "--wait=false"]);
-        told = answer.known ? YES : answer;
+        const result = await talos.call(address, ["shutdown", "--force", "--wait=false"]);
+        requested = result.ok ? OK : result;
       }
-      if ((await talos.answers(address)).known) return told.known ? no("it still answers") : told;
-      return told.known || isNo(await areReady(this.#cluster, [this.#node])) ? YES : told;
+      if ((await talos.ping(address)).ok) return requested.ok ? no("it still answers") : requested;
+      return requested.ok || isNo(await areReady(this.#cluster, [this.#node])) ? OK : requested;
     });
-    if (down.known) return;
+    if (down.ok) return;
     if (!isNo(down) && !isForced(this.#node)) {
       throw new Failure(
-        `${name} cannot be shut down: ${down.reason}. Apply again. To delete its server while it runs: ${this.#forced}`,
+        `${name} cannot be shut down: ${down.reason}. Apply again. To delete its server while it runs: ${this.#forceCommand}`,
       );
     }
-    say(`${name} has not shut down, and deleting its server stops it: ${down.reason}`);
+    log.info(`${name} has not shut down, and deleting its server stops it: ${down.reason}`);
   }
 
   async #forget(): Promise<void> {
     const { name } = this.#node;
     // Also after it has left etcd: a control plane that has rebooted since has joined again.
     if (isControlPlane(this.#node)) await this.#leaveEtcd(true);
-    const forgotten = () => this.#cluster.kubernetes.do(["delete", "node", name, "--ignore-not-found"]);
-    orFail(
-      await waitFor(API_TIMEOUT, `the Node object of ${name} to be deleted`, forgotten),
+    const deleteNode = () => this.#cluster.kubernetes.do(["delete", "node", name, "--ignore-not-found"]);
+    unwrap(
+      await waitFor(API_TIMEOUT, `the Node object of ${name} to be deleted`, deleteNode),
       (reason) => `the Node object of ${name} cannot be deleted: ${reason}. Apply again`,
     );
   }
 
   async #leaveEtcd(isDown: boolean): Promise<void> {
     const { name } = this.#node;
-    orFail(
+    unwrap(
       await waitFor(180, `${name} to leave etcd`, () => this.#removeMember(isDown)),
       (reason) => `${name} is still a member of etcd, so its server is kept: ${reason}. ${NO_MAJORITY}`,
     );
@@ -345,22 +349,22 @@ class Leaving {
   /** One attempt to remove the node's member from etcd; succeeds when none is left. */
   async #removeMember(isDown: boolean): Promise<Check> {
     const [cluster, node] = [this.#cluster, this.#node];
-    const members = await etcdMembers(cluster, node);
-    if (!members.known) return members;
-    const member = memberOn(node, members.value);
-    if (member === undefined) return YES;
+    const members = await listEtcdMembers(cluster, node);
+    if (!members.ok) return members;
+    const member = findEtcdMember(node, members.value);
+    if (member === undefined) return OK;
     const may = await mayStop(cluster, node, "leave", isDown);
-    if (!may.known) return may;
-    await needOpentofu(node.name);
+    if (!may.ok) return may;
+    await requireOpentofu(node.name);
     const runs = isDown ? no("it is down") : await cluster.talos.isHealthy(node.address, "etcd");
-    if (!runs.known && !isNo(runs)) return runs;
-    let removed = runs.known ? await cluster.talos.call(node.address, ["etcd", "leave"], 60) : runs;
+    if (!runs.ok && !isNo(runs)) return runs;
+    let removed = runs.ok ? await cluster.talos.call(node.address, ["etcd", "leave"], 60) : runs;
     // A member that is down or broken cannot leave by itself.
-    for (const { name, address } of runs.known ? [] : cluster.controlPlanes) {
-      if (name === node.name || removed.known) continue;
+    for (const { name, address } of runs.ok ? [] : cluster.controlPlanes) {
+      if (name === node.name || removed.ok) continue;
       removed = await cluster.talos.call(address, ["etcd", "remove-member", member.id]);
     }
-    return removed.known ? no(`its member ${member.id} is being removed`) : removed;
+    return removed.ok ? no(`its member ${member.id} is being removed`) : removed;
   }
 }
 
@@ -372,11 +376,11 @@ const NO_MAJORITY =
  * at any point and to run again.
  */
 export async function leave(input: LeaveInput): Promise<void> {
-  const isWhole = await waitFor(10, "the state", () => isBeingDestroyed(input.cluster, input.whole));
-  if (isWhole.known && isWhole.value) return;
+  const isDestroying = await waitFor(10, "the state", () => isBeingDestroyed(input.cluster, input.clusterMarker));
+  if (isDestroying.ok && isDestroying.value) return;
   // Placeholder until the Kubernetes API has listed the nodes: the load balancer picks a control plane, which answers for itself
   // at 127.0.0.1.
   const nodes = [{ name: "any", machineType: "controlplane", pool: "any", address: "127.0.0.1" } as const];
   const cluster = await Cluster.open({ ...input, nodes, sharedAddress: false });
-  await new Leaving(input, cluster).leave();
+  await new NodeRemoval(input, cluster).leave();
 }

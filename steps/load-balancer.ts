@@ -1,8 +1,8 @@
 import { createSocket } from "node:dgram";
 import { isIPv4, isIPv6 } from "node:net";
 import { connect } from "node:tls";
-import { say } from "../runtime/log";
-import { orFail, unknown, YES, type Yes } from "../runtime/result";
+import { log } from "../runtime/log";
+import { err, OK, type Status, unwrap } from "../runtime/result";
 import { waitFor } from "../runtime/wait";
 
 export interface LoadBalancerInput {
@@ -10,8 +10,8 @@ export interface LoadBalancerInput {
   /** Ports of an external load balancer, with their backends; none if the cluster has its own. */
   readonly backends: readonly { readonly port: number; readonly to: readonly string[] }[];
   /** Settings to check if it does not answer, for messages. */
-  readonly lookAt: string;
-  readonly seconds: number;
+  readonly hint: string;
+  readonly timeoutSeconds: number;
 }
 
 const TALOS_API = 50000;
@@ -20,37 +20,42 @@ const TALOS_API = 50000;
  * Waits until a load balancer forwards the Talos API, which runs as soon as a control plane has booted. The bootstrap step waits
  * for the Kubernetes API.
  */
-export async function awaitLoadBalancer({ addresses, backends, lookAt, seconds }: LoadBalancerInput): Promise<void> {
+export async function awaitLoadBalancer({
+  addresses,
+  backends,
+  hint,
+  timeoutSeconds,
+}: LoadBalancerInput): Promise<void> {
   if (backends.length > 0) {
-    say(
+    log.info(
       `the load balancer at ${addresses.join(" ")} is not managed by this cluster; it must forward these ports by TCP:`,
     );
-    for (const { port, to } of backends) say(`  port ${port} to ${to.join(", ")}`);
-    say(
+    for (const { port, to } of backends) log.info(`  port ${port} to ${to.join(", ")}`);
+    log.info(
       "health check of port 6443: GET /readyz over TLS, answered by 200 or 401; of the other ports: a TCP connection",
     );
   }
   for (const address of addresses) {
     // Many CI runners lack IPv6, and can apply by IPv4.
-    if (isIPv6(address) && addresses.some(isIPv4) && (await routes.lack(address))) {
-      say(`warning: this machine has no route to ${address}; check port ${TALOS_API} there from one with IPv6`);
+    if (isIPv6(address) && addresses.some(isIPv4) && (await routes.isMissing(address))) {
+      log.info(`warning: this machine has no route to ${address}; check port ${TALOS_API} there from one with IPv6`);
       continue;
     }
-    orFail(
-      await waitFor(seconds, `the load balancer ${address} to forward the Talos API`, () => agreesOnTls(address)),
+    unwrap(
+      await waitFor(timeoutSeconds, `the load balancer ${address} to forward the Talos API`, () => probeTls(address)),
       (reason) =>
-        `the load balancer ${address} does not forward port ${TALOS_API} after ${seconds}s: ${reason}. Check ${lookAt}, then apply again; timeouts.loadBalancer sets the timeout`,
+        `the load balancer ${address} does not forward port ${TALOS_API} after ${timeoutSeconds}s: ${reason}. Check ${hint}, then apply again; timeouts.loadBalancer sets the timeout`,
     );
   }
 }
 
 /** A host with a port, as in a URL. */
-export const withPort = (host: string, port: number): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+export const formatHostPort = (host: string, port: number): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 
 /** Routes of this machine, replaced in tests. */
 export const routes = {
   /** True if the kernel says that it has no route to an IPv6 address; no packet is sent. */
-  lack: (address: string): Promise<boolean> =>
+  isMissing: (address: string): Promise<boolean> =>
     new Promise((resolve) => {
       const socket = createSocket("udp6");
       const end = (error?: NodeJS.ErrnoException) => {
@@ -62,19 +67,19 @@ export const routes = {
 };
 
 /** A TLS handshake shows that a control plane answers; more would need a client certificate. */
-const agreesOnTls = (host: string, port = TALOS_API): Promise<Yes> =>
+const probeTls = (host: string, port = TALOS_API): Promise<Status> =>
   new Promise((resolve) => {
     const socket = connect({ host, port, rejectUnauthorized: false, timeout: 5000 });
-    const end = (answer: Yes) => {
+    const end = (result: Status) => {
       socket.destroy();
-      resolve(answer);
+      resolve(result);
     };
     socket.once("secureConnect", () => {
-      end(YES);
+      end(OK);
     });
     for (const event of ["error", "timeout", "close"]) {
       socket.once(event, () => {
-        end(unknown(`no TLS on ${withPort(host, port)}`));
+        end(err(`no TLS on ${formatHostPort(host, port)}`));
       });
     }
   });

@@ -1,11 +1,11 @@
 import { gzipSync } from "node:zlib";
-import { needSecrets } from "../runtime/cluster/secrets";
-import { ask } from "../runtime/exec";
-import { keep, workBeside } from "../runtime/files";
-import { say } from "../runtime/log";
-import { render, validation } from "../runtime/node/render";
+import { requireSecrets } from "../runtime/cluster/secrets";
+import { exec } from "../runtime/exec";
+import { ensureWorkDir, writePrivate } from "../runtime/files";
+import { log } from "../runtime/log";
+import { buildValidateCall, render } from "../runtime/node/render";
 import type { MachineConfigInput } from "../runtime/node/spec";
-import { Failure, orFail } from "../runtime/result";
+import { Failure, unwrap } from "../runtime/result";
 
 export interface RenderInput extends MachineConfigInput {
   /** Output path; the config becomes the node's user data. */
@@ -14,16 +14,16 @@ export interface RenderInput extends MachineConfigInput {
 
 /** Writes a node's machine config, which becomes its user data. */
 export async function renderMachineConfig(input: RenderInput): Promise<void> {
-  await needSecrets({ cluster: input.cluster, file: input.secrets });
+  await requireSecrets({ cluster: input.cluster, file: input.secrets });
   const config = await render(input);
   await checkMachineConfig(input, config);
-  keep(input.output, config);
+  writePrivate(input.output, config);
 }
 
 /** Fails for a config that Talos refuses or that is too large for user data. */
 async function checkMachineConfig(input: MachineConfigInput, config: string): Promise<void> {
   const { node, secrets, secretPatches, maxBytes } = input;
-  orFail(await ask(validation(config, workBeside(secrets))), (reason) => {
+  unwrap(await exec(buildValidateCall(config, ensureWorkDir(secrets))), (reason) => {
     if (reason.includes("VolumeConfig/ETCD: only")) {
       return "talosctl does not support a separate etcd volume: it is older than 1.14; install the version in talos.version";
     }
@@ -38,5 +38,5 @@ async function checkMachineConfig(input: MachineConfigInput, config: string): Pr
       `the machine config of ${node} takes ${bytes} bytes of user data, and the limit is ${maxBytes}: make its patches smaller, or move manifests out of them`,
     );
   }
-  say(`rendered the machine config of ${node}: ${bytes} bytes of user data`);
+  log.info(`rendered the machine config of ${node}: ${bytes} bytes of user data`);
 }

@@ -1,8 +1,8 @@
 /** Entry point of the program that an apply runs: `node talos-openstack.cjs STEP`, with the input in environment variables. */
-import { guarded } from "../runtime/supervisor";
+import { runSupervised } from "../runtime/supervisor";
 
 // Loaded on demand: the watching process does not need the steps.
-void guarded(async () => {
+void runSupervised(async () => {
   const { runStep } = await import("./run-step");
   await runStep(process.argv[2] ?? "");
 });

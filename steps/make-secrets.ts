@@ -1,10 +1,15 @@
 import { chmodSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { genSecrets, needSecrets, restoreSecrets, type Secrets } from "../runtime/cluster/secrets";
-import { ask } from "../runtime/exec";
-import { keep, warnOf, workBeside } from "../runtime/files";
-import { say } from "../runtime/log";
-import { Failure, orFail } from "../runtime/result";
+import {
+  adviseRestoreSecrets,
+  formatGenSecretsCommand,
+  requireSecrets,
+  type Secrets,
+} from "../runtime/cluster/secrets";
+import { exec } from "../runtime/exec";
+import { ensureWorkDir, warnIfExposed, writePrivate } from "../runtime/files";
+import { log } from "../runtime/log";
+import { Failure, unwrap } from "../runtime/result";
 import { parseSecretYaml } from "../runtime/secret-yaml";
 
 export interface MakeSecretsInput extends Secrets {
@@ -13,36 +18,36 @@ export interface MakeSecretsInput extends Secrets {
 }
 
 /** Creates secrets.yaml if it does not exist. */
-export async function makeSecrets({ contract, ...secrets }: MakeSecretsInput): Promise<void> {
+export async function createSecrets({ contract, ...secrets }: MakeSecretsInput): Promise<void> {
   const { file } = secrets;
   if (existsSync(file)) {
-    await needSecrets(secrets);
+    await requireSecrets(secrets);
     refuseSharing(secrets);
     chmodSync(file, 0o600);
-    warnOf(file);
-    say(`${file} exists and is used`);
+    warnIfExposed(file);
+    log.info(`${file} exists and is used`);
     return;
   }
   const nodes = join(dirname(file), "nodes");
   if (existsSync(nodes) && readdirSync(nodes).some((name) => name.endsWith(".yaml"))) {
     throw new Failure(
-      `${file} is missing, but ${nodes} has machine configs made from it: ${restoreSecrets(secrets, `${nodes}/CONTROL_PLANE.yaml`)}. For a new cluster, remove ${nodes}`,
+      `${file} is missing, but ${nodes} has machine configs made from it: ${adviseRestoreSecrets(secrets, `${nodes}/CONTROL_PLANE.yaml`)}. For a new cluster, remove ${nodes}`,
     );
   }
   const { CI = "" } = process.env;
   if (!["", "0", "false"].includes(CI)) {
     throw new Failure(
-      `${file} is missing, and this is a pipeline (CI is ${CI}), whose files are lost when it ends. For a new cluster, create the file once and store it with the pipeline's secrets: ${genSecrets(secrets, `--talos-version ${contract}`)}; for an existing cluster, ${restoreSecrets(secrets)}`,
+      `${file} is missing, and this is a pipeline (CI is ${CI}), whose files are lost when it ends. For a new cluster, create the file once and store it with the pipeline's secrets: ${formatGenSecretsCommand(secrets, `--talos-version ${contract}`)}; for an existing cluster, ${adviseRestoreSecrets(secrets)}`,
     );
   }
-  const made = join(workBeside(file), "secrets.yaml");
-  const args = ["gen", "secrets", "--force", "--talos-version", contract, "--output-file", made];
-  orFail(
-    await ask({ program: "talosctl", args, seconds: 30 }),
+  const tempFile = join(ensureWorkDir(file), "secrets.yaml");
+  const args = ["gen", "secrets", "--force", "--talos-version", contract, "--output-file", tempFile];
+  unwrap(
+    await exec({ program: "talosctl", args, timeoutSeconds: 30 }),
     (reason) => `talosctl cannot make the cluster's secrets: ${reason}`,
   );
-  keep(file, readFileSync(made, "utf8"));
-  say(`created ${file}: keep a copy in a safe place, it holds every key of the cluster`);
+  writePrivate(file, readFileSync(tempFile, "utf8"));
+  log.info(`created ${file}: keep a copy in a safe place, it holds every key of the cluster`);
 }
 
 /** The talosconfig that an apply writes beside the file has the name of its cluster. */

@@ -1,12 +1,12 @@
-import { needBooted } from "../runtime/cluster/boot";
-import { endCiliumRights } from "../runtime/cluster/cilium";
+import { requireBooted } from "../runtime/cluster/boot";
+import { revokeCiliumRights } from "../runtime/cluster/cilium";
 import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
-import { everyControlPlaneVotes, withAlarm } from "../runtime/cluster/etcd";
+import { appendEtcdAlarm, areAllHealthyVoters } from "../runtime/cluster/etcd";
 import { areReady, servesApi } from "../runtime/cluster/health";
 import type { KubernetesNode } from "../runtime/cluster/kubernetes";
 import { labelWorkers, labelZone } from "../runtime/cluster/node-labels";
-import { say } from "../runtime/log";
-import { orFail, unknown, YES, type Yes } from "../runtime/result";
+import { log } from "../runtime/log";
+import { err, OK, type Status, unwrap } from "../runtime/result";
 import { waitFor } from "../runtime/wait";
 
 export interface NodesReadyInput extends ClusterInput {
@@ -15,69 +15,69 @@ export interface NodesReadyInput extends ClusterInput {
   readonly zones: readonly { readonly name: string; readonly zone: string }[];
   /** Path of the operator's talosconfig. */
   readonly talosconfig: string;
-  readonly seconds: number;
+  readonly timeoutSeconds: number;
   /** True if a rollout follows. It waits for the end of each boot instead, since it may bring the config that a boot waits for. */
   readonly rolloutFollows?: boolean;
 }
 
 /** Labels workers with their role and nodes with their zone, then waits until all nodes are Ready and have booted. */
-export async function nodesReady(input: NodesReadyInput): Promise<void> {
-  const { cni, seconds, podNetwork } = input;
+export async function awaitNodesReady(input: NodesReadyInput): Promise<void> {
+  const { cni, timeoutSeconds, podNetwork } = input;
   const cluster = await Cluster.open(input);
   const { nodes, workers, controlPlanes, endpoint } = cluster;
-  const waitWithAlarm = (what: string, probe: () => Promise<Yes>) => waitFor(seconds, what, withAlarm(cluster, probe));
+  const waitWithAlarm = (what: string, probe: () => Promise<Status>) =>
+    waitFor(timeoutSeconds, what, appendEtcdAlarm(cluster, probe));
   // The set of control planes may have changed since the bootstrap.
-  await cluster.keepTalosconfig(input.talosconfig);
-  await cluster.needKubeconfig(seconds);
+  await cluster.saveTalosconfig(input.talosconfig);
+  await cluster.requireKubeconfig(timeoutSeconds);
   if (workers.length > 0) {
-    orFail(
+    unwrap(
       await waitWithAlarm("the workers to register", () => areRegistered(cluster)),
       (reason) =>
-        `not every worker has registered after ${seconds}s: ${reason}. See its console and whether it reaches https://${endpoint}:6443, then apply again; timeouts.nodesReady sets the timeout`,
+        `not every worker has registered after ${timeoutSeconds}s: ${reason}. See its console and whether it reaches https://${endpoint}:6443, then apply again; timeouts.nodesReady sets the timeout`,
     );
-    orFail(
-      await waitFor(seconds, "the workers to be labelled", () => labelWorkers(cluster, workers)),
+    unwrap(
+      await waitFor(timeoutSeconds, "the workers to be labelled", () => labelWorkers(cluster, workers)),
       (reason) => `the workers cannot be labelled: ${reason}; apply again`,
     );
   }
   // A new etcd member is a learner first, and learners become voters one after the other. Until then, losing one node can mean
   // losing the quorum.
-  orFail(
-    await waitWithAlarm("etcd to be healthy on every control plane", () => everyControlPlaneVotes(cluster)),
+  unwrap(
+    await waitWithAlarm("etcd to be healthy on every control plane", () => areAllHealthyVoters(cluster)),
     (reason) =>
-      `etcd is not healthy on every control plane after ${seconds}s: ${reason}. See 'talosctl etcd status', then apply again; timeouts.nodesReady sets the timeout`,
+      `etcd is not healthy on every control plane after ${timeoutSeconds}s: ${reason}. See 'talosctl etcd status', then apply again; timeouts.nodesReady sets the timeout`,
   );
   // The API server starts after etcd.
-  orFail(
+  unwrap(
     await waitWithAlarm("the API server on every control plane", () => servesApi(cluster, controlPlanes)),
     (reason) =>
-      `not every control plane serves the Kubernetes API after ${seconds}s: ${reason}. See 'kubectl -n kube-system get pods', then apply again; timeouts.nodesReady sets the timeout`,
+      `not every control plane serves the Kubernetes API after ${timeoutSeconds}s: ${reason}. See 'kubectl -n kube-system get pods', then apply again; timeouts.nodesReady sets the timeout`,
   );
-  await labelZones(cluster, input.zones, seconds);
-  if (cni === "none") say("cni.kind is none: nodes become Ready when you install a pod network; not waiting for it");
-  else if (!podNetwork) say("cni.waitForReady is false: not waiting until the nodes are Ready");
+  await labelZones(cluster, input.zones, timeoutSeconds);
+  if (cni === "none")
+    log.info("cni.kind is none: nodes become Ready when you install a pod network; not waiting for it");
+  else if (!podNetwork) log.info("cni.waitForReady is false: not waiting until the nodes are Ready");
   else {
-    orFail(
+    unwrap(
       await waitWithAlarm("every node to be Ready", () => areReady(cluster, nodes)),
       (reason) =>
-        `not every node is Ready after ${seconds}s: ${reason}. See 'kubectl describe node' and the pods of kube-system, then apply again; timeouts.nodesReady sets the timeout`,
+        `not every node is Ready after ${timeoutSeconds}s: ${reason}. See 'kubectl describe node' and the pods of kube-system, then apply again; timeouts.nodesReady sets the timeout`,
     );
-    if (cni === "cilium") await endCiliumRights(cluster, seconds);
+    if (cni === "cilium") await revokeCiliumRights(cluster, timeoutSeconds);
   }
-  if (input.rolloutFollows !== true) for (const node of nodes) await needBooted(cluster, node, seconds);
+  if (input.rolloutFollows !== true) for (const node of nodes) await requireBooted(cluster, node, timeoutSeconds);
 }
 
-async function areRegistered({ kubernetes, workers }: Cluster): Promise<Yes> {
+async function areRegistered({ kubernetes, workers }: Cluster): Promise<Status> {
   const seen = await kubernetes.list<KubernetesNode>(["nodes"]);
-  if (!seen.known) return seen;
+  if (!seen.ok) return seen;
   const names = new Set(seen.value.map(({ metadata }) => metadata.name));
   const missing = workers.filter(({ name }) => !names.has(name));
   const last = missing.at(-1);
   return last === undefined
-    ? YES
-    : unknown(
-        `${missing.length} of ${workers.length} have not registered with the API server, among them ${last.name}`,
-      );
+    ? OK
+    : err(`${missing.length} of ${workers.length} have not registered with the API server, among them ${last.name}`);
 }
 
 /**
@@ -85,10 +85,10 @@ async function areRegistered({ kubernetes, workers }: Cluster): Promise<Yes> {
  * is rendered before the server exists.
  */
 async function labelZones(cluster: Cluster, zones: NodesReadyInput["zones"], seconds: number): Promise<void> {
-  const zoneOf = new Map(zones.map(({ name, zone }) => [name, zone]));
-  for (const zone of [...new Set(zoneOf.values())].sort()) {
-    const members = cluster.nodes.filter(({ name }) => zoneOf.get(name) === zone);
-    orFail(
+  const zoneByNode = new Map(zones.map(({ name, zone }) => [name, zone]));
+  for (const zone of [...new Set(zoneByNode.values())].sort()) {
+    const members = cluster.nodes.filter(({ name }) => zoneByNode.get(name) === zone);
+    unwrap(
       await waitFor(seconds, `the nodes of zone ${zone} to be labelled`, () => labelZone(cluster, members, zone)),
       (reason) => `the nodes of zone ${zone} cannot be labelled: ${reason}; apply again`,
     );

@@ -1,6 +1,6 @@
 import { gunzipSync } from "node:zlib";
-import { complain } from "../runtime/log";
-import { Failure, framesOf, messageOf } from "../runtime/result";
+import { log } from "../runtime/log";
+import { Failure, getMessage, getStackFrames } from "../runtime/result";
 import { type StepName, STEPS } from "./index";
 
 const isStep = (name: string): name is StepName => Object.hasOwn(STEPS, name);
@@ -24,8 +24,8 @@ export async function runStep(name: string): Promise<void> {
     await step(JSON.parse(takeInput()));
   } catch (error) {
     if (error instanceof Error && !(error instanceof Failure))
-      console.error(`${error.name}: ${messageOf(error)}\n${framesOf(error)}`);
-    complain(messageOf(error));
+      console.error(`${error.name}: ${getMessage(error)}\n${getStackFrames(error)}`);
+    log.error(getMessage(error));
     process.exitCode = 1;
   }
 }

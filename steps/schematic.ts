@@ -1,6 +1,6 @@
-import { persistently, send } from "../runtime/http";
-import { say } from "../runtime/log";
-import { Failure, messageOf } from "../runtime/result";
+import { send, sendWithRetry } from "../runtime/http";
+import { log } from "../runtime/log";
+import { Failure, getMessage } from "../runtime/result";
 
 export interface SchematicInput {
   readonly factory: string;
@@ -12,21 +12,21 @@ export interface SchematicInput {
 /** Registers a schematic with Image Factory; repeating this changes nothing. */
 export async function registerSchematic({ factory, schematic, id }: SchematicInput): Promise<void> {
   const address = `${factory}/schematics`;
-  const { status, text } = await persistently(() => send("POST", address, {}, schematic)).catch((error: unknown) => {
-    throw new Failure(`${messageOf(error)}; check image.factoryUrl, and the proxy and firewall of this machine`);
+  const { status, text } = await sendWithRetry(() => send("POST", address, {}, schematic)).catch((error: unknown) => {
+    throw new Failure(`${getMessage(error)}; check image.factoryUrl, and the proxy and firewall of this machine`);
   });
   const reason = text
     .replace(/[\p{Cc}\s]+/gu, " ")
     .slice(0, 200)
     .trim();
   if ((status === 200 || status === 201) && text.includes(`"${id}"`)) {
-    say(`Image Factory knows schematic ${id}`);
+    log.info(`Image Factory knows schematic ${id}`);
     return;
   }
-  throw new Failure(refusal(address, status, reason, id));
+  throw new Failure(formatRefusal(address, status, reason, id));
 }
 
-function refusal(address: string, status: number, reason: string, id: string): string {
+function formatRefusal(address: string, status: number, reason: string, id: string): string {
   switch (status) {
     case 200:
     case 201:

@@ -2,13 +2,13 @@ import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
 import { isForced } from "../runtime/cluster/drain";
 import { Lock } from "../runtime/cluster/lock";
 import type { ClusterNode } from "../runtime/cluster/nodes";
-import { say } from "../runtime/log";
-import { documentsIn } from "../runtime/node/differences";
-import { withoutVolumes } from "../runtime/node/without-volumes";
-import { type Answer, Failure, known, orFail } from "../runtime/result";
-import { type Instance, instancesInState } from "../runtime/tofu";
+import { log } from "../runtime/log";
+import { parseConfigDocuments } from "../runtime/node/differences";
+import { buildUnmountSpec } from "../runtime/node/without-volumes";
+import { Failure, ok, type Result, unwrap } from "../runtime/result";
+import { type Instance, listStateInstances } from "../runtime/tofu";
 import { clock, waitFor } from "../runtime/wait";
-import { isBeingDestroyed } from "./destroying";
+import { isBeingDestroyed } from "./destroy-marker";
 import { changeNode } from "./rollout/node";
 import { Pool } from "./rollout/pool";
 
@@ -21,13 +21,13 @@ export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork
   /** Numbers of `replace`, as triggers of machine configs: another value in the state means a new server. */
   readonly numbers: readonly Readonly<Record<"node" | "machineConfig" | "trigger" | "value", string>>[];
   /** Address of the resource that is missing only if the complete cluster is destroyed. */
-  readonly whole: string;
+  readonly clusterMarker: string;
   /** Address of the resource that runs this step. */
   readonly carrier: string;
   /** `maxUnavailable` by pool; 1 by default. */
   readonly maxUnavailable?: Readonly<Record<string, number>>;
   readonly allowReboots: boolean;
-  readonly seconds: number;
+  readonly timeoutSeconds: number;
   readonly drainSeconds: number;
 }
 
@@ -36,15 +36,15 @@ export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork
  * keep a filesystem open after Talos has unmounted it.
  */
 export async function unmountVolumes(input: UnmountInput): Promise<void> {
-  const { seconds, drainSeconds, allowReboots } = input;
-  const state = orFail(
-    await waitFor(60, "the state", async () => ((await isDestroy(input, 0)) ? known([]) : instancesInState())),
+  const { timeoutSeconds, drainSeconds, allowReboots } = input;
+  const state = unwrap(
+    await waitFor(60, "the state", async () => ((await isDestroy(input, 0)) ? ok([]) : listStateInstances())),
     (reason) => `the volumes that this apply detaches are unknown: ${reason}. Apply again`,
   );
   const members = state.filter(({ key, attributes }) => key !== undefined && attributes.input?.value?.address);
-  const detached = detachedIn(input, state);
+  const detached = findDetachedVolumes(input, state);
   const [first] = members.filter(({ key = "" }) => detached.has(key));
-  if (first === undefined || (await isDestroy(input, DESTROY_SECONDS))) return;
+  if (first === undefined || (await isDestroy(input, DESTROY_MARKER_TIMEOUT))) return;
   const { endpoint = "", secrets = "" } = first.attributes.input?.value ?? {};
   // With the nodes that leave in this apply: they are still members of etcd.
   const nodes = members.flatMap(({ key: name = "", attributes }): ClusterNode[] => {
@@ -55,7 +55,7 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
   const cluster = await Cluster.open({ ...input, endpoint, secrets, nodes });
   const work: (readonly [ClusterNode, readonly string[]])[] = [];
   for (const node of cluster.nodes) {
-    const volumes = await mountedOn(cluster, node, detached.get(node.name) ?? [], seconds);
+    const volumes = await listMountedVolumes(cluster, node, detached.get(node.name) ?? [], timeoutSeconds);
     if (volumes.length === 0) continue;
     if (!allowReboots) {
       throw new Failure(
@@ -64,33 +64,33 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
     }
     work.push([node, volumes]);
   }
-  const rollout = { cluster, lock: new Lock(cluster, seconds), seconds, drainSeconds, allowReboots };
+  const rollout = { cluster, lock: new Lock(cluster, timeoutSeconds), timeoutSeconds, drainSeconds, allowReboots };
   for (const [node, volumes] of work) {
-    say(`${node.name} unmounts ${volumes.join(", ")}, which this apply detaches`);
-    await changeNode(rollout, node, withoutVolumes(node, volumes), {
+    log.info(`${node.name} unmounts ${volumes.join(", ")}, which this apply detaches`);
+    await changeNode(rollout, node, buildUnmountSpec(node, volumes), {
       pool: new Pool(cluster, node.pool, input.maxUnavailable?.[node.pool] ?? 1),
       isCanary: false,
       reboots: true,
     });
-    const left = await mountedOn(cluster, node, detached.get(node.name) ?? [], seconds);
+    const left = await listMountedVolumes(cluster, node, detached.get(node.name) ?? [], timeoutSeconds);
     if (left.length > 0) throw new Failure(`${node.name} still has ${left.join(", ")} mounted. Apply again`);
   }
 }
 
 /** Time for the step that notes a destroy, which runs beside this one. */
-const DESTROY_SECONDS = 20;
+const DESTROY_MARKER_TIMEOUT = 20;
 
-async function isDestroy({ cluster, whole }: UnmountInput, seconds: number): Promise<boolean> {
+async function isDestroy({ cluster, clusterMarker }: UnmountInput, seconds: number): Promise<boolean> {
   for (const end = clock.now() + seconds; ;) {
-    const answer = await isBeingDestroyed(cluster, whole);
-    if (answer.known && answer.value) return true;
+    const result = await isBeingDestroyed(cluster, clusterMarker);
+    if (result.ok && result.value) return true;
     if (clock.now() >= end) return false;
     await clock.sleep(2);
   }
 }
 
 /** IDs of the volumes that are detached from servers that stay, by node. Other nodes leave the cluster first. */
-function detachedIn(
+function findDetachedVolumes(
   { pools, attachments, numbers, carrier }: UnmountInput,
   state: readonly Instance[],
 ): ReadonlyMap<string, readonly string[]> {
@@ -115,7 +115,7 @@ function detachedIn(
 }
 
 /** Names under which a node mounts volumes of Cinder. */
-async function mountedOn(
+async function listMountedVolumes(
   { talos }: Cluster,
   node: ClusterNode,
   ids: readonly string[],
@@ -123,26 +123,28 @@ async function mountedOn(
 ): Promise<readonly string[]> {
   if (ids.length === 0) return [];
   const { name, address } = node;
-  const ask = async (): Promise<Answer<readonly string[]>> => {
+  const query = async (): Promise<Result<readonly string[]>> => {
     const config = await talos.get<string>(address, "machineconfig", "v1alpha1");
-    if (!config.known) return config;
+    if (!config.ok) return config;
     // The selector has the disk's serial number, which is the beginning of the ID.
     const selects = (document: unknown) => ids.some((id) => JSON.stringify(document).includes(id.slice(0, 20)));
-    const documents = Object.values(documentsIn(config.value)).filter(({ kind }) => kind === "UserVolumeConfig");
+    const documents = Object.values(parseConfigDocuments(config.value)).filter(
+      ({ kind }) => kind === "UserVolumeConfig",
+    );
     const names: string[] = [];
     for (const volume of documents.filter(selects).map((document) => String(document["name"]))) {
       const mount = await talos.find(address, "mountstatus", `u-${volume}`);
-      if (!mount.known) return mount;
+      if (!mount.ok) return mount;
       if (mount.value !== undefined) names.push(volume);
     }
-    return known(names);
+    return ok(names);
   };
-  const mounted = await waitFor(isForced(node) ? 60 : seconds, `the Talos API of ${name}`, ask);
-  if (!mounted.known && isForced(node)) {
-    say(`${name} does not answer; FORCE_NODES names it, so its volumes are detached as they are`);
+  const mounted = await waitFor(isForced(node) ? 60 : seconds, `the Talos API of ${name}`, query);
+  if (!mounted.ok && isForced(node)) {
+    log.info(`${name} does not answer; FORCE_NODES names it, so its volumes are detached as they are`);
     return [];
   }
-  return orFail(
+  return unwrap(
     mounted,
     (reason) =>
       `${name} does not say whether it has mounted the volumes that this apply detaches: ${reason}. Repair it, then apply again. If it is down: FORCE_NODES=${name} tofu apply`,

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "../bin/lib/cli/command";
-import { commandsTable } from "./docs/commands";
+import { renderCommandsTable } from "./docs/commands";
 
 const FILE = join(__dirname, "..", "docs", "commands.md");
 const MARKED = /(<!-- commands: .*-->\n\n)[^]*?(<!-- \/commands -->)/;
@@ -17,7 +17,7 @@ void command(
     if (!MARKED.test(text)) throw new Error(`${FILE} has no "<!-- commands: … -->" and "<!-- /commands -->"`);
     writeFileSync(
       FILE,
-      text.replace(MARKED, (_, start: string, end: string) => `${start}${commandsTable()}\n${end}`),
+      text.replace(MARKED, (_, start: string, end: string) => `${start}${renderCommandsTable()}\n${end}`),
     );
   },
 );

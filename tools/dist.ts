@@ -3,13 +3,13 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join, resolve } from "node:path";
 import { transformSync } from "esbuild";
 import { command } from "../bin/lib/cli/command";
-import { stepsProgram } from "../constructs/core/steps-program";
+import { loadStepsProgram } from "../constructs/core/step";
 
 const ROOT = join(__dirname, "..");
 const DIST = join(ROOT, "dist");
 const BINDINGS = join(ROOT, ".gen", "providers", "openstack");
 
-function tsc(...args: readonly string[]): string {
+function runTsc(...args: readonly string[]): string {
   const compiler = require.resolve("typescript/bin/tsc");
   const { status, stdout, stderr } = spawnSync(process.execPath, [compiler, ...args], { cwd: ROOT, encoding: "utf8" });
   if (status !== 0) throw new Error(`tsc ${args.join(" ")} failed:\n${stdout}${stderr}`);
@@ -18,7 +18,7 @@ function tsc(...args: readonly string[]): string {
 
 /** Only the declarations that the package's entry point leads to can be imported. */
 function removeUnreachableDeclarations(): void {
-  const listed = tsc("--listFilesOnly", "--module", "node16", join(DIST, "constructs", "index.d.ts"));
+  const listed = runTsc("--listFilesOnly", "--module", "node16", join(DIST, "constructs", "index.d.ts"));
   const reachable = new Set(listed.split("\n").map((file) => resolve(ROOT, file)));
   for (const file of readdirSync(DIST, { recursive: true, encoding: "utf8" })) {
     const path = join(DIST, file);
@@ -58,10 +58,10 @@ void command(
   },
   () => {
     rmSync(DIST, { recursive: true, force: true });
-    tsc("-p", "tsconfig.build.json");
+    runTsc("-p", "tsconfig.build.json");
     removeUnreachableDeclarations();
     stripComments();
-    writeFileSync(join(DIST, "steps.cjs"), stepsProgram());
+    writeFileSync(join(DIST, "steps.cjs"), loadStepsProgram());
     writeBindings();
   },
 );

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "../bin/lib/cli/command";
 import { NEWEST_KUBERNETES, OLDEST_KUBERNETES } from "../constructs/config/releases";
-import { featureGatesFile, type GateChanges } from "./feature-gates/file";
+import { renderFeatureGatesFile, type GateChanges } from "./feature-gates/file";
 
 const FILE = join(__dirname, "..", "constructs", "config", "feature-gates.ts");
 
@@ -23,6 +23,6 @@ void command(
       stdio: ["ignore", "pipe", "inherit"],
     });
     if (status !== 0) throw new Error("the sources of Kubernetes cannot be read; above is why");
-    writeFileSync(FILE, featureGatesFile(JSON.parse(stdout) as GateChanges));
+    writeFileSync(FILE, renderFeatureGatesFile(JSON.parse(stdout) as GateChanges));
   },
 );

@@ -3,20 +3,22 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { LOGIN_CASES, type LoginCase } from "../__tests__/support/logins/cases";
-import { onStage, type Outcome, readRecording, RECORDING } from "../__tests__/support/logins/record";
+import { runLoginCase, type Outcome, readRecording, RECORDING } from "../__tests__/support/logins/record";
 import { command } from "../bin/lib/cli/command";
 
 const ROOT = join(__dirname, "..");
 
 /** The version that the bindings are of. */
-const providerVersion = (): string =>
+const readProviderVersion = (): string =>
   (JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as { dependencies: Record<string, string> })
     .dependencies["@cdktf/provider-openstack"] ?? "";
 
 /** A stack that asks each service for something. */
-const stack = ({ choice = {} }: LoginCase) => ({
+const buildStack = ({ choice = {} }: LoginCase) => ({
   terraform: {
-    required_providers: { openstack: { source: "terraform-provider-openstack/openstack", version: providerVersion() } },
+    required_providers: {
+      openstack: { source: "terraform-provider-openstack/openstack", version: readProviderVersion() },
+    },
   },
   provider: { openstack: [choice] },
   data: {
@@ -31,7 +33,7 @@ const stack = ({ choice = {} }: LoginCase) => ({
 });
 
 /** Runs OpenTofu with these variables instead of the caller's environment; returns its output. */
-function tofu(
+function runTofu(
   directory: string,
   data: string,
   variables: Readonly<Record<string, string>>,
@@ -47,14 +49,14 @@ function tofu(
 }
 
 /** The provider's own first message, without the frame around it. */
-const errorIn = (said: string): string | undefined => /^[│\s]*Error: ([^\n]*)/m.exec(said)?.[1];
+const findError = (output: string): string | undefined => /^[│\s]*Error: ([^\n]*)/m.exec(output)?.[1];
 
 /** Parts that differ from run to run. */
-const withoutPlaces = (text: string, directory: string): string =>
+const maskVolatileParts = (text: string, directory: string): string =>
   text.replaceAll(directory, "$DIR").replace(/127\.0\.0\.1:\d+/g, "$HOST");
 
 /** Each case takes a second, mostly for startup. */
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 
 async function record(only: readonly string[]): Promise<void> {
   const own = [join(userInfo().homedir, ".config", "openstack"), "/etc/openstack"].find((place) => existsSync(place));
@@ -64,27 +66,30 @@ async function record(only: readonly string[]): Promise<void> {
   const data = join(work, "data");
   const lock = ".terraform.lock.hcl";
   try {
-    writeFileSync(join(work, "main.tf.json"), JSON.stringify(stack({})));
-    const said = await tofu(work, data, {}, "init", "-input=false");
-    if (!existsSync(join(work, lock))) throw new Error(`tofu init failed: ${said}`);
+    writeFileSync(join(work, "main.tf.json"), JSON.stringify(buildStack({})));
+    const output = await runTofu(work, data, {}, "init", "-input=false");
+    if (!existsSync(join(work, lock))) throw new Error(`tofu init failed: ${output}`);
     const outcomes: Record<string, Outcome> = {};
     const waiting = Object.entries(LOGIN_CASES).filter(([name]) => only.length === 0 || only.includes(name));
-    const worker = async () => {
+    const runWorker = async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
         const [name, one] = next;
-        outcomes[name] = await onStage(one, async ({ directory, variables, seen }) => {
-          writeFileSync(join(directory, "main.tf.json"), JSON.stringify(stack(one)));
+        outcomes[name] = await runLoginCase(one, async ({ directory, variables, seen }) => {
+          writeFileSync(join(directory, "main.tf.json"), JSON.stringify(buildStack(one)));
           cpSync(join(work, lock), join(directory, lock));
-          const error = errorIn(await tofu(directory, data, variables, "plan", "-input=false", "-lock=false"));
-          return { ...(error === undefined ? {} : { error: withoutPlaces(error, directory) }), ...seen() };
+          const error = findError(await runTofu(directory, data, variables, "plan", "-input=false", "-lock=false"));
+          return { ...(error === undefined ? {} : { error: maskVolatileParts(error, directory) }), ...seen() };
         });
         console.error(`${name}: ${outcomes[name].error ?? "well"}`);
       }
     };
-    await Promise.all(Array.from({ length: AT_ONCE }, worker));
+    await Promise.all(Array.from({ length: CONCURRENCY }, runWorker));
     const all = only.length === 0 ? outcomes : { ...readRecording().outcomes, ...outcomes };
     const sorted = Object.fromEntries(Object.keys(LOGIN_CASES).map((name) => [name, all[name]]));
-    writeFileSync(RECORDING, `${JSON.stringify({ provider: providerVersion(), outcomes: sorted }, undefined, 1)}\n`);
+    writeFileSync(
+      RECORDING,
+      `${JSON.stringify({ provider: readProviderVersion(), outcomes: sorted }, undefined, 1)}\n`,
+    );
   } finally {
     rmSync(work, { recursive: true });
   }

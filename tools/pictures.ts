@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "../bin/lib/cli/command";
-import { PICTURES, pictures } from "./docs/pictures";
+import { PICTURES, renderPictures } from "./docs/pictures";
 
 void command(
   {
@@ -10,7 +10,7 @@ void command(
     example: "npm run pictures && git diff --stat docs/pictures",
   },
   () => {
-    const drawn = pictures();
+    const drawn = renderPictures();
     rmSync(PICTURES, { recursive: true, force: true });
     mkdirSync(PICTURES);
     for (const [name, text] of drawn) writeFileSync(join(PICTURES, name), text);

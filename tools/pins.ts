@@ -13,7 +13,7 @@ interface Place {
   readonly file: string;
   readonly text: (version: string) => string;
   /** A file that need not hold it. */
-  readonly maybe?: boolean;
+  readonly optional?: boolean;
 }
 
 /** A version that this program ships, and every place where it is written by hand. */
@@ -31,39 +31,39 @@ export interface Files {
   readonly write: (file: string, text: string) => void;
 }
 
-const inRoot: Files = {
+const repositoryFiles: Files = {
   read: (file) => readFileSync(join(ROOT, file), "utf8"),
   write: (file, text) => {
     writeFileSync(join(ROOT, file), text);
   },
 };
 
-const at = (file: string, text: Place["text"]): Place => ({ file, text });
+const createPlace = (file: string, text: Place["text"]): Place => ({ file, text });
 /** The messages that fixtures expect name versions, after these words. */
-const inFixtures = (...words: readonly string[]): Place[] =>
+const listFixturePlaces = (...prefixes: readonly string[]): Place[] =>
   readdirSync(join(ROOT, FIXTURES)).flatMap((file) =>
-    words.map((word) => ({
+    prefixes.map((prefix) => ({
       file: `${FIXTURES}/${file}`,
-      text: (version: string) => `${word} ${version}`,
-      maybe: true,
+      text: (version: string) => `${prefix} ${version}`,
+      optional: true,
     })),
   );
 /** Cluster files and programs to copy, which name the versions of a new cluster. */
-const inExamples = (key: string): Place[] =>
+const listExamplePlaces = (key: string): Place[] =>
   readdirSync(join(ROOT, "examples"), { recursive: true, encoding: "utf8" })
     .filter((file) => /\.(yaml|ts)$/.test(file))
     .flatMap((file) =>
       [": { version: ", ': { version: "', ":\n  version: "].map((between) => ({
         file: `examples/${file}`,
         text: (version: string) => `${key}${between}${version}`,
-        maybe: true,
+        optional: true,
       })),
     );
-const image = (file: string, name: string, form: RegExp, example: string): Pin => ({
+const createImagePin = (file: string, name: string, form: RegExp, example: string): Pin => ({
   form,
   example,
   source: [file, new RegExp(`image: ${name}:(\\S+)`)],
-  places: [at(file, (version) => `image: ${name}:${version}`)],
+  places: [createPlace(file, (version) => `image: ${name}:${version}`)],
 });
 
 const WITH_V = /^v\d+\.\d+\.\d+$/;
@@ -76,15 +76,15 @@ export const PINS: Readonly<Record<string, Pin>> = {
     example: "v1.14.1",
     source: [RELEASES, /NEW_CLUSTERS = \{ talos: "(.+?)"/],
     places: [
-      at(RELEASES, (version) => `NEW_CLUSTERS = { talos: "${version}"`),
-      at("lab/lib/settings.sh", (version) => `TALOS_VERSION=${version} `),
-      at("examples/pipelines/tools.sh", (version) => `TALOS=${version}`),
-      at("examples/lab/cluster.yaml", (version) => `talos-${version}`),
-      at("docs/start.md", (version) => `Talos ${version}`),
-      at("cluster.yaml", (version) => `talos: { version: ${version} }`),
-      at("README.md", (version) => `talos: { version: ${version} }`),
-      ...inFixtures("for example"),
-      ...inExamples("talos"),
+      createPlace(RELEASES, (version) => `NEW_CLUSTERS = { talos: "${version}"`),
+      createPlace("lab/lib/settings.sh", (version) => `TALOS_VERSION=${version} `),
+      createPlace("examples/pipelines/tools.sh", (version) => `TALOS=${version}`),
+      createPlace("examples/lab/cluster.yaml", (version) => `talos-${version}`),
+      createPlace("docs/start.md", (version) => `Talos ${version}`),
+      createPlace("cluster.yaml", (version) => `talos: { version: ${version} }`),
+      createPlace("README.md", (version) => `talos: { version: ${version} }`),
+      ...listFixturePlaces("for example"),
+      ...listExamplePlaces("talos"),
     ],
   },
   kubernetes: {
@@ -92,14 +92,14 @@ export const PINS: Readonly<Record<string, Pin>> = {
     example: "v1.37.3",
     source: [RELEASES, /NEW_CLUSTERS = .+ kubernetes: "(.+?)"/],
     places: [
-      at(RELEASES, (version) => `kubernetes: "${version}" } as const`),
-      at("lab/lib/settings.sh", (version) => ` KUBERNETES_VERSION=${version}\n`),
-      at("docs/start.md", (version) => `Kubernetes ${version}`),
-      at("examples/pipelines/tools.sh", (version) => `KUBERNETES=${version}`),
-      at("cluster.yaml", (version) => `kubernetes: { version: ${version} }`),
-      at("README.md", (version) => `kubernetes: { version: ${version} }`),
-      ...inFixtures("for example"),
-      ...inExamples("kubernetes"),
+      createPlace(RELEASES, (version) => `kubernetes: "${version}" } as const`),
+      createPlace("lab/lib/settings.sh", (version) => ` KUBERNETES_VERSION=${version}\n`),
+      createPlace("docs/start.md", (version) => `Kubernetes ${version}`),
+      createPlace("examples/pipelines/tools.sh", (version) => `KUBERNETES=${version}`),
+      createPlace("cluster.yaml", (version) => `kubernetes: { version: ${version} }`),
+      createPlace("README.md", (version) => `kubernetes: { version: ${version} }`),
+      ...listFixturePlaces("for example"),
+      ...listExamplePlaces("kubernetes"),
     ],
   },
   cilium: {
@@ -107,38 +107,38 @@ export const PINS: Readonly<Record<string, Pin>> = {
     example: "1.20.2",
     source: [CILIUM, /CILIUM_VERSION\n +value: (\S+)/],
     places: [
-      at(CILIUM, (version) => `value: ${version}\n`),
-      at("constructs/config/sections/cni.ts", (version) => `version("${version}")`),
-      ...inFixtures("for example"),
+      createPlace(CILIUM, (version) => `value: ${version}\n`),
+      createPlace("constructs/config/sections/cni.ts", (version) => `createVersionSchema("${version}")`),
+      ...listFixturePlaces("for example"),
     ],
   },
-  helm: image(CILIUM, "docker.io/alpine/helm", /^\d+\.\d+\.\d+@sha256:[0-9a-f]{64}$/, "4.3.0@sha256:…"),
-  approver: image(
+  helm: createImagePin(CILIUM, "docker.io/alpine/helm", /^\d+\.\d+\.\d+@sha256:[0-9a-f]{64}$/, "4.3.0@sha256:…"),
+  approver: createImagePin(
     "manifests/kubelet-serving-cert-approver.yaml",
     "ghcr.io/alex1989hu/kubelet-serving-cert-approver",
     BARE,
     "0.11.0",
   ),
-  "metrics-server": image(
+  "metrics-server": createImagePin(
     "manifests/metrics-server.yaml",
     "registry.k8s.io/metrics-server/metrics-server",
     WITH_V,
     "v0.9.0",
   ),
-  "cloud-controller": image(
+  "cloud-controller": createImagePin(
     "manifests/cloud-controller.yaml",
     "registry.k8s.io/provider-os/openstack-cloud-controller-manager",
     WITH_V,
     "v1.36.0",
   ),
-  "cinder-csi": image(CSI, "registry.k8s.io/provider-os/cinder-csi-plugin", WITH_V, "v1.36.0"),
-  "csi-provisioner": image(CSI, "registry.k8s.io/sig-storage/csi-provisioner", WITH_V, "v5.3.0"),
-  "csi-attacher": image(CSI, "registry.k8s.io/sig-storage/csi-attacher", WITH_V, "v4.10.0"),
-  "csi-resizer": image(CSI, "registry.k8s.io/sig-storage/csi-resizer", WITH_V, "v1.14.0"),
-  "csi-snapshotter": image(CSI, "registry.k8s.io/sig-storage/csi-snapshotter", WITH_V, "v8.4.0"),
-  "csi-liveness": image(CSI, "registry.k8s.io/sig-storage/livenessprobe", WITH_V, "v2.17.0"),
-  "csi-registrar": image(CSI, "registry.k8s.io/sig-storage/csi-node-driver-registrar", WITH_V, "v2.15.0"),
-  "snapshot-controller": image(
+  "cinder-csi": createImagePin(CSI, "registry.k8s.io/provider-os/cinder-csi-plugin", WITH_V, "v1.36.0"),
+  "csi-provisioner": createImagePin(CSI, "registry.k8s.io/sig-storage/csi-provisioner", WITH_V, "v5.3.0"),
+  "csi-attacher": createImagePin(CSI, "registry.k8s.io/sig-storage/csi-attacher", WITH_V, "v4.10.0"),
+  "csi-resizer": createImagePin(CSI, "registry.k8s.io/sig-storage/csi-resizer", WITH_V, "v1.14.0"),
+  "csi-snapshotter": createImagePin(CSI, "registry.k8s.io/sig-storage/csi-snapshotter", WITH_V, "v8.4.0"),
+  "csi-liveness": createImagePin(CSI, "registry.k8s.io/sig-storage/livenessprobe", WITH_V, "v2.17.0"),
+  "csi-registrar": createImagePin(CSI, "registry.k8s.io/sig-storage/csi-node-driver-registrar", WITH_V, "v2.15.0"),
+  "snapshot-controller": createImagePin(
     "manifests/snapshot-controller.yaml",
     "registry.k8s.io/sig-storage/snapshot-controller",
     WITH_V,
@@ -149,26 +149,26 @@ export const PINS: Readonly<Record<string, Pin>> = {
     example: "1.76.0",
     source: [BACKUP, /rclone\/rclone:([\d.]+)/],
     places: [
-      at(BACKUP, (version) => `rclone/rclone:${version}`),
-      at("lab/talos/images.py", (version) => `rclone/rclone:${version}`),
-      at("lab/go/tools.sh", (version) => `fs.Version=v${version}`),
+      createPlace(BACKUP, (version) => `rclone/rclone:${version}`),
+      createPlace("lab/talos/images.py", (version) => `rclone/rclone:${version}`),
+      createPlace("lab/go/tools.sh", (version) => `fs.Version=v${version}`),
     ],
   },
 };
 
 /** The version that ships. */
-export function pinned({ source: [file, pattern] }: Pin, { read }: Files = inRoot): string {
+export function readPinnedVersion({ source: [file, pattern] }: Pin, { read }: Files = repositoryFiles): string {
   const [, version] = pattern.exec(read(file)) ?? [];
   if (version === undefined) throw new Error(`${file} holds no ${String(pattern)}`);
   return version;
 }
 
 /** Writes a version into every place of a pin. */
-export function repin(option: string, version: string, files: Files = inRoot): void {
+export function repin(option: string, version: string, files: Files = repositoryFiles): void {
   const pin = PINS[option];
   if (pin === undefined) throw new Error(`--${option} is none of ${Object.keys(PINS).join(", ")}`);
   if (!pin.form.test(version)) throw new Error(`--${option} must be like ${pin.example}; got ${version}`);
-  replace(pin, pinned(pin, files), version, files);
+  replace(pin, readPinnedVersion(pin, files), version, files);
 }
 
 /**
@@ -176,10 +176,10 @@ export function repin(option: string, version: string, files: Files = inRoot): v
  *
  * So a new version is one edit, whether a person makes it or Renovate.
  */
-export function follow(files: Files = inRoot): string[] {
+export function syncPins(files: Files = repositoryFiles): string[] {
   return Object.entries(PINS).flatMap(([option, pin]) => {
-    const version = pinned(pin, files);
-    const before = elsewhere(pin, version, files);
+    const version = readPinnedVersion(pin, files);
+    const before = findOtherVersion(pin, version, files);
     if (before === undefined || before === version) return [];
     if (!pin.form.test(version))
       throw new Error(`${pin.source[0]} must hold a version like ${pin.example}; got ${version}`);
@@ -189,10 +189,10 @@ export function follow(files: Files = inRoot): string[] {
 }
 
 /** The version that other files than the first still have; undefined if there is no other. */
-function elsewhere({ source: [file], places }: Pin, version: string, { read }: Files): string | undefined {
+function findOtherVersion({ source: [file], places }: Pin, version: string, { read }: Files): string | undefined {
   const versions = places.flatMap((place) => {
     const [start = ""] = place.text(version).split(version);
-    if (place.file === file || place.maybe === true || start === "") return [];
+    if (place.file === file || place.optional === true || start === "") return [];
     const [, ...rest] = read(place.file).split(start);
     return rest.flatMap((text) => /^v?\d+\.\d+\.\d+/.exec(text) ?? []);
   });
@@ -201,10 +201,10 @@ function elsewhere({ source: [file], places }: Pin, version: string, { read }: F
 
 function replace({ places }: Pin, before: string, version: string, files: Files): void {
   const holds = (place: Place, one: string) => files.read(place.file).includes(place.text(one));
-  const lost = places.find((place) => place.maybe !== true && !holds(place, before) && !holds(place, version));
-  if (lost !== undefined) {
+  const missing = places.find((place) => place.optional !== true && !holds(place, before) && !holds(place, version));
+  if (missing !== undefined) {
     throw new Error(
-      `${lost.file} does not hold ${JSON.stringify(lost.text(before))}; write it there, or change tools/pins.ts`,
+      `${missing.file} does not hold ${JSON.stringify(missing.text(before))}; write it there, or change tools/pins.ts`,
     );
   }
   for (const { file, text } of places) {

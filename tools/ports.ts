@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "../bin/lib/cli/command";
-import { portsTable } from "./docs/ports";
+import { renderPortsTable } from "./docs/ports";
 
 const FILE = join(__dirname, "..", "docs", "network.md");
 const MARKED = /(<!-- ports -->\n\n)[^]*?(<!-- \/ports -->)/;
@@ -17,7 +17,7 @@ void command(
     if (!MARKED.test(text)) throw new Error(`${FILE} has no "<!-- ports -->" and "<!-- /ports -->"`);
     writeFileSync(
       FILE,
-      text.replace(MARKED, (_, start: string, end: string) => `${start}${portsTable()}\n${end}`),
+      text.replace(MARKED, (_, start: string, end: string) => `${start}${renderPortsTable()}\n${end}`),
     );
   },
 );

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { asset } from "../constructs/assets";
-import { shippedDocuments } from "../constructs/machine/shipped";
+import { getAssetPath } from "../constructs/assets";
+import { readShippedDocuments } from "../constructs/machine/shipped";
 
-const FILE = asset("e2e/ran.json");
+const FILE = getAssetPath("e2e/ran.json");
 
 /** Versions that a cluster of the lab ran: read from its nodes, its pods and its stack. */
-export interface Ran {
+export interface TestedVersions {
   readonly talos: string;
   readonly kubernetes: string;
   readonly tofu: string;
@@ -21,20 +21,20 @@ export interface Ran {
 }
 
 /** The last cluster with each pod network, and the last one with the cloud inside Kubernetes. */
-export const readRan = (): Readonly<Record<string, Ran>> =>
-  JSON.parse(readFileSync(FILE, "utf8")) as Readonly<Record<string, Ran>>;
+export const readTestedVersions = (): Readonly<Record<string, TestedVersions>> =>
+  JSON.parse(readFileSync(FILE, "utf8")) as Readonly<Record<string, TestedVersions>>;
 
 /** Replaces the recorded versions for this name. */
-export const writeRan = (name: string, ran: Ran): void => {
-  writeFileSync(FILE, `${JSON.stringify({ ...readRan(), [name]: ran }, null, 2)}\n`);
+export const writeTestedVersions = (name: string, versions: TestedVersions): void => {
+  writeFileSync(FILE, `${JSON.stringify({ ...readTestedVersions(), [name]: versions }, null, 2)}\n`);
 };
 
 /** Hash of a shipped file's content, without comments. */
-export const hashOf = (file: string): string =>
+export const hashShippedFile = (file: string): string =>
   createHash("sha256")
-    .update(JSON.stringify(shippedDocuments(file)))
+    .update(JSON.stringify(readShippedDocuments(file)))
     .digest("hex")
     .slice(0, 12);
 
 /** An image without its digest: a private registry has its own builds. */
-export const withoutDigest = (image: string): string => image.replace(/(:[^:@/]+)@.*$/, "$1");
+export const stripDigest = (image: string): string => image.replace(/(:[^:@/]+)@.*$/, "$1");

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "../bin/lib/cli/command";
-import { clusterJsonSchema } from "./schema/json-schema";
-import { clusterReference } from "./schema/reference";
-import { clusterTypes } from "./schema/types";
+import { buildClusterJsonSchema } from "./schema/json-schema";
+import { renderClusterReference } from "./schema/reference";
+import { renderClusterTypes } from "./schema/types";
 
 const ROOT = join(__dirname, "..");
 
@@ -14,8 +14,8 @@ void command(
     example: "npm run schema && git diff docs/cluster-file.md",
   },
   () => {
-    writeFileSync(join(ROOT, "cluster.schema.json"), `${JSON.stringify(clusterJsonSchema(), null, 2)}\n`);
-    writeFileSync(join(ROOT, "docs", "cluster-file.md"), clusterReference());
-    writeFileSync(join(ROOT, "constructs", "config", "cluster-file.ts"), clusterTypes());
+    writeFileSync(join(ROOT, "cluster.schema.json"), `${JSON.stringify(buildClusterJsonSchema(), null, 2)}\n`);
+    writeFileSync(join(ROOT, "docs", "cluster-file.md"), renderClusterReference());
+    writeFileSync(join(ROOT, "constructs", "config", "cluster-file.ts"), renderClusterTypes());
   },
 );

@@ -2,12 +2,12 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "../bin/lib/cli/command";
-import { PARSED_AHEAD, parseShipped } from "../constructs/machine/shipped";
-import { follow, PINS, repin } from "./pins";
+import { PREPARSED_FILE, parseShipped } from "../constructs/machine/shipped";
+import { syncPins, PINS, repin } from "./pins";
 
 const ROOT = join(__dirname, "..");
 
-function write(target = PARSED_AHEAD): void {
+function write(target = PREPARSED_FILE): void {
   const files = ["patches", "manifests"].flatMap((folder) =>
     readdirSync(join(ROOT, folder))
       .sort()
@@ -18,10 +18,10 @@ function write(target = PARSED_AHEAD): void {
 }
 
 /** Writes the versions that the options name, and those that were edited in one place, into all others. */
-function setPins(option: (name: string) => readonly string[]): void {
-  const wanted = Object.keys(PINS).flatMap((name) => option(name).map((version) => [name, version] as const));
-  for (const [name, version] of wanted) repin(name, version);
-  if (follow().length + wanted.length === 0) return;
+function setPins(getOption: (name: string) => readonly string[]): void {
+  const requested = Object.keys(PINS).flatMap((name) => getOption(name).map((version) => [name, version] as const));
+  for (const [name, version] of requested) repin(name, version);
+  if (syncPins().length + requested.length === 0) return;
   // In a process of its own, which reads the new defaults.
   for (const tool of ["tools/schema.ts", "tools/pictures.ts"]) {
     execFileSync(process.execPath, ["--import", "tsx", tool], { cwd: ROOT, stdio: "inherit" });
@@ -44,8 +44,8 @@ constructs/machine/etcd-backup.ts already.`,
       Object.entries(PINS).map(([name, { example }]) => [name, `version to ship, like ${example}`]),
     ),
   },
-  ([target], option) => {
-    setPins(option);
+  ([target], getOption) => {
+    setPins(getOption);
     write(target);
   },
 );

@@ -16,7 +16,7 @@ const CLUSTER: ClusterFile = {
 };
 
 /** Errors of all kinds: the path, the invalid value, and the start of the message. */
-const MISTAKES: readonly (readonly [place: string, value: unknown, said: string])[] = [
+const INVALID_VALUES: readonly (readonly [place: string, value: unknown, said: string])[] = [
   ["name", "Demo", "name: must be a DNS label"],
   ["domain", "${domain}", "domain: must be a lower-case domain name"],
   ["talos.versoin", "v1.13.9", 'talos.versoin: unknown key "versoin"'],
@@ -53,9 +53,9 @@ const MISTAKES: readonly (readonly [place: string, value: unknown, said: string]
 ];
 
 /** A copy of the cluster with these mistakes in it. */
-function withMistakes(mistakes: readonly (typeof MISTAKES)[number][]): ClusterFile {
+function buildInvalidFile(invalidValues: readonly (typeof INVALID_VALUES)[number][]): ClusterFile {
   const file = structuredClone(CLUSTER) as unknown as Record<string, unknown>;
-  for (const [place, value] of mistakes) {
+  for (const [place, value] of invalidValues) {
     const keys = place.split(".");
     const last = keys.pop() ?? "";
     const parent = keys.reduce((at, key) => (at[key] ??= {}) as Record<string, unknown>, file);
@@ -64,7 +64,7 @@ function withMistakes(mistakes: readonly (typeof MISTAKES)[number][]): ClusterFi
   return file as unknown as ClusterFile;
 }
 
-function said(file: ClusterFile): readonly string[] {
+function readOutput(file: ClusterFile): readonly string[] {
   try {
     parseFile(file);
   } catch (error) {
@@ -74,28 +74,33 @@ function said(file: ClusterFile): readonly string[] {
   return [];
 }
 
-const beginnings = (file: ClusterFile, mistakes: readonly (typeof MISTAKES)[number][]): readonly string[] => {
-  const problems = said(file);
-  return mistakes.map(([, , begin]) => begin).filter((begin) => !problems.some((text) => text.startsWith(begin)));
+const findUnreported = (
+  file: ClusterFile,
+  invalidValues: readonly (typeof INVALID_VALUES)[number][],
+): readonly string[] => {
+  const problems = readOutput(file);
+  return invalidValues.map(([, , begin]) => begin).filter((begin) => !problems.some((text) => text.startsWith(begin)));
 };
 
 test("the base cluster file of the error tests is valid", () => {
-  expect(said(CLUSTER)).toEqual([]);
+  expect(readOutput(CLUSTER)).toEqual([]);
 });
 
-test.each(MISTAKES)("an invalid %s is reported once, without follow-up errors", (...mistake) => {
-  expect(said(withMistakes([mistake]))).toEqual([expect.stringContaining(mistake[2])]);
+test.each(INVALID_VALUES)("an invalid %s is reported once, without follow-up errors", (...invalidValue) => {
+  expect(readOutput(buildInvalidFile([invalidValue]))).toEqual([expect.stringContaining(invalidValue[2])]);
 });
 
-const PAIRS = MISTAKES.flatMap((a, i) => MISTAKES.slice(i + 1).map((b) => [a, b] as const));
+const PAIRS = INVALID_VALUES.flatMap((a, i) => INVALID_VALUES.slice(i + 1).map((b) => [a, b] as const));
 
-test(`none of ${MISTAKES.length} errors in the cluster file hides another in any pair`, () => {
+test(`none of ${INVALID_VALUES.length} errors in the cluster file hides another in any pair`, () => {
   const hidden = PAIRS.flatMap((pair) =>
-    beginnings(withMistakes(pair), pair).map((begin) => `${pair.map(([place]) => place).join(" and ")} hide: ${begin}`),
+    findUnreported(buildInvalidFile(pair), pair).map(
+      (begin) => `${pair.map(([place]) => place).join(" and ")} hide: ${begin}`,
+    ),
   );
   expect(hidden).toEqual([]);
 });
 
 test("a cluster file with errors in every section gets them all reported in one run", () => {
-  expect(beginnings(withMistakes(MISTAKES), MISTAKES)).toEqual([]);
+  expect(findUnreported(buildInvalidFile(INVALID_VALUES), INVALID_VALUES)).toEqual([]);
 });

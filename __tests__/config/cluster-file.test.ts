@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile, SchemaInput } from "../../constructs/config/cluster";
 import type { Immutable } from "../../runtime/common/json";
-import { clusterTypes } from "../../tools/schema/types";
+import { renderClusterTypes } from "../../tools/schema/types";
 import { ROOT } from "../support/root";
 
 type Input = Immutable<SchemaInput>;
@@ -27,5 +27,5 @@ test("the ClusterFile type matches the input type of the schema", () => {
 
 test("constructs/config/cluster-file.ts is what npm run schema writes", () => {
   const committed = readFileSync(join(ROOT, "constructs", "config", "cluster-file.ts"), "utf8");
-  expect(committed).toBe(clusterTypes());
+  expect(committed).toBe(renderClusterTypes());
 });

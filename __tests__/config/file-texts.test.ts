@@ -1,9 +1,9 @@
-import { templatesIn } from "../../constructs/config/file-texts";
+import { findTemplates } from "../../constructs/config/file-texts";
 import { parseFile } from "../../constructs/load";
 import { pool } from "../support/clusters";
 import { good } from "./good";
 
-const paths = (raw: unknown) => [...templatesIn(raw)].map(({ path }) => path.join("."));
+const findTemplatePaths = (raw: unknown) => [...findTemplates(raw)].map(({ path }) => path.join("."));
 
 test.each<[string, object, string]>([
   ["a value", { openstack: { tags: ["${a}"] } }, "openstack.tags.0"],
@@ -15,7 +15,7 @@ test.each<[string, object, string]>([
   ["a section of the default kind", { loadBalancer: { flavor: "${a}" } }, "loadBalancer.flavor"],
   ["an unknown key", { unknown: { deep: ["${a}"] } }, "unknown.deep.0"],
 ])("OpenTofu template syntax is detected in %s", (_name, file, path) => {
-  expect(paths({ ...good, ...file })).toEqual([expect.stringContaining(path)]);
+  expect(findTemplatePaths({ ...good, ...file })).toEqual([expect.stringContaining(path)]);
 });
 
 test.each<[string, object]>([
@@ -36,7 +36,7 @@ test.each<[string, object]>([
   ],
   ["kernel arguments", { image: { schematic: { kernelArgs: ["a=${b}"] } } }],
 ])("OpenTofu template syntax is allowed in %s, which are escaped", (_name, file) => {
-  expect(paths({ ...good, ...file })).toEqual([]);
+  expect(findTemplatePaths({ ...good, ...file })).toEqual([]);
 });
 
 test("OpenTofu template syntax is reported even in a section that has a schema error", () => {

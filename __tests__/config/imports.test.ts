@@ -4,7 +4,7 @@ import { join } from "node:path";
 const CONFIG = join(__dirname, "..", "..", "constructs", "config");
 const PACKAGES = ["zod", "node:path", "node:crypto"];
 /** Imports that are allowed in one file only, which wraps them. */
-const DOORS: Readonly<Record<string, readonly string[]>> = {
+const EXCLUSIVE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   "ip.ts": ["{ Address4, Address6 } from ip-address"],
   "releases.ts": ["{ compare, parse } from semver"],
   "reader/files.ts": ["{ readFileSync, type Stats, statSync } from node:fs", "{ homedir } from node:os"],
@@ -23,8 +23,9 @@ test.each(files)("%s imports only what the config layer allows", (file) => {
   const foreign = imports.flatMap(([, lines = "", from = ""]) => {
     const names = lines.replace(/\s+/g, " ").replace(", }", " }");
     const inside = from.startsWith(".") && join(CONFIG, file, "..", from).startsWith(CONFIG);
-    const door = DOORS[file]?.includes(`${names} from ${from}`) ?? false;
-    return inside || door || PACKAGES.includes(from) ? [] : [from];
+    const isCommon = from.includes("/runtime/common/");
+    const isExclusive = EXCLUSIVE_IMPORTS[file]?.includes(`${names} from ${from}`) ?? false;
+    return inside || isCommon || isExclusive || PACKAGES.includes(from) ? [] : [from];
   });
   expect(foreign).toEqual([]);
 });

@@ -17,7 +17,7 @@ const ids = [...ALL_SECTIONS.flatMap(([, { rules = [] }]) => rules), ...RULES, p
   .concat("templates");
 
 /** The report of a file without its header, paths relative to the fixtures, the file itself left out. */
-function report(file: string): readonly string[] {
+function getReport(file: string): readonly string[] {
   const path = join(INVALID, file);
   try {
     loadConfig(path);
@@ -32,7 +32,7 @@ function report(file: string): readonly string[] {
 /** Each fixture violates one rule; its first line says what must be reported, word for word. */
 test.each(files)("the invalid cluster file %s is refused with its expected message", (file) => {
   const expected = /^# expect: (.+)\n/.exec(readFileSync(join(INVALID, file), "utf8"))?.[1];
-  expect(report(file)).toEqual([expected]);
+  expect(getReport(file)).toEqual([expected]);
 });
 
 test.each(ids)("rule %s has an invalid fixture", (id) => {

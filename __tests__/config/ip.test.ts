@@ -1,15 +1,15 @@
 import {
-  familyOf,
+  getFamily,
   isDocumentation,
   isHostIn,
   isWithin,
-  networkOf,
-  overlap,
-  prefixOf,
-  rangesWithout,
-  reservedIn,
-  routerIn,
-  sizeOf,
+  toNetworkCidr,
+  overlaps,
+  getPrefixLength,
+  listFreeRanges,
+  findReservedNetworks,
+  getRouterAddress,
+  countAddresses,
 } from "../../constructs/config/ip";
 
 test.each([
@@ -18,7 +18,7 @@ test.each([
   ["2001:db8::7", 6],
   ["::/0", 6],
 ])("%s is recognized as IPv%i", (address, family) => {
-  expect(familyOf(address)).toBe(family);
+  expect(getFamily(address)).toBe(family);
 });
 
 test.each([
@@ -27,7 +27,7 @@ test.each([
   ["192.0.2.1/32", "192.0.2.1/32", 32, 1],
   ["2001:db8::7/64", "2001:db8::/64", 64, 2 ** 64],
 ])("the network of %s is %s", (cidr, network, prefix, size) => {
-  expect([networkOf(cidr), prefixOf(cidr), sizeOf(cidr)]).toEqual([network, prefix, size]);
+  expect([toNetworkCidr(cidr), getPrefixLength(cidr), countAddresses(cidr)]).toEqual([network, prefix, size]);
 });
 
 test.each([
@@ -37,7 +37,7 @@ test.each([
   ["0.0.0.0/0", "::/0", false],
   ["2001:db8::/48", "2001:db8::/32", true],
 ])("the overlap test for %s and %s returns %s", (a, b, expected) => {
-  expect(overlap(a, b)).toBe(expected);
+  expect(overlaps(a, b)).toBe(expected);
 });
 
 test("a subnet is within its supernet, but not the reverse", () => {
@@ -51,14 +51,16 @@ test("documentation networks and their subnets are recognized", () => {
 });
 
 test("a reserved range inside a network is found, with its purpose", () => {
-  expect(reservedIn("169.0.0.0/8")).toEqual([{ network: "169.254.0.0/16", purpose: "link-local, metadata service" }]);
-  expect(reservedIn("10.0.0.0/8")).toEqual([]);
+  expect(findReservedNetworks("169.0.0.0/8")).toEqual([
+    { network: "169.254.0.0/16", purpose: "link-local, metadata service" },
+  ]);
+  expect(findReservedNetworks("10.0.0.0/8")).toEqual([]);
 });
 
 test("host addresses exclude a network's first and last, and the router gets the second", () => {
   const addresses = ["10.0.0.0", "10.0.0.1", "10.0.0.254", "10.0.0.255", "10.0.1.1"];
   expect(addresses.filter((address) => isHostIn(address, "10.0.0.0/24"))).toEqual(["10.0.0.1", "10.0.0.254"]);
-  expect(routerIn("10.0.0.0/24")).toBe("10.0.0.1");
+  expect(getRouterAddress("10.0.0.0/24")).toBe("10.0.0.1");
 });
 
 test.each([
@@ -69,5 +71,5 @@ test.each([
   ],
   [["10.0.0.254", "10.0.0.2"], ["10.0.0.3-10.0.0.253"]],
 ])("excluding %j from a subnet leaves the ranges around those addresses", (addresses, ranges) => {
-  expect(rangesWithout("10.0.0.0/24", addresses).map(({ start, end }) => `${start}-${end}`)).toEqual(ranges);
+  expect(listFreeRanges("10.0.0.0/24", addresses).map(({ start, end }) => `${start}-${end}`)).toEqual(ranges);
 });

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { defaultKind, kind, kindsOf } from "../../constructs/config/kinds";
-import { explain, words } from "../../constructs/config/reader/schema-problems";
+import { createDefaultKindSchema, defineKind, combineKinds } from "../../constructs/config/kinds";
+import { explain, formatIssue } from "../../constructs/config/reader/schema-problems";
 import type { Context } from "../../constructs/config/section";
 
 const context: Context = {
@@ -12,17 +12,20 @@ const context: Context = {
   text: () => "",
 };
 
-const server = kind(
-  z.strictObject({ kind: defaultKind("server"), flavor: z.string() }),
+const server = defineKind(
+  z.strictObject({ kind: createDefaultKindSchema("server"), flavor: z.string() }),
   ({ flavor, ...rest }, { name }: Context) => ({ ...rest, server: `${name} on ${flavor}` }),
 );
-const elsewhere = kind(z.strictObject({ kind: z.literal("elsewhere"), addresses: z.array(z.string()) }), (w) => w);
+const elsewhere = defineKind(
+  z.strictObject({ kind: z.literal("elsewhere"), addresses: z.array(z.string()) }),
+  (w) => w,
+);
 
-const { schema, resolve } = kindsOf({ server, elsewhere });
+const { schema, resolve } = combineKinds({ server, elsewhere });
 
-const problems = (raw: unknown): readonly string[] =>
+const listProblems = (raw: unknown): readonly string[] =>
   schema
-    .safeParse(raw, { error: words })
+    .safeParse(raw, { error: formatIssue })
     .error?.issues.flatMap((issue) => explain(issue, raw))
     .map(({ path, message }) => `${path.join(".")}: ${message}`) ?? [];
 
@@ -36,18 +39,18 @@ test("each kind of a section has its own keys and its own resolver", () => {
 });
 
 test("an unknown kind is refused, with the allowed kinds and a suggestion", () => {
-  expect(problems({ kind: "elsewere" })).toEqual([
+  expect(listProblems({ kind: "elsewere" })).toEqual([
     'kind: must be one of server, elsewhere; got "elsewere"; did you mean "elsewhere"?',
   ]);
 });
 
 test("a key of another kind is refused, with the keys that this kind allows", () => {
-  expect(problems({ flavor: "small", addresses: [] })).toEqual([
+  expect(listProblems({ flavor: "small", addresses: [] })).toEqual([
     'addresses: unknown key "addresses"; allowed: kind, flavor',
   ]);
 });
 
 test("a section with a single kind is a plain object in the JSON schema, not a union", () => {
-  const single = kindsOf({ server }).schema;
+  const single = combineKinds({ server }).schema;
   expect(z.toJSONSchema(single, { io: "input" })).toMatchObject({ type: "object", required: ["flavor"] });
 });

@@ -1,4 +1,4 @@
-import { isLabelValue, isQualifiedName, nodeRestriction } from "../../constructs/config/kubernetes-names";
+import { isLabelValue, isQualifiedName, checkNodeRestriction } from "../../constructs/config/kubernetes-names";
 
 test.each([
   "disk",
@@ -10,7 +10,7 @@ test.each([
   "kubernetes.io/os",
   "notkubernetes.io/pool",
 ])("a kubelet may set the label %s on its node", (key) => {
-  expect(nodeRestriction(key)).toBeUndefined();
+  expect(checkNodeRestriction(key)).toBeUndefined();
 });
 
 test.each([
@@ -20,7 +20,7 @@ test.each([
   ["kubernetes.io/role", /NodeRestriction/],
   ["example.k8s.io/pool", /NodeRestriction/],
 ])("a kubelet may not set the label %s", (key, message) => {
-  expect(nodeRestriction(key)).toMatch(message);
+  expect(checkNodeRestriction(key)).toMatch(message);
 });
 
 test.each([

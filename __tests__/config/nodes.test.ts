@@ -1,12 +1,12 @@
 import { parseConfig } from "../../constructs/load";
-import { allNodes, nodeCount, nodeNames, poolPath } from "../../constructs/config/nodes";
+import { listNodes, countNodes, listNodeNames, getPoolPath } from "../../constructs/config/nodes";
 import { good } from "./good";
 
 const pool = { count: 2, flavor: "m1.large" };
 const config = parseConfig({ ...good, workers: { storage: pool, general: pool } });
 
 test("nodes are ordered with control planes first, then pools by name", () => {
-  expect(nodeNames(config)).toEqual([
+  expect(listNodeNames(config)).toEqual([
     "demo-control-plane-0",
     "demo-control-plane-1",
     "demo-control-plane-2",
@@ -15,11 +15,11 @@ test("nodes are ordered with control planes first, then pools by name", () => {
     "demo-storage-0",
     "demo-storage-1",
   ]);
-  expect(nodeCount(config)).toBe(7);
+  expect(countNodes(config)).toBe(7);
 });
 
 test("each node has its pool, machine type and index", () => {
-  const found = allNodes(config).map(({ pool: name, machineType, index }) => [name, machineType, index]);
+  const found = listNodes(config).map(({ pool: name, machineType, index }) => [name, machineType, index]);
   expect([found[2], found[6]]).toEqual([
     ["control-plane", "controlplane", 2],
     ["storage", "worker", 1],
@@ -27,7 +27,7 @@ test("each node has its pool, machine type and index", () => {
 });
 
 test("a pool's path in the cluster file is controlPlane or workers.NAME", () => {
-  expect([config.controlPlane, ...config.workers].map(poolPath)).toEqual([
+  expect([config.controlPlane, ...config.workers].map(getPoolPath)).toEqual([
     ["controlPlane"],
     ["workers", "general"],
     ["workers", "storage"],

@@ -1,16 +1,16 @@
 import { fileSchema } from "../../constructs/config/cluster";
-import { parseWritten, sample } from "../../constructs/config/parse";
+import { parseWritten, buildSample } from "../../constructs/config/parse";
 import { good } from "./good";
 
 test.each(["least", "most"] as const)("the schema accepts its own sample cluster file in the variant %s", (variant) => {
-  const { success, error } = fileSchema.safeParse(sample(fileSchema, variant));
+  const { success, error } = fileSchema.safeParse(buildSample(fileSchema, variant));
   expect(error?.issues ?? []).toEqual([]);
   expect(success).toBe(true);
 });
 
 test("the least sample file omits optional sections, and the most sample file includes them", () => {
-  expect(sample(fileSchema, "least")).not.toHaveProperty("talos");
-  expect(sample(fileSchema, "most")).toMatchObject({
+  expect(buildSample(fileSchema, "least")).not.toHaveProperty("talos");
+  expect(buildSample(fileSchema, "most")).toMatchObject({
     talos: { version: expect.any(String) as string },
     workers: { x: {} },
   });
@@ -26,8 +26,8 @@ test("error recovery substitutes sample values only for invalid ones", () => {
 
 test("a section of an unknown kind is validated as both the first and the last known kind", () => {
   const { readings } = parseWritten({ ...good, state: { kind: "s4", encryption: "maybe", bucket: 1 } });
-  const said = readings.map(({ findings }) => findings.map(({ path }) => path.join(".")));
-  expect(said).toEqual([["state.encryption", "state.bucket"], expect.arrayContaining(["state.encryption"])]);
+  const output = readings.map(({ findings }) => findings.map(({ path }) => path.join(".")));
+  expect(output).toEqual([["state.encryption", "state.bucket"], expect.arrayContaining(["state.encryption"])]);
 });
 
 test("a list with too many errors to show is reported as a single problem", () => {

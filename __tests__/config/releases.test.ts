@@ -1,17 +1,17 @@
 import {
-  contractOf,
+  getVersionContract,
   DEFAULT_VERSIONS,
-  fateOfGate,
+  findGateFate,
   isTooOldTalos,
   isUnknownTalos,
   NEW_CLUSTERS,
-  unfitKubernetes,
+  checkKubernetesSupport,
 } from "../../constructs/config/releases";
 
 test.each([DEFAULT_VERSIONS, NEW_CLUSTERS])(
   "the shipped Talos and Kubernetes versions are supported and compatible",
   ({ talos, kubernetes }) => {
-    expect([isTooOldTalos(talos), isUnknownTalos(talos), unfitKubernetes(talos, kubernetes)]).toEqual([
+    expect([isTooOldTalos(talos), isUnknownTalos(talos), checkKubernetesSupport(talos, kubernetes)]).toEqual([
       false,
       false,
       undefined,
@@ -30,7 +30,7 @@ test.each([
   ["v1.14.0-beta.1", "v1.13"],
   ["v1.20.0", "v1.13"],
 ])("machine configs for Talos %s use the version contract %s", (talos, contract) => {
-  expect(contractOf(talos)).toBe(contract);
+  expect(getVersionContract(talos)).toBe(contract);
 });
 
 test.each([
@@ -43,5 +43,5 @@ test.each([
   ["GitRepoVolumeDriver", "v1.36.0", "locked to false"],
   ["toString", "v1.37.0", undefined],
 ])("feature gate %s in Kubernetes %s is %s", (gate, kubernetes, fate) => {
-  expect(fateOfGate(gate, kubernetes)?.fate).toBe(fate);
+  expect(findGateFate(gate, kubernetes)?.fate).toBe(fate);
 });

@@ -10,18 +10,18 @@ const gates = { machine: { kubelet: { extraConfig: { featureGates: { UserNamespa
 
 const access = { machine: { features: { kubernetesTalosAPIAccess: { allowedKubernetesNamespaces: ["ops"] } } } };
 
-function warnings(file: ClusterFile): readonly string[] {
+function listWarnings(file: ClusterFile): readonly string[] {
   const { config, settings } = parseFile(file);
   return [...configWarnings(config), ...stackWarnings(settings)];
 }
 
 test("an ordinary cluster has no warnings", () => {
-  expect(warnings(pools)).toEqual([]);
+  expect(listWarnings(pools)).toEqual([]);
 });
 
 test("synth warns that the ovn provider ignores the source ranges of Services", () => {
   const access = { ...good.access, nodePorts: ["10.9.0.0/16"] };
-  expect(warnings({ ...pools, access, cloudProvider: { loadBalancers: { provider: "ovn" } } })).toContainEqual(
+  expect(listWarnings({ ...pools, access, cloudProvider: { loadBalancers: { provider: "ovn" } } })).toContainEqual(
     expect.stringMatching(/^cloudProvider\.loadBalancers: the provider ovn ignores loadBalancerSourceRanges/),
   );
 });
@@ -29,23 +29,23 @@ test("synth warns that the ovn provider ignores the source ranges of Services", 
 test("synth warns about externalCloudProvider if the shipped cloud controller does not initialize nodes", () => {
   const patches = { global: [{ cluster: { externalCloudProvider: { enabled: true } } }] };
   const network = { name: "nodes", cidr: "10.0.0.0/24" };
-  expect(warnings({ ...pools, network, patches })).toEqual([]);
-  expect(warnings({ ...pools, network, patches, cloudProvider: { loadBalancers: {} } })).toEqual([
+  expect(listWarnings({ ...pools, network, patches })).toEqual([]);
+  expect(listWarnings({ ...pools, network, patches, cloudProvider: { loadBalancers: {} } })).toEqual([
     expect.stringMatching(/^patches\.global\[0\]: cluster\.externalCloudProvider lets no pods on new nodes until/),
   ]);
 });
 
 test("synth warns if all name servers are inside the cluster itself", () => {
   const network = (...dnsServers: readonly string[]) => ({ create: { externalNetwork: "public", dnsServers } });
-  expect(warnings({ ...pools, network: network("10.96.0.10", "192.0.2.53") })).toEqual([]);
-  expect(warnings({ ...pools, network: network("10.96.0.10") })).toEqual([
+  expect(listWarnings({ ...pools, network: network("10.96.0.10", "192.0.2.53") })).toEqual([]);
+  expect(listWarnings({ ...pools, network: network("10.96.0.10") })).toEqual([
     expect.stringMatching(/^network\.create\.dnsServers: 10\.96\.0\.10 only answers once the cluster runs/),
   ]);
 });
 
 test("synth warns about Cilium values with dotted keys, as written for helm --set", () => {
   const cilium = { values: { "hubble.relay.enabled": true, podAnnotations: { "example.org/a": "b" } } };
-  expect(warnings({ ...pools, cni: { cilium } })).toEqual([
+  expect(listWarnings({ ...pools, cni: { cilium } })).toEqual([
     'cni.cilium.values["hubble.relay.enabled"]: has no effect, since dots separate keys only in helm --set; write hubble: { relay: { enabled: … } }',
   ]);
 });
@@ -54,9 +54,9 @@ test("synth warns if Cilium leaves Services to a kube-proxy that is not installe
   const cni = { cilium: { values: { kubeProxyReplacement: false } } };
   const patches = { controlPlane: [{ cluster: { proxy: { disabled: false } } }] };
   const hybrid = { cilium: { values: { kubeProxyReplacement: false, nodePort: { enabled: true } } } };
-  expect(warnings({ ...pools, cni, patches })).toEqual([]);
-  expect(warnings({ ...pools, cni: hybrid })).toEqual([]);
-  expect(warnings({ ...pools, cni })).toEqual([
+  expect(listWarnings({ ...pools, cni, patches })).toEqual([]);
+  expect(listWarnings({ ...pools, cni: hybrid })).toEqual([]);
+  expect(listWarnings({ ...pools, cni })).toEqual([
     expect.stringMatching(/^cni\.cilium\.values\.kubeProxyReplacement: with false, node ports do not work, /),
   ]);
 });
@@ -75,7 +75,7 @@ test.each([
   ],
   ["a private key in a file", { machine: { files: [{ path: "/var/k", content: "-----BEGIN PRIVATE KEY-----" }] } }],
 ])("synth warns about %s in a patch, without printing it", (_name, patch) => {
-  const [warning, ...more] = warnings({ ...pools, patches: { global: [patch] } });
+  const [warning, ...more] = listWarnings({ ...pools, patches: { global: [patch] } });
   expect(warning).toMatch(/^patches\.global\[0\]: [\w[\].]+ looks like a secret, .*patches\.secret/);
   expect(more).toEqual([]);
 });
@@ -88,16 +88,16 @@ test("a certificate or a URL without a password in a patch gets no warning", () 
       registries: { mirrors: { "docker.io": { endpoints: ["https://mirror.example.org"] } } },
     },
   };
-  expect(warnings({ ...pools, patches: { global: [patch] } })).toEqual([]);
+  expect(listWarnings({ ...pools, patches: { global: [patch] } })).toEqual([]);
 });
 
 test("narrowing Talos API access gets no warning if an earlier patch deletes the default", () => {
   const none = { machine: { features: { kubernetesTalosAPIAccess: { $patch: "delete" } } } };
-  expect(warnings({ ...pools, patches: { controlPlane: [none, access] } })).toEqual([]);
+  expect(listWarnings({ ...pools, patches: { controlPlane: [none, access] } })).toEqual([]);
 });
 
 test("metadataService: open gets no warning if pods cannot read keys from it", () => {
-  expect(warnings({ ...pools, talos: { metadataService: "open" } })).toEqual([]);
+  expect(listWarnings({ ...pools, talos: { metadataService: "open" } })).toEqual([]);
 });
 
 test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
@@ -106,7 +106,11 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
     { talos: { installer: "ghcr.io/siderolabs/installer" } },
     /^talos.installer: ghcr.io\/siderolabs\/installer is not called openstack-installer/,
   ],
-  ["a Talos version newer than the known ones", { talos: { version: "v1.15.0" } }, /^talos.version: v1.15.0 is newer than 1.14/],
+  [
+    "a Talos version newer than the known ones",
+    { talos: { version: "v1.15.0" } },
+    /^talos.version: v1.15.0 is newer than 1.14/,
+  ],
   [
     "a Kubernetes version newer than the known ones",
     { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.38.0" } },
@@ -173,20 +177,26 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
     /^talos.metadataService: every pod can read the machine config of a control plane, which contains all keys.*; remove /,
   ],
 ])("synth warns about %s", (_name, change, text) => {
-  expect(warnings({ ...pools, ...change })).toEqual([text].flat().map((one) => expect.stringMatching(one) as string));
+  expect(listWarnings({ ...pools, ...change })).toEqual(
+    [text].flat().map((one) => expect.stringMatching(one) as string),
+  );
 });
 
 test("synth warns if no node can be a member of the load balancers of Services", () => {
   const label = "node.kubernetes.io/exclude-from-external-load-balancers";
   const file: ClusterFile = {
-    ...{ ...good, network: { create: { externalNetwork: "public" } }, cloudProvider: { loadBalancers: {} } },
+    ...good,
+    network: { create: { externalNetwork: "public" } },
+    cloudProvider: { loadBalancers: {} },
     controlPlane: { ...controlPlane, schedulable: true },
   };
-  const about = (changes: Partial<ClusterFile>) =>
-    warnings({ ...file, ...changes }).filter((warning) => warning.startsWith("cloudProvider"));
-  expect(about({})).toEqual([expect.stringContaining("no node takes part in them")]);
-  expect(about({ controlPlane: { ...controlPlane, schedulable: true, labels: { [label]: "false" } } })).toEqual([]);
-  expect(about({ workers: { general: { count: 1, flavor: "m1.large" } } })).toEqual([]);
+  const listProviderWarnings = (changes: Partial<ClusterFile>) =>
+    listWarnings({ ...file, ...changes }).filter((warning) => warning.startsWith("cloudProvider"));
+  expect(listProviderWarnings({})).toEqual([expect.stringContaining("no node takes part in them")]);
+  expect(
+    listProviderWarnings({ controlPlane: { ...controlPlane, schedulable: true, labels: { [label]: "false" } } }),
+  ).toEqual([]);
+  expect(listProviderWarnings({ workers: { general: { count: 1, flavor: "m1.large" } } })).toEqual([]);
 });
 
 test("synth warns about Cilium load balancers without workers or without the shipped Cilium", () => {
@@ -195,9 +205,11 @@ test("synth warns about Cilium load balancers without workers or without the shi
     cloudProvider: { loadBalancers: { kind: "cilium" } },
     access: { ...good.access, ingress: ["0.0.0.0/0"] },
   };
-  const about = (changes: Partial<ClusterFile>) =>
-    warnings({ ...file, ...changes }).filter((warning) => warning.startsWith("cloudProvider"));
-  expect(about({})).toEqual([]);
-  expect(about({ workers: {} })).toEqual([expect.stringContaining("only workers answer")]);
-  expect(about({ cni: { cilium: { install: false } } })).toEqual([expect.stringContaining("#without-octavia")]);
+  const listProviderWarnings = (changes: Partial<ClusterFile>) =>
+    listWarnings({ ...file, ...changes }).filter((warning) => warning.startsWith("cloudProvider"));
+  expect(listProviderWarnings({})).toEqual([]);
+  expect(listProviderWarnings({ workers: {} })).toEqual([expect.stringContaining("only workers answer")]);
+  expect(listProviderWarnings({ cni: { cilium: { install: false } } })).toEqual([
+    expect.stringContaining("#without-octavia"),
+  ]);
 });

@@ -3,7 +3,7 @@ import { escapeTemplate, renderJson } from "../../constructs/core/escape";
 /** What OpenTofu makes of a literal in JSON: https://opentofu.org/docs/language/expressions/strings/#escape-sequences-1 */
 const unescape = (text: string) => text.replace(/\$\$\{/g, "${").replace(/%%\{/g, "%{");
 
-const AWKWARD: readonly (readonly [string, string])[] = [
+const SPECIAL_TEXTS: readonly (readonly [string, string])[] = [
   ["plain text", "plain"],
   ["double quotes", 'say "hello"'],
   ["single quotes", "it's"],
@@ -20,16 +20,16 @@ const AWKWARD: readonly (readonly [string, string])[] = [
   ["non-ASCII characters", "ü 漢 🙂"],
 ];
 
-test.each(AWKWARD)("escapeTemplate round-trips %s", (_name, text) => {
+test.each(SPECIAL_TEXTS)("escapeTemplate round-trips %s", (_name, text) => {
   expect(unescape(escapeTemplate(text))).toBe(text);
 });
 
-test.each(AWKWARD)("escapeTemplate leaves no template sequence in %s", (_name, text) => {
+test.each(SPECIAL_TEXTS)("escapeTemplate leaves no template sequence in %s", (_name, text) => {
   // What is left of the signs after the escapes are taken away must open nothing.
   expect(escapeTemplate(text).replace(/\$\$\{|%%\{/g, "")).not.toMatch(/[$%]\{/);
 });
 
-test.each(AWKWARD)("renderJson round-trips %s inside a patch", (_name, text) => {
+test.each(SPECIAL_TEXTS)("renderJson round-trips %s inside a patch", (_name, text) => {
   const patch = { machine: { env: { KEY: text }, list: [text, [text]] } };
   expect(JSON.parse(unescape(renderJson(patch)))).toEqual(patch);
 });

@@ -1,5 +1,5 @@
 import { escapeTemplate } from "../../constructs/core/escape";
-import { nativeValue } from "../../constructs/core/native";
+import { toNativeValue } from "../../constructs/core/native";
 import { readNative } from "../support/native-value";
 
 test.each([
@@ -19,7 +19,7 @@ test.each([
 ])("nativeValue round-trips the literal %j, as a value and as a key", (text) => {
   const escaped = escapeTemplate(text);
   const value = { [escaped]: [escaped, { a: escaped }] };
-  expect(readNative(nativeValue(value))).toEqual(value);
+  expect(readNative(toNativeValue(value))).toEqual(value);
 });
 
 // Each of them is what OpenTofu has evaluated as it is meant.
@@ -33,9 +33,11 @@ test.each([
   ["with an expression in its string", '${"a${"}"}b"}"', '"${"a${"}"}b"}\\""'],
   ["with an escaped expression in its string", '${length("$${")}"', '"${length("$${")}\\""'],
 ])("nativeValue leaves an expression unescaped: %s", (_name, text, native) => {
-  expect(nativeValue(text)).toBe(native);
+  expect(toNativeValue(text)).toBe(native);
 });
 
 test("nativeValue writes data as HCL and omits undefined values", () => {
-  expect(nativeValue({ a: [true, 1.5, null], b: undefined, "c d": {} })).toBe('{"a" = [true, 1.5, null], "c d" = {}}');
+  expect(toNativeValue({ a: [true, 1.5, null], b: undefined, "c d": {} })).toBe(
+    '{"a" = [true, 1.5, null], "c d" = {}}',
+  );
 });

@@ -3,9 +3,9 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import { DataOpenstackNetworkingNetworkV2 } from "@cdktf/provider-openstack/data-openstack-networking-network-v2";
 import { NetworkingNetworkV2 } from "@cdktf/provider-openstack/networking-network-v2";
 import { Tags } from "../../constructs/core/tags";
-import { newApp, only, jsonOf } from "../support/synth";
+import { newApp, only, synthJson } from "../support/synth";
 
-function tagged(tags: readonly string[], own?: string[]): TerraformStack {
+function createTaggedStack(tags: readonly string[], own?: string[]): TerraformStack {
   const stack = new TerraformStack(newApp(), "test");
   new NetworkingNetworkV2(stack, "network", { name: "a", ...(own === undefined ? {} : { tags: own }) });
   new DataOpenstackNetworkingNetworkV2(stack, "external", { name: "b" });
@@ -15,24 +15,23 @@ function tagged(tags: readonly string[], own?: string[]): TerraformStack {
 }
 
 test("the Tags aspect tags resources that support tags", () => {
-  expect(only(jsonOf(tagged(["cluster=demo", "team-a"])), "openstack_networking_network_v2")["tags"]).toEqual([
-    "cluster=demo",
-    "team-a",
-  ]);
+  expect(
+    only(synthJson(createTaggedStack(["cluster=demo", "team-a"])), "openstack_networking_network_v2")["tags"],
+  ).toEqual(["cluster=demo", "team-a"]);
 });
 
 test("the Tags aspect keeps a resource's existing tags and adds no duplicates", () => {
-  const json = jsonOf(tagged(["cluster=demo", "own"], ["own"]));
+  const json = synthJson(createTaggedStack(["cluster=demo", "own"], ["own"]));
   expect(only(json, "openstack_networking_network_v2")["tags"]).toEqual(["own", "cluster=demo"]);
 });
 
 test("the Tags aspect skips data sources and resource types without tags", () => {
-  const json = jsonOf(tagged(["cluster=demo"]));
+  const json = synthJson(createTaggedStack(["cluster=demo"]));
   expect(only(json, "data.openstack_networking_network_v2")).toEqual({ name: "b" });
   expect(only(json, "null_resource")).toEqual({});
 });
 
 test("the Tags aspect adds nothing on a second synth", () => {
-  const stack = tagged(["cluster=demo", "team-a"]);
+  const stack = createTaggedStack(["cluster=demo", "team-a"]);
   expect(Testing.synth(stack)).toBe(Testing.synth(stack));
 });

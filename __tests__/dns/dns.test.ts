@@ -3,7 +3,17 @@ import type { IApiEndpoint } from "../../constructs/contracts";
 import { ClusterDns } from "../../constructs/dns";
 import { parseConfig } from "../../constructs/load";
 import { good } from "../config/good";
-import { addresses, all, type Body, config, inputOf, nameOf, only, type StackJson, synth } from "../support/synth";
+import {
+  addresses,
+  all,
+  type Body,
+  config,
+  getBlockName,
+  getStepInput,
+  only,
+  type StackJson,
+  synth,
+} from "../support/synth";
 
 const RECORD = "openstack_dns_recordset_v2";
 const DATA = "terraform_data";
@@ -21,10 +31,10 @@ const records = (dns: ClusterFile["dns"], addresses = ["192.0.2.10"]): StackJson
   });
 
 /** The null_resource of that id below `dns`; the gate has no id of its own. */
-const block = (json: StackJson, id: string): Body => only(json, "null_resource", `dns_${id}_`);
-const gateName = (json: StackJson) =>
+const getBlock = (json: StackJson, id: string): Body => only(json, "null_resource", `dns_${id}_`);
+const getGateName = (json: StackJson) =>
   Object.keys(all(json, "null_resource")).find((name) => /^dns_[0-9A-F]{8}$/.test(name)) ?? "";
-const gate = (json: StackJson): Body => all(json, "null_resource")[gateName(json)] ?? {};
+const getGate = (json: StackJson): Body => all(json, "null_resource")[getGateName(json)] ?? {};
 
 describe.each([
   ["in Designate", { kind: "designate", zone: "example.org", ttl: 300 }],
@@ -33,29 +43,29 @@ describe.each([
   ["external", { kind: "external" }],
 ] as const)("when the record is %s", (_name, dns) => {
   test("the DNS gate waits, with a timeout, until the name resolves to the address", () => {
-    expect(inputOf(gate(records(dns)), "await-names")).toMatchObject({
+    expect(getStepInput(getGate(records(dns)), "await-names")).toMatchObject({
       names: ["demo.k8s.example.org"],
       addresses: ["192.0.2.10"],
-      seconds: 60,
+      timeoutSeconds: 60,
     });
   });
 
   test("the DNS gate runs again when the name or the address changes", () => {
-    expect(gate(records(dns))["triggers"]).toMatchObject({ name: "demo.k8s.example.org", address: "192.0.2.10" });
+    expect(getGate(records(dns))["triggers"]).toMatchObject({ name: "demo.k8s.example.org", address: "192.0.2.10" });
   });
 
   test("the DNS gate waits for all addresses of the endpoint", () => {
     const addresses = ["192.0.2.10", "192.0.2.11"];
-    expect(inputOf(gate(records(dns, addresses)), "await-names").addresses).toEqual(addresses);
+    expect(getStepInput(getGate(records(dns, addresses)), "await-names").addresses).toEqual(addresses);
   });
 
   test("the DNS gate also waits for dns.names, and runs again when they change", () => {
     const names = ["api.example.org", "k8s.example.net"];
-    const more = gate(records({ ...dns, names }));
-    expect(inputOf(more, "await-names").names).toEqual(["demo.k8s.example.org", ...names]);
+    const more = getGate(records({ ...dns, names }));
+    expect(getStepInput(more, "await-names").names).toEqual(["demo.k8s.example.org", ...names]);
     expect(more["triggers"]).toMatchObject({ names: "api.example.org k8s.example.net" });
     // What a cluster has that exists already.
-    expect(gate(records(dns))["triggers"]).not.toHaveProperty("names");
+    expect(getGate(records(dns))["triggers"]).not.toHaveProperty("names");
   });
 });
 
@@ -65,7 +75,7 @@ describe("when the record is in Designate", () => {
   test("the Designate record is created in the zone, with a trailing dot in its name", () => {
     expect(only(json(), "data.openstack_dns_zone_v2")).toEqual({ name: "example.org." });
     expect(only(json(), RECORD)).toMatchObject({
-      zone_id: `\${data.openstack_dns_zone_v2.${nameOf(json(), "data.openstack_dns_zone_v2")}.id}`,
+      zone_id: `\${data.openstack_dns_zone_v2.${getBlockName(json(), "data.openstack_dns_zone_v2")}.id}`,
       name: "demo.k8s.example.org.",
       type: "A",
       ttl: 300,
@@ -78,7 +88,7 @@ describe("when the record is in Designate", () => {
   });
 
   test("the DNS gate depends on the Designate record", () => {
-    expect(gate(json())["depends_on"]).toEqual([`${RECORD}.${nameOf(json(), RECORD)}`]);
+    expect(getGate(json())["depends_on"]).toEqual([`${RECORD}.${getBlockName(json(), RECORD)}`]);
   });
 
   test("a wildcard gets a separate Designate record", () => {
@@ -87,12 +97,12 @@ describe("when the record is in Designate", () => {
       "demo.k8s.example.org.",
       "*.apps.demo.k8s.example.org.",
     ]);
-    expect(gate(both)["depends_on"]).toHaveLength(2);
+    expect(getGate(both)["depends_on"]).toHaveLength(2);
   });
 
   test("the Designate record of an extra name keeps its resource address when other names are added", () => {
     const address = (names: string[]) =>
-      nameOf(records({ kind: "designate", zone: "example.org", names }), RECORD, "api");
+      getBlockName(records({ kind: "designate", zone: "example.org", names }), RECORD, "api");
     expect(address(["api.example.org"])).toBe(address(["b.example.org", "api.example.org", "api.example.net"]));
   });
 
@@ -116,8 +126,8 @@ describe.each([
     { DIRECTORY: "../../..", PROGRAM: "examples/dns/powerdns.sh", CALL_SECONDS: "60" },
     { server: "", directory: "../../..", program: "examples/dns/powerdns.sh", callSeconds: "60" },
   ],
-] as const)("when the record is %s", (_name, dns, way, service) => {
-  const common = { ZONE: "example.org", TTL: "60", ...way };
+] as const)("when the record is %s", (_name, dns, kindValues, service) => {
+  const common = { ZONE: "example.org", TTL: "60", ...kindValues };
 
   test("the state keeps what is needed to remove a DNS record: file paths, but no file contents", () => {
     expect(only(records(dns), DATA)).toMatchObject({
@@ -153,37 +163,37 @@ describe.each([
       expect.not.objectContaining({ when: expect.anything() as unknown }),
       expect.objectContaining({ command: "remove-dns-record", when: "destroy" }),
     ]);
-    const stored = inputOf(body, "create-dns-record");
-    expect(inputOf(body, "remove-dns-record")).toEqual(stored);
+    const stored = getStepInput(body, "create-dns-record");
+    expect(getStepInput(body, "remove-dns-record")).toEqual(stored);
     const fromState = (key: string) => `\${try(self.input.${key}, self.triggers_replace.${key}, "")}`;
     expect(stored.record).toEqual({
       name: fromState("NAME"),
       type: fromState("TYPE"),
-      addresses: fromState("ADDRESSES"),
+      addresses: `\${compact(split(" ", ${fromState("ADDRESSES").slice(2, -1)}))}`,
     });
-    const told = Object.values(stored.service).filter((value) => value !== "");
-    expect(told.sort()).toEqual(Object.keys(common).map(fromState).sort());
+    const serviceValues = Object.values(stored.service).filter((value) => value !== "");
+    expect(serviceValues.sort()).toEqual(Object.keys(common).map(fromState).sort());
   });
 
   test("a separate resource updates DNS records in place when any of their values changes", () => {
-    const update = block(records({ ...dns, wildcard: "apps" }, ["192.0.2.10", "192.0.2.11"]), "update");
+    const update = getBlock(records({ ...dns, wildcard: "apps" }, ["192.0.2.10", "192.0.2.11"]), "update");
     expect(update["triggers"]).toEqual({
       RECORDS: "demo.k8s.example.org A 192.0.2.10 192.0.2.11\n*.apps.demo.k8s.example.org A 192.0.2.10 192.0.2.11",
       ...common,
     });
     const names = ["demo.k8s.example.org", "*.apps.demo.k8s.example.org"];
-    expect(inputOf(update, "update-dns-records")).toMatchObject({
-      records: names.map((name) => ({ name, type: "A", addresses: "192.0.2.10 192.0.2.11" })),
+    expect(getStepInput(update, "update-dns-records")).toMatchObject({
+      records: names.map((name) => ({ name, type: "A", addresses: ["192.0.2.10", "192.0.2.11"] })),
       service: { zone: "example.org", ttl: "60", ...service },
     });
   });
 
   test("the DNS gate and the update depend on the records, so a destroy removes the records last", () => {
     const json = records(dns);
-    const made = `${DATA}.${nameOf(json, DATA)}`;
-    const update = `null_resource.${nameOf(json, "null_resource", "dns_update_")}`;
-    expect(gate(json)["depends_on"]).toEqual([made, update]);
-    expect(block(json, "update")["depends_on"]).toEqual([made]);
+    const made = `${DATA}.${getBlockName(json, DATA)}`;
+    const update = `null_resource.${getBlockName(json, "null_resource", "dns_update_")}`;
+    expect(getGate(json)["depends_on"]).toEqual([made, update]);
+    expect(getBlock(json, "update")["depends_on"]).toEqual([made]);
   });
 });
 
@@ -194,13 +204,13 @@ test("parseConfig refuses a dns.script that does not exist", () => {
 
 test("nsupdate gets no key when dns.keyFile is not set", () => {
   const { kind, zone, server } = NSUPDATE;
-  expect(block(records({ kind, zone, server }), "update")["triggers"]).toMatchObject({ KEY_FILE: "" });
+  expect(getBlock(records({ kind, zone, server }), "update")["triggers"]).toMatchObject({ KEY_FILE: "" });
 });
 
 // Replaced, they would remove the records in between.
 test("the nsupdate records of earlier releases are moved to their new addresses, not replaced", () => {
   const json = records({ ...NSUPDATE, wildcard: "apps", names: ["api.example.org"] });
-  const made = `${DATA}.${nameOf(json, DATA)}`;
+  const made = `${DATA}.${getBlockName(json, DATA)}`;
   expect(json.moved).toEqual([
     { from: "null_resource.dns_record_1B7E4516", to: `${made}["demo.k8s.example.org A in example.org"]` },
     {
@@ -213,12 +223,12 @@ test("the nsupdate records of earlier releases are moved to their new addresses,
 
 test("external DNS creates no resource except the DNS gate", () => {
   expect(addresses(records({ kind: "external" })).filter((address) => !address.startsWith("local."))).toEqual([
-    `null_resource.${gateName(records({ kind: "external" }))}`,
+    `null_resource.${getGateName(records({ kind: "external" }))}`,
   ]);
 });
 
 test("the DNS gate's hint lists the records that the user must create", () => {
-  const hint = (dns: ClusterFile["dns"]) => inputOf(gate(records(dns)), "await-names").hint;
+  const hint = (dns: ClusterFile["dns"]) => getStepInput(getGate(records(dns)), "await-names").hint;
   expect(hint({ kind: "external", wildcard: "apps" })).toMatch(
     /: demo\.k8s\.example\.org and \*\.apps\.demo\.k8s\.example\.org must resolve to$/,
   );
@@ -250,7 +260,7 @@ describe("when the cluster has no name", () => {
     expect(hosts).toEqual({
       host: "192.0.2.10",
       nodeHost: "10.0.0.10",
-      nodeAddresses: "",
+      nodeAddresses: [],
       certificateNames: ["192.0.2.10", "10.0.0.10"],
       done: [],
     });

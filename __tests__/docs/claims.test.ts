@@ -1,30 +1,30 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { loadText } from "../../constructs/load";
-import { commandsTable } from "../../tools/docs/commands";
-import { documents } from "../support/markdown";
+import { renderCommandsTable } from "../../tools/docs/commands";
+import { readDocuments } from "../support/markdown";
 import { ROOT } from "../support/root";
 
 const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
-const pages = documents();
+const pages = readDocuments();
 const everything = pages.map(({ text }) => text).join("\n");
 const scripts = Object.keys((JSON.parse(read("package.json")) as { scripts: Record<string, string> }).scripts);
 
 /** `npm run e2e:full`, or what npm calls by a shorter name. */
-const called = (script: string) =>
+const formatInvocation = (script: string) =>
   ({ test: "npm test", prepack: "`prepack`", prepare: "`prepare`" })[script] ?? `npm run ${script}`;
 
 /** Code blocks of a page in one language. */
-const blocks = (file: string, language: string): readonly string[] =>
+const listCodeBlocks = (file: string, language: string): readonly string[] =>
   [...read(file).matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\`$`, "gm"))].map(([, text = ""]) => text);
 
 test("the README's cluster file is valid", () => {
-  const [file = ""] = blocks("README.md", "yaml");
+  const [file = ""] = listCodeBlocks("README.md", "yaml");
   expect(loadText(file, "README.md").config.name).toBe("prod");
 });
 
 test(".ci/run runs the README's commands that need no cloud", () => {
-  const [offline = ""] = blocks("README.md", "sh");
+  const [offline = ""] = listCodeBlocks("README.md", "sh");
   const commands = offline.trim().split("\n");
   expect(commands).toHaveLength(2);
   for (const command of commands) expect(read(".ci/run")).toContain(`\nstep '${command}'\n`);
@@ -32,19 +32,19 @@ test(".ci/run runs the README's commands that need no cloud", () => {
 
 test("docs/backup.md installs the versions of Velero that the lab builds", () => {
   const modules = read("lab/go/velero/go.mod");
-  const built = (program: string) =>
+  const getBuiltVersion = (program: string) =>
     new RegExp(`^\\tgithub.com/vmware-tanzu/${program} (v\\S+)`, "m").exec(modules)?.[1] ?? "";
   const page = read("docs/backup.md");
-  expect(page).toContain(`/releases/tag/${built("velero")})`);
-  expect(page).toContain(`--plugins velero/velero-plugin-for-aws:${built("velero-plugin-for-aws")} `);
+  expect(page).toContain(`/releases/tag/${getBuiltVersion("velero")})`);
+  expect(page).toContain(`--plugins velero/velero-plugin-for-aws:${getBuiltVersion("velero-plugin-for-aws")} `);
 });
 
 test("docs/commands.md has the table of commands that npm run commands writes", () => {
-  expect(read("docs/commands.md")).toContain(` -->\n\n${commandsTable()}\n<!-- /commands -->`);
+  expect(read("docs/commands.md")).toContain(` -->\n\n${renderCommandsTable()}\n<!-- /commands -->`);
 });
 
 test("every script in package.json is mentioned in the docs", () => {
-  const isNamed = (script: string) => new RegExp(`${called(script)}(?![\\w:-])`).test(everything);
+  const isNamed = (script: string) => new RegExp(`${formatInvocation(script)}(?![\\w:-])`).test(everything);
   expect(scripts.filter((script) => !isNamed(script))).toEqual([]);
 });
 
@@ -71,6 +71,7 @@ test("docs/commands.md has every variable that operators set", () => {
   // Read by a program, or explained in a command's help.
   const patterns = {
     bin: /process\.env\["(\w+)"\]|^ {2,}([A-Z]+(?:_[A-Z]+)+): "/gm,
+    runtime: /process\.env\["(\w+)"\]/g,
     steps: /process\.env\["(\w+)"\]/g,
   };
   const variables = Object.entries(patterns).flatMap(([directory, pattern]) =>
@@ -84,7 +85,8 @@ test("docs/commands.md has every variable that operators set", () => {
 });
 
 /** Folders whose files documents name by their paths. */
-const NAMED = /`((?:constructs|__tests__|e2e|lab|bin|tools|examples|patches|manifests|schemas|docs)\/[\w./-]*\w)\/?`/g;
+const NAMED =
+  /`((?:constructs|runtime|steps|__tests__|e2e|lab|bin|tools|examples|patches|manifests|schemas|docs)\/[\w./-]*\w)\/?`/g;
 
 test.each(pages.map(({ path }) => path))("every file that %s mentions exists", (path) => {
   const page = pages.find((one) => one.path === path);

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { anchorsOf, documents, linksOf } from "../support/markdown";
+import { extractAnchors, readDocuments, extractLinks } from "../support/markdown";
 import { ROOT } from "../support/root";
 
-const pages = new Map(documents().map((page) => [page.path, page]));
+const pages = new Map(readDocuments().map((page) => [page.path, page]));
 
 /** What is wrong with a link of a page, if anything is. Addresses of other sites are not looked up. */
-function wrong(from: string, target: string): string | undefined {
+function findLinkProblem(from: string, target: string): string | undefined {
   if (/^(https?|mailto):/.test(target)) return undefined;
   const [file = "", anchor] = target.split("#");
   const path = file === "" ? from : relative(ROOT, join(ROOT, dirname(from), file));
@@ -14,16 +14,18 @@ function wrong(from: string, target: string): string | undefined {
   if (!existsSync(join(ROOT, path))) return `${target} does not exist`;
   if (anchor === undefined) return undefined;
   const page = pages.get(path);
-  return page !== undefined && anchorsOf(page.prose).includes(anchor) ? undefined : `${target} has no such heading`;
+  return page !== undefined && extractAnchors(page.prose).includes(anchor)
+    ? undefined
+    : `${target} has no such heading`;
 }
 
 test.each([...pages.keys()])("every local link in %s points to an existing file or heading", (path) => {
-  const links = linksOf(pages.get(path)?.prose ?? "");
-  expect(links.flatMap((target) => wrong(path, target) ?? [])).toEqual([]);
+  const links = extractLinks(pages.get(path)?.prose ?? "");
+  expect(links.flatMap((target) => findLinkProblem(path, target) ?? [])).toEqual([]);
 });
 
 test("the README links to every top-level docs page and to the reference index", () => {
-  const named = linksOf(pages.get("README.md")?.prose ?? "").map((target) => target.split("#")[0]);
+  const named = extractLinks(pages.get("README.md")?.prose ?? "").map((target) => target.split("#")[0]);
   const listed = [...pages.keys()].filter((path) => /^docs\/([^/]+|reference\/README)\.md$/.test(path));
   expect(listed.filter((path) => !named.includes(path))).toEqual([]);
 });

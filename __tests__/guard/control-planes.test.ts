@@ -1,22 +1,22 @@
-import { fileWith, nameOf, only, synthCluster } from "../support/synth";
+import { buildFile, getBlockName, only, synthCluster } from "../support/synth";
 
-const json = synthCluster(fileWith({ controlPlane: { flavor: "m1.large", count: 5 } }));
+const json = synthCluster(buildFile({ controlPlane: { flavor: "m1.large", count: 5 } }));
 const counted = only(json, "terraform_data", "counted");
 
 test("the guard counts control planes by the ports with their tag and security group", () => {
-  const group = nameOf(json, "openstack_networking_secgroup_v2", "control-plane");
+  const group = getBlockName(json, "openstack_networking_secgroup_v2", "control-plane");
   expect(only(json, "data.openstack_networking_port_ids_v2", "control-planes")).toEqual({
     tags: ["cluster=demo"],
     security_group_ids: [`\${openstack_networking_secgroup_v2.${group}.id}`],
   });
-  const ports = nameOf(json, "data.openstack_networking_port_ids_v2", "control-planes");
+  const ports = getBlockName(json, "data.openstack_networking_port_ids_v2", "control-planes");
   expect(counted["input"]).toEqual({
     too_many: `\${length(data.openstack_networking_port_ids_v2.${ports}.ids) - 5}`,
   });
 });
 
 test("without tags, the guard counts control planes by their security group alone", () => {
-  const untagged = synthCluster(fileWith({ openstack: { tags: false } }));
+  const untagged = synthCluster(buildFile({ openstack: { tags: false } }));
   expect(Object.keys(only(untagged, "data.openstack_networking_port_ids_v2", "control-planes"))).toEqual([
     "security_group_ids",
   ]);
@@ -27,7 +27,7 @@ test("the guard refuses fewer control planes only in the first plan, before they
   expect(counted["lifecycle"]).toMatchObject({ ignore_changes: ["input"] });
   const first = only(json, "terraform_data", "first-count");
   expect(first["input"]).toEqual({
-    too_many: `\${terraform_data.${nameOf(json, "terraform_data", "counted")}.input.too_many}`,
+    too_many: `\${terraform_data.${getBlockName(json, "terraform_data", "counted")}.input.too_many}`,
   });
   expect(first["lifecycle"]).toEqual({
     ignore_changes: ["input"],

@@ -1,27 +1,30 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { TalosCluster } from "../../constructs/talos-cluster";
 import { loadBalancer } from "../support/clusters";
-import { config, fileWith, nameOf, only, type StackJson, synth, synthCluster } from "../support/synth";
+import { config, buildFile, getBlockName, only, type StackJson, synth, synthCluster } from "../support/synth";
 
 const DATA = "terraform_data";
 const NETWORK = { name: "nodes", cidr: "10.7.0.0/24" };
-const factsOf = (changes: Partial<ClusterFile> = {}) => only(synthCluster(fileWith(changes)), DATA, "facts");
-const inputOf = (changes: Partial<ClusterFile> = {}) => factsOf(changes)["input"] as Readonly<Record<string, string>>;
+const synthFacts = (changes: Partial<ClusterFile> = {}) => only(synthCluster(buildFile(changes)), DATA, "facts");
+const synthFactsInput = (changes: Partial<ClusterFile> = {}) =>
+  synthFacts(changes)["input"] as Readonly<Record<string, string>>;
 
 interface Check {
   readonly condition: string;
   readonly error_message: string;
 }
-const checksOf = (body: Readonly<Record<string, unknown>>) =>
+const getChecks = (body: Readonly<Record<string, unknown>>) =>
   (body["lifecycle"] as { readonly postcondition: readonly Check[] }).postcondition;
-const checkOf = (fact: string) => {
-  const found = checksOf(factsOf()).find(({ condition }) => new RegExp(`self\\.input\\.${fact}\\b`).test(condition));
+const findCheck = (fact: string) => {
+  const found = getChecks(synthFacts()).find(({ condition }) =>
+    new RegExp(`self\\.input\\.${fact}\\b`).test(condition),
+  );
   if (found === undefined) throw new Error(`nothing compares ${fact}`);
   return found;
 };
 
 test("the facts resource records the cluster's name, project, networks and other fixed values", () => {
-  expect(inputOf({ network: { create: { cidr: "10.7.0.0/24", externalNetwork: "public" } } })).toEqual({
+  expect(synthFactsInput({ network: { create: { cidr: "10.7.0.0/24", externalNetwork: "public" } } })).toEqual({
     name: "demo",
     domain: "k8s.example.org",
     project: expect.stringMatching(/^\$\{data\.openstack_identity_auth_scope_v3\.\w+\.project_id\}$/) as string,
@@ -38,20 +41,20 @@ test("the facts resource records the cluster's name, project, networks and other
 });
 
 test("the facts resource ignores later changes of its recorded values", () => {
-  expect(factsOf()["lifecycle"]).toMatchObject({ ignore_changes: ["input"] });
+  expect(synthFacts()["lifecycle"]).toMatchObject({ ignore_changes: ["input"] });
 });
 
 test("every fact has a postcondition, which passes if the fact was never recorded", () => {
-  const facts = Object.keys(inputOf()).filter((fact) => fact !== "project_name");
-  for (const fact of facts) expect(checkOf(fact).condition).toMatch(/^\$\{try\(.*, true\)\}$/);
+  const facts = Object.keys(synthFactsInput()).filter((fact) => fact !== "project_name");
+  for (const fact of facts) expect(findCheck(fact).condition).toMatch(/^\$\{try\(.*, true\)\}$/);
   // One more is about what is in OpenStack.
-  expect(checksOf(factsOf())).toHaveLength(facts.length + 1);
+  expect(getChecks(synthFacts())).toHaveLength(facts.length + 1);
 });
 
 test("the facts record an existing network by its ID, whether the file has its name or its ID", () => {
   const id = "3d6a0000-0000-4000-8000-000000000000";
-  expect(inputOf({ network: { id } })["network"]).toBe(id);
-  expect(inputOf({ network: { name: "nodes" } })["network"]).toMatch(
+  expect(synthFactsInput({ network: { id } })["network"]).toBe(id);
+  expect(synthFactsInput({ network: { name: "nodes" } })["network"]).toMatch(
     /^\$\{data\.openstack_networking_network_v2\.\w+\.id\}$/,
   );
 });
@@ -59,7 +62,7 @@ test("the facts record an existing network by its ID, whether the file has its n
 test("the facts record an external network by its name, even if the file has its ID", () => {
   const id = "3d6a0000-0000-4000-8000-000000000000";
   const name = /\$\{data\.openstack_networking_network_v2\.[\w-]+\.name\}$/;
-  const facts = inputOf({ network: { create: { externalNetwork: id } } });
+  const facts = synthFactsInput({ network: { create: { externalNetwork: id } } });
   expect(facts["network"]).toMatch(name);
   expect(facts["load_balancer"]).toMatch(name);
 });
@@ -82,11 +85,11 @@ test.each<[string, Partial<ClusterFile>]>([
   ],
   ["external", { loadBalancer: { kind: "external", addresses: ["192.0.2.20"], sources: ["10.9.0.0/24"] } }],
 ])("the load balancer is recorded in the facts as: %s", (fact, changes) => {
-  expect(inputOf(changes)["load_balancer"]).toBe(fact);
+  expect(synthFactsInput(changes)["load_balancer"]).toBe(fact);
 });
 
 test("the facts allow switching between haproxy and octavia at the same address", () => {
-  const { condition } = checkOf("load_balancer");
+  const { condition } = findCheck("load_balancer");
   expect(condition).toMatch(
     /^\$\{try\(replace\(self\.input\.load_balancer, "([^"]+)", ""\) == replace\(local\.\w+\.load_balancer, "\1", ""\), true\)\}$/,
   );
@@ -118,11 +121,12 @@ test("template sequences from the cluster file are escaped in the facts", () => 
 });
 
 test("the facts skip the comparison of the CA and the region when a value is empty", () => {
-  for (const fact of ["ca", "region"]) expect(checkOf(fact).condition).toContain(`self.input.${fact} == "" || local.`);
+  for (const fact of ["ca", "region"])
+    expect(findCheck(fact).condition).toContain(`self.input.${fact} == "" || local.`);
 });
 
 describe("error messages about changed facts", () => {
-  const texts = checksOf(factsOf())
+  const texts = getChecks(synthFacts())
     .map(({ error_message: text }) => text)
     // The resource carries the check for what a killed apply has left too.
     .filter((text) => !text.includes("npm run adopt"));
@@ -133,20 +137,23 @@ describe("error messages about changed facts", () => {
   });
 
   test("the error about a changed fact suggests -replace with the resource's actual address", () => {
-    const alone = only(synthCluster(fileWith()), DATA, "facts");
-    expect(checksOf(alone)[0]?.error_message).toContain("add -replace=terraform_data.facts, once");
+    const alone = only(synthCluster(buildFile()), DATA, "facts");
+    expect(getChecks(alone)[0]?.error_message).toContain("add -replace=terraform_data.facts, once");
     const composed: StackJson = synth((stack) => {
       new TalosCluster(stack, "blue", { config: config() });
     });
-    const name = nameOf(composed, DATA, "facts");
+    const name = getBlockName(composed, DATA, "facts");
     expect(name).toMatch(/^blue_guard_facts_\w+$/);
-    expect(checksOf(only(composed, DATA, "facts"))[0]?.error_message).toContain(
+    expect(getChecks(only(composed, DATA, "facts"))[0]?.error_message).toContain(
       `add -replace=terraform_data.${name}, once`,
     );
   });
 
-  test.each(["name", "pods", "services"])("the error about changed %s offers no -replace, because that would be another cluster", (fact) => {
-    expect(checkOf(fact).error_message).not.toContain("-replace");
-    expect(checkOf(fact).error_message).toContain("another cluster");
-  });
+  test.each(["name", "pods", "services"])(
+    "the error about changed %s offers no -replace, because that would be another cluster",
+    (fact) => {
+      expect(findCheck(fact).error_message).not.toContain("-replace");
+      expect(findCheck(fact).error_message).toContain("another cluster");
+    },
+  );
 });

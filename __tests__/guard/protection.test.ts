@@ -8,14 +8,15 @@ import { ClusterStack } from "../../constructs/cluster-stack";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { TalosCluster } from "../../constructs/talos-cluster";
 import { pool } from "../support/clusters";
-import { config, fileWith, only, synthCluster } from "../support/synth";
+import { config, buildFile, only, synthCluster } from "../support/synth";
 
 const NAME = "protected_unless_var_protect_is_false";
-const protectedBy = (changes: Partial<ClusterFile>) => only(synthCluster(fileWith(changes)), "terraform_data", NAME);
+const synthProtection = (changes: Partial<ClusterFile>) =>
+  only(synthCluster(buildFile(changes)), "terraform_data", NAME);
 const one = { flavor: "m1.large", count: 1 };
 
 /** What a synth writes beside the JSON. */
-function overrides(build: (app: App) => string): string {
+function synthOverrides(build: (app: App) => string): string {
   const outdir = mkdtempSync(join(tmpdir(), "protection-"));
   try {
     const app = new App({ outdir });
@@ -30,7 +31,7 @@ function overrides(build: (app: App) => string): string {
 test("protection covers control planes, non-empty pools and data volumes, but not individual workers", () => {
   const volumes = [{ name: "data", sizeGiB: 1 }];
   expect(
-    protectedBy({
+    synthProtection({
       workers: { db: pool({ volumes }), web: pool({ serverGroupPolicy: "none" }), off: pool({ count: 0, volumes }) },
     })["for_each"],
   ).toBe(
@@ -40,12 +41,12 @@ test("protection covers control planes, non-empty pools and data volumes, but no
 
 test("protection covers the data volumes of control planes", () => {
   const controlPlane = { flavor: "m1.large", count: 1, volumes: [{ name: "registry", sizeGiB: 1 }] };
-  expect(protectedBy({ controlPlane })["for_each"]).toContain('"demo-control-plane-0-registry"');
+  expect(synthProtection({ controlPlane })["for_each"]).toContain('"demo-control-plane-0-registry"');
 });
 
 test("protection covers the additional networks of a pool", () => {
   const workers = { db: pool({ networks: [{ name: "storage" }] }) };
-  expect(protectedBy({ workers })["for_each"]).toContain('"network storage of db"');
+  expect(synthProtection({ workers })["for_each"]).toContain('"network storage of db"');
 });
 
 test.each<[string, boolean, Partial<ClusterFile>]>([
@@ -54,12 +55,12 @@ test.each<[string, boolean, Partial<ClusterFile>]>([
   ["off for one control plane with protect: false", false, { controlPlane: one, protect: false }],
   ["off for several control planes with protect: false", false, { protect: false }],
 ])("protection is %s", (_name, expected, changes) => {
-  expect(protectedBy(changes)["lifecycle"]).toEqual({ prevent_destroy: expected });
-  expect(synthCluster(fileWith(changes)).variable?.["protect"]).toMatchObject({ type: "bool", default: expected });
+  expect(synthProtection(changes)["lifecycle"]).toEqual({ prevent_destroy: expected });
+  expect(synthCluster(buildFile(changes)).variable?.["protect"]).toMatchObject({ type: "bool", default: expected });
 });
 
 test("the protection resource depends on every node's server, so excluding it excludes them too", () => {
-  const json = synthCluster(fileWith({ workers: { web: pool() } }));
+  const json = synthCluster(buildFile({ workers: { web: pool() } }));
   const servers = Object.keys(json.resource?.["openstack_compute_instance_v2"] ?? {}).filter((name) =>
     name.includes("pools"),
   );
@@ -69,21 +70,21 @@ test("the protection resource depends on every node's server, so excluding it ex
 });
 
 test("prevent_destroy follows var.protect, and is always on with another project's credentials", () => {
-  const file = fileWith();
-  const text = overrides((app) => new ClusterStack(app, "demo", file).node.id);
+  const file = buildFile();
+  const text = synthOverrides((app) => new ClusterStack(app, "demo", file).node.id);
   expect(text).toMatch(
     /^resource "terraform_data" "protected_unless_var_protect_is_false" \{\n {2}lifecycle \{\n {4}prevent_destroy = var\.protect \|\| terraform_data\.facts\.input\.project != data\.openstack_identity_auth_scope_v3\.\w+\.project_id\n {2}\}\n\}$/m,
   );
 });
 
 test("with one control plane in the file, protection defaults to on while several still exist", () => {
-  const file = fileWith({ controlPlane: one });
+  const file = buildFile({ controlPlane: one });
   const several = String.raw`length\(data\.openstack_networking_port_ids_v2\.[\w-]+\.ids\) > 1`;
   expect(synthCluster(file).variable?.["protect"]).toMatchObject({ type: "bool", default: null, nullable: true });
-  expect(overrides((app) => new ClusterStack(app, "demo", file).node.id)).toMatch(
+  expect(synthOverrides((app) => new ClusterStack(app, "demo", file).node.id)).toMatch(
     new RegExp(`prevent_destroy = coalesce\\(var\\.protect, ${several}\\) \\|\\| terraform_data`),
   );
-  const own = overrides((app) => {
+  const own = synthOverrides((app) => {
     const stack = new TerraformStack(app, "own");
     new OpenstackProvider(stack, "openstack");
     new NullProvider(stack, "null");
@@ -94,7 +95,7 @@ test("with one control plane in the file, protection defaults to on while severa
 });
 
 test("each cluster in a stack gets its own protection override", () => {
-  const text = overrides((app) => {
+  const text = synthOverrides((app) => {
     const stack = new TerraformStack(app, "both");
     new OpenstackProvider(stack, "openstack");
     new NullProvider(stack, "null");

@@ -1,24 +1,24 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { nodePatches } from "../../constructs/machine/node-patches";
+import { buildNodePatches } from "../../constructs/machine/node-patches";
 import { pool } from "../support/clusters";
 import { config } from "../support/synth";
 
 type Pool = NonNullable<ClusterFile["workers"]>[string];
 
 /** The patches of a pool's node, without its name's. */
-function own(changes: Partial<Pool>, index = 0, rest: Partial<ClusterFile> = {}) {
+function buildOwnPatches(changes: Partial<Pool>, index = 0, rest: Partial<ClusterFile> = {}) {
   const cluster = config({ workers: { general: pool(changes) }, ...rest });
   const [general] = cluster.workers;
   const node = general?.nodes[index];
   if (general === undefined || node === undefined) throw new Error("no node");
-  return nodePatches(cluster, general, node).slice(1);
+  return buildNodePatches(cluster, general, node).slice(1);
 }
 
 test("a HostnameConfig document gives a node the name of its server", () => {
   const cluster = config({ workers: { general: pool() } });
   const [general] = cluster.workers;
   const [, second] = general?.nodes ?? [];
-  expect(general && second && nodePatches(cluster, general, second)[0]).toEqual({
+  expect(general && second && buildNodePatches(cluster, general, second)[0]).toEqual({
     apiVersion: "v1alpha1",
     kind: "HostnameConfig",
     hostname: "demo-general-1",
@@ -27,11 +27,13 @@ test("a HostnameConfig document gives a node the name of its server", () => {
 });
 
 test("a pool with default keys adds no node patch except the hostname", () => {
-  expect(own({})).toEqual([]);
+  expect(buildOwnPatches({})).toEqual([]);
 });
 
 test("a pool's labels and annotations become a node patch", () => {
-  expect(own({ labels: { "example.org/disk": "fast" }, annotations: { "example.org/owner": "team" } })).toEqual([
+  expect(
+    buildOwnPatches({ labels: { "example.org/disk": "fast" }, annotations: { "example.org/owner": "team" } }),
+  ).toEqual([
     {
       machine: { nodeLabels: { "example.org/disk": "fast" }, nodeAnnotations: { "example.org/owner": "team" } },
     },
@@ -43,7 +45,7 @@ test("a pool's taints are set by registerWithTaints, since a worker may not chan
     { key: "example.org/gpu", value: "yes", effect: "NoSchedule" },
     { key: "example.org/gpu", effect: "NoExecute" },
   ] as const;
-  expect(own({ taints: [...taints] })).toEqual([
+  expect(buildOwnPatches({ taints: [...taints] })).toEqual([
     { machine: { kubelet: { extraConfig: { registerWithTaints: taints } } } },
   ]);
 });
@@ -51,8 +53,8 @@ test("a pool's taints are set by registerWithTaints, since a worker may not chan
 test("a node's own patches are applied after those of its pool", () => {
   const [first, second] = [{ machine: { env: { A: "pool" } } }, { machine: { env: { A: "node" } } }];
   const patches = { nodes: { "demo-general-1": [second] } };
-  expect(own({ patches: [first] }, 1, { patches })).toEqual([first, second]);
-  expect(own({ patches: [first] }, 0, { patches })).toEqual([first]);
+  expect(buildOwnPatches({ patches: [first] }, 1, { patches })).toEqual([first, second]);
+  expect(buildOwnPatches({ patches: [first] }, 0, { patches })).toEqual([first]);
 });
 
 test("control planes accept taints, and labels that a worker may not set on itself", () => {
@@ -65,7 +67,7 @@ test("control planes accept taints, and labels that a worker may not set on itse
   });
   const { controlPlane } = cluster;
   const [node] = controlPlane.nodes;
-  expect(node && nodePatches(cluster, controlPlane, node).slice(1)).toEqual([
+  expect(node && buildNodePatches(cluster, controlPlane, node).slice(1)).toEqual([
     {
       machine: {
         nodeLabels: { "node-role.kubernetes.io/infra": "" },
@@ -90,23 +92,25 @@ describe("the taints of a KubeNodeConfig", () => {
       nodes: { "demo-general-1": [document({ a: "node:NoExecute", b: gone, d: gone })] },
     };
     const general = { taints: [{ key: "a", effect: "NoSchedule" as const }], patches: [document({ c: gone })] };
-    expect(own(general, 0, { talos, patches })).toEqual([
+    expect(buildOwnPatches(general, 0, { talos, patches })).toEqual([
       registered(
         { key: "b", value: "global", effect: "NoSchedule" },
         { key: "d", effect: "NoSchedule" },
         { key: "a", effect: "NoSchedule" },
       ),
     ]);
-    expect(own(general, 1, { talos, patches })).toEqual([registered({ key: "a", value: "node", effect: "NoExecute" })]);
+    expect(buildOwnPatches(general, 1, { talos, patches })).toEqual([
+      registered({ key: "a", value: "node", effect: "NoExecute" }),
+    ]);
   });
 
   test("a pool's patch can delete all KubeNodeConfig taints", () => {
     const patches = { global: [document({ a: "NoSchedule" })] };
-    expect(own({ patches: [document(gone)] }, 0, { talos, patches })).toEqual([]);
+    expect(buildOwnPatches({ patches: [document(gone)] }, 0, { talos, patches })).toEqual([]);
   });
 
   test("a KubeNodeConfig taint is skipped if a patch sets the same key in registerWithTaints", () => {
     const patches = { worker: [registered({ key: "a", effect: "NoSchedule" }), document({ a: "NoSchedule" })] };
-    expect(own({}, 0, { talos, patches })).toEqual([]);
+    expect(buildOwnPatches({}, 0, { talos, patches })).toEqual([]);
   });
 });

@@ -1,14 +1,14 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { nodeServices } from "../../constructs/machine/node-services";
+import { listNodeServices } from "../../constructs/machine/node-services";
 import { config } from "../support/synth";
 
-const services = (changes: Partial<ClusterFile>): string[] =>
-  nodeServices(config(changes)).map(
+const listServices = (changes: Partial<ClusterFile>): string[] =>
+  listNodeServices(config(changes)).map(
     ({ name, protocol, ports = [] }) => `${name} ${[protocol, ...new Set(ports)].join(" ")}`,
   );
 
 test("a default cluster needs no extra ports between nodes", () => {
-  expect(services({})).toEqual([]);
+  expect(listServices({})).toEqual([]);
 });
 
 describe("Cilium's values", () => {
@@ -31,11 +31,11 @@ describe("Cilium's values", () => {
   ] as const)("Cilium values open the ports that they need between nodes: %s", (_, values, expected) => {
     // Through JSON, since a cluster file is no constant of a program.
     const written = JSON.parse(JSON.stringify(values)) as Record<string, never>;
-    expect(services({ cni: { cilium: { values: written } } })).toEqual(expected);
+    expect(listServices({ cni: { cilium: { values: written } } })).toEqual(expected);
   });
 
   test("Cilium values open no ports when the CNI is not Cilium", () => {
-    expect(services({ cni: { kind: "flannel", cilium: { values: { tunnelProtocol: "geneve" } } } })).toEqual([]);
+    expect(listServices({ cni: { kind: "flannel", cilium: { values: { tunnelProtocol: "geneve" } } } })).toEqual([]);
   });
 });
 
@@ -49,18 +49,18 @@ describe("KubeSpan", () => {
     ["for one pool", { workers: { edge: { count: 1, flavor: "m1.large", patches: [inConfig] } } }],
     ["for one node", { patches: { nodes: { "demo-control-plane-0": [document] } } }],
   ] as const)("the KubeSpan port is opened when KubeSpan is enabled %s", (_, changes) => {
-    expect(services(changes as Partial<ClusterFile>)).toEqual(["kubespan udp 51820"]);
+    expect(listServices(changes as Partial<ClusterFile>)).toEqual(["kubespan udp 51820"]);
   });
 
   test("the KubeSpan port stays closed when KubeSpan is disabled", () => {
-    expect(services({ patches: { global: [{ ...document, enabled: false }] } })).toEqual([]);
+    expect(listServices({ patches: { global: [{ ...document, enabled: false }] } })).toEqual([]);
   });
 });
 
 test("the ports in access.nodes are opened between nodes", () => {
   const access = { kubernetesApi: ["192.0.2.0/24"], talosApi: ["192.0.2.0/24"] };
   const nodes = [{ port: 9100 }, { port: 7000, endPort: 7010, protocol: "udp" as const }];
-  expect(services({ access: { ...access, nodes } })).toEqual([
+  expect(listServices({ access: { ...access, nodes } })).toEqual([
     "own-tcp-9100 tcp 9100",
     "own-udp-7000-7010 udp 7000 7010",
   ]);

@@ -1,44 +1,50 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { rolePatches } from "../../constructs/machine/role-patches";
+import { buildRolePatches } from "../../constructs/machine/role-patches";
 import { good } from "../config/good";
 import { pool } from "../support/clusters";
-import { keysOf, manifestsOf, objectsOf, patchesOf, valuesAt } from "../support/machine";
+import { listKeyPaths, getInlineManifests, parseObjects, collectPatches, getValuesAt } from "../support/machine";
 import { config } from "../support/synth";
 
-const controlPlane = (changes: Partial<ClusterFile> = {}) => rolePatches(config(changes), "controlplane");
-const worker = (changes: Partial<ClusterFile> = {}) => rolePatches(config(changes), "worker");
+const controlPlane = (changes: Partial<ClusterFile> = {}) => buildRolePatches(config(changes), "controlplane");
+const worker = (changes: Partial<ClusterFile> = {}) => buildRolePatches(config(changes), "worker");
 
 describe("patches of a worker", () => {
-  test.each(["cilium", "flannel", "none"] as const)("a worker's patches contain no control plane keys with CNI %s", (kind) => {
-    const cluster = config({
-      cni: { kind },
-      manifests: { extra: ["https://example.org/v1.0.0/a.yaml"] },
-      workers: { general: pool() },
-    });
-    const [first] = cluster.workers;
-    const keys = (first ? patchesOf(cluster, first) : []).flatMap((patch) => keysOf(patch));
-    expect(keys).toContain("machine.type");
-    const foreign =
-      /apiServer|adminKubeconfig|inlineManifests|extraManifests|proxy|\bcni\b|kubernetesTalosAPIAccess|etcd|scheduler|controllerManager|allowScheduling/;
-    expect(keys.filter((key) => foreign.test(key))).toEqual([]);
-  });
+  test.each(["cilium", "flannel", "none"] as const)(
+    "a worker's patches contain no control plane keys with CNI %s",
+    (kind) => {
+      const cluster = config({
+        cni: { kind },
+        manifests: { extra: ["https://example.org/v1.0.0/a.yaml"] },
+        workers: { general: pool() },
+      });
+      const [first] = cluster.workers;
+      const keys = (first ? collectPatches(cluster, first) : []).flatMap((patch) => listKeyPaths(patch));
+      expect(keys).toContain("machine.type");
+      const foreign =
+        /apiServer|adminKubeconfig|inlineManifests|extraManifests|proxy|\bcni\b|kubernetesTalosAPIAccess|etcd|scheduler|controllerManager|allowScheduling/;
+      expect(keys.filter((key) => foreign.test(key))).toEqual([]);
+    },
+  );
 
   test("a worker gets the common patches and the worker patch", () => {
-    expect(valuesAt(worker(), "machine.type")).toEqual(["worker"]);
-    expect(valuesAt(worker(), "machine.sysctls")).toHaveLength(1);
+    expect(getValuesAt(worker(), "machine.type")).toEqual(["worker"]);
+    expect(getValuesAt(worker(), "machine.sysctls")).toHaveLength(1);
   });
 });
 
-test.each(["controlplane", "worker"] as const)("the patches of a %s contain the pod and service CIDRs of the cluster file", (machineType) => {
-  const patches = rolePatches(
-    config({ kubernetes: { podCidr: "10.128.0.0/14", serviceCidr: "10.112.0.0/16" } }),
-    machineType,
-  );
-  expect(valuesAt(patches, "cluster.network")[0]).toEqual({
-    podSubnets: ["10.128.0.0/14"],
-    serviceSubnets: ["10.112.0.0/16"],
-  });
-});
+test.each(["controlplane", "worker"] as const)(
+  "the patches of a %s contain the pod and service CIDRs of the cluster file",
+  (machineType) => {
+    const patches = buildRolePatches(
+      config({ kubernetes: { podCidr: "10.128.0.0/14", serviceCidr: "10.112.0.0/16" } }),
+      machineType,
+    );
+    expect(getValuesAt(patches, "cluster.network")[0]).toEqual({
+      podSubnets: ["10.128.0.0/14"],
+      serviceSubnets: ["10.112.0.0/16"],
+    });
+  },
+);
 
 describe("the pod network", () => {
   test.each([
@@ -47,15 +53,15 @@ describe("the pod network", () => {
     ["none", ["none"], []],
   ] as const)("cni.kind %s sets the CNI name %j and proxy.disabled %j on control planes", (kind, cni, disabled) => {
     const patches = controlPlane({ cni: { kind } });
-    expect(valuesAt(patches, "cluster.network.cni.name")).toEqual(cni);
-    expect(valuesAt(patches, "cluster.proxy.disabled")).toEqual(disabled);
+    expect(getValuesAt(patches, "cluster.network.cni.name")).toEqual(cni);
+    expect(getValuesAt(patches, "cluster.proxy.disabled")).toEqual(disabled);
   });
 });
 
 describe("control planes", () => {
   test("control planes run ordinary pods only if schedulable is true", () => {
     const allowed = (schedulable: boolean) =>
-      valuesAt(
+      getValuesAt(
         controlPlane({ controlPlane: { ...good.controlPlane, schedulable } }),
         "cluster.allowSchedulingOnControlPlanes",
       );
@@ -66,10 +72,10 @@ describe("control planes", () => {
     const key = "cluster.etcd.extraArgs.listen-metrics-urls";
     const own = { cluster: { etcd: { extraArgs: { "listen-metrics-urls": "http://10.0.0.10:2381" } } } };
     const watched = { access: { ...good.access, monitoring: true }, patches: { controlPlane: [own] } };
-    expect(controlPlane().flatMap((patch) => keysOf(patch))).not.toContain("cluster.controllerManager.extraArgs");
-    expect(valuesAt(controlPlane(watched), key)).toEqual(["http://0.0.0.0:2381", "http://10.0.0.10:2381"]);
+    expect(controlPlane().flatMap((patch) => listKeyPaths(patch))).not.toContain("cluster.controllerManager.extraArgs");
+    expect(getValuesAt(controlPlane(watched), key)).toEqual(["http://0.0.0.0:2381", "http://10.0.0.10:2381"]);
     for (const component of ["controllerManager", "scheduler"]) {
-      expect(valuesAt(controlPlane(watched), `cluster.${component}.extraArgs`)).toEqual([
+      expect(getValuesAt(controlPlane(watched), `cluster.${component}.extraArgs`)).toEqual([
         { "bind-address": "0.0.0.0" },
       ]);
     }
@@ -78,18 +84,20 @@ describe("control planes", () => {
 
   test("the URLs in manifests.extra become the control planes' extraManifests", () => {
     const extra = ["https://example.org/v1.0.0/a.yaml"];
-    expect(valuesAt(controlPlane({ manifests: { extra } }), "cluster.extraManifests")).toEqual([extra]);
-    expect(valuesAt(controlPlane(), "cluster.extraManifests")).toEqual([]);
+    expect(getValuesAt(controlPlane({ manifests: { extra } }), "cluster.extraManifests")).toEqual([extra]);
+    expect(getValuesAt(controlPlane(), "cluster.extraManifests")).toEqual([]);
   });
 
   test("control planes have no inline manifests when all shipped ones are disabled", () => {
     const none = { kubeletServingCertApprover: false, metricsServer: false };
-    expect(valuesAt(controlPlane({ manifests: none, cni: { kind: "none" } }), "cluster.inlineManifests")).toEqual([]);
+    expect(getValuesAt(controlPlane({ manifests: none, cni: { kind: "none" } }), "cluster.inlineManifests")).toEqual(
+      [],
+    );
   });
 });
 
 describe("inline manifests", () => {
-  const wanted = (changes: Partial<ClusterFile>) => [...manifestsOf(controlPlane(changes)).keys()];
+  const buildDesired = (changes: Partial<ClusterFile>) => [...getInlineManifests(controlPlane(changes)).keys()];
 
   test.each([
     [{}, ["kubelet-serving-cert-approver", "metrics-server", "cilium-install"]],
@@ -98,24 +106,24 @@ describe("inline manifests", () => {
     [{ manifests: { metricsServer: false } }, ["kubelet-serving-cert-approver", "cilium-install"]],
     [{ manifests: { kubeletServingCertApprover: false } }, ["metrics-server", "cilium-install"]],
   ] as const)("the inline manifests for %j are %j", (changes, names) => {
-    expect(wanted(changes)).toEqual(names);
+    expect(buildDesired(changes)).toEqual(names);
   });
 
   test("inline manifests have unique names, since Talos refuses duplicates", () => {
-    const all = valuesAt(controlPlane(), "cluster.inlineManifests").flat() as { name: string }[];
+    const all = getValuesAt(controlPlane(), "cluster.inlineManifests").flat() as { name: string }[];
     expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);
   });
 
   test("inline manifests contain no comments, to keep user data small", () => {
-    for (const [name, contents] of manifestsOf(controlPlane())) {
+    for (const [name, contents] of getInlineManifests(controlPlane())) {
       expect([name, contents.match(/^\s*#.*/gm)]).toEqual([name, null]);
     }
   });
 
   // Before 1.13 Talos makes a Job that has vanished anew, and refuses one that has changed.
   test("cilium-install is the only inline manifest that contains a Job", () => {
-    const withJobs = [...manifestsOf(controlPlane())].filter(([, text]) =>
-      objectsOf(text).some(({ kind }) => kind === "Job"),
+    const withJobs = [...getInlineManifests(controlPlane())].filter(([, text]) =>
+      parseObjects(text).some(({ kind }) => kind === "Job"),
     );
     expect(withJobs.map(([name]) => name)).toEqual(["cilium-install"]);
   });

@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import { shippedDocuments, shippedPatches } from "../../constructs/machine/shipped";
+import { readShippedDocuments, readShippedPatches } from "../../constructs/machine/shipped";
 import type { Json } from "../../runtime/common/json";
-import { keysOf, valuesAt } from "../support/machine";
+import { listKeyPaths, getValuesAt } from "../support/machine";
 import { ROOT } from "../support/root";
 
-const names = (directory: string) => readdirSync(join(ROOT, directory)).map((file) => `${directory}/${file}`);
-const patches = names("patches");
-const manifests = names("manifests");
+const listFiles = (directory: string) => readdirSync(join(ROOT, directory)).map((file) => `${directory}/${file}`);
+const patches = listFiles("patches");
+const manifests = listFiles("manifests");
 const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
-const withoutComments = (file: string) => read(file).replace(/(^|\s)#.*$/gm, "");
+const readWithoutComments = (file: string) => read(file).replace(/(^|\s)#.*$/gm, "");
 
 describe.each([...patches, ...manifests])("%s", (file) => {
   test("a shipped file is valid YAML without warnings, and each document is a mapping", () => {
@@ -29,13 +29,13 @@ describe.each([...patches, ...manifests])("%s", (file) => {
 });
 
 describe.each(patches)("%s", (file) => {
-  const documents = shippedDocuments(file);
+  const documents = readShippedDocuments(file);
 
   // Feature gates go or are locked with new minors, Talos 1.12 always has RBAC, and NodeRestriction refuses labels of workers.
   test("a shipped patch sets no feature gate, no rbac key and no node label", () => {
-    const keys = documents.flatMap((document) => keysOf(document));
+    const keys = documents.flatMap((document) => listKeyPaths(document));
     expect(keys.filter((key) => /featureGates|feature-gates|features\.rbac|nodeLabels/.test(key))).toEqual([]);
-    expect(withoutComments(file)).not.toMatch(/feature-gates/);
+    expect(readWithoutComments(file)).not.toMatch(/feature-gates/);
   });
 
   test("a shipped patch is a strategic merge patch, not a list of operations", () => {
@@ -45,14 +45,14 @@ describe.each(patches)("%s", (file) => {
 
 describe.each(manifests)("%s", (file) => {
   test("a shipped manifest pins its images and refers to no moving tag or branch", () => {
-    const images = withoutComments(file).match(/\bimage: \S+/g) ?? [];
-    const urls = withoutComments(file).match(/\bhttps?:\/\/\S+/g) ?? [];
+    const images = readWithoutComments(file).match(/\bimage: \S+/g) ?? [];
+    const urls = readWithoutComments(file).match(/\bhttps?:\/\/\S+/g) ?? [];
     expect(images.filter((image) => !/:v?\d+\.\d+\.\d+(@sha256:[0-9a-f]{64})?$/.test(image))).toEqual([]);
     expect([...images, ...urls].filter((what) => /latest|\/(main|master|HEAD)\b/.test(what))).toEqual([]);
   });
 
   test("a shipped manifest defines each object once", () => {
-    const objects = shippedDocuments(file).map((document) => {
+    const objects = readShippedDocuments(file).map((document) => {
       const { kind, metadata } = document as { kind: string; metadata: { name: string; namespace?: string } };
       return [kind, metadata.namespace ?? "", metadata.name].join(" ");
     });
@@ -60,24 +60,24 @@ describe.each(manifests)("%s", (file) => {
   });
 });
 
-const value = (path: string): Json | undefined => valuesAt(shippedPatches("controlplane"), path)[0];
+const getValue = (path: string): Json | undefined => getValuesAt(readShippedPatches("controlplane"), path)[0];
 
 test("patches/cluster.yaml has only machine keys, so it is valid for workers too", () => {
-  expect(shippedPatches("cluster").map((patch) => Object.keys(patch as object))).toEqual([["machine"]]);
+  expect(readShippedPatches("cluster").map((patch) => Object.keys(patch as object))).toEqual([["machine"]]);
 });
 
 test("patches/worker.yaml sets only the machine type", () => {
-  expect(shippedPatches("worker")).toEqual([{ machine: { type: "worker" } }]);
+  expect(readShippedPatches("worker")).toEqual([{ machine: { type: "worker" } }]);
 });
 
 describe("patches/controlplane.yaml", () => {
   test("patches/controlplane.yaml sets the machine type, so a worker's config refuses it", () => {
-    expect(value("machine.type")).toBe("controlplane");
+    expect(getValue("machine.type")).toBe("controlplane");
   });
 
   // A rule of level None without a condition would silence every rule after it.
   test("the shipped audit policy logs every request except health checks", () => {
-    const { rules } = value("cluster.apiServer.auditPolicy") as unknown as {
+    const { rules } = getValue("cluster.apiServer.auditPolicy") as unknown as {
       rules: { level: string; nonResourceURLs?: string[] }[];
     };
     expect(rules.at(-1)).toEqual({ level: "Metadata" });

@@ -1,11 +1,11 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { rolePatches } from "../../constructs/machine/role-patches";
-import { systemPatches } from "../../constructs/machine/system-patches";
-import { undecodable } from "../../constructs/machine/talos-schema";
+import { buildRolePatches } from "../../constructs/machine/role-patches";
+import { buildSystemPatches } from "../../constructs/machine/system-patches";
+import { findDecodeProblems } from "../../constructs/machine/talos-schema";
 import { isMapping } from "../../runtime/common/json";
-import { config, fileConfig } from "../support/synth";
+import { config, loadConfigAt } from "../support/synth";
 
-const patches = (changes: Partial<ClusterFile>) => systemPatches(config(changes));
+const patches = (changes: Partial<ClusterFile>) => buildSystemPatches(config(changes));
 
 // A new version of this program must not change the machine configs of existing clusters.
 test("a cluster file with default keys produces no system patches", () => {
@@ -59,14 +59,16 @@ test("kubernetes.oidc becomes API server arguments on control planes only", () =
     "oidc-client-id": "k8s",
     "oidc-groups-claim": "groups",
   };
-  expect(rolePatches(config({ kubernetes }), "controlplane")).toContainEqual({ cluster: { apiServer: { extraArgs } } });
-  expect(JSON.stringify(rolePatches(config({ kubernetes }), "worker"))).not.toContain("oidc");
+  expect(buildRolePatches(config({ kubernetes }), "controlplane")).toContainEqual({
+    cluster: { apiServer: { extraArgs } },
+  });
+  expect(JSON.stringify(buildRolePatches(config({ kubernetes }), "worker"))).not.toContain("oidc");
 });
 
 test("the system patches of the full cluster file fit the Talos schema", () => {
-  const all = systemPatches(fileConfig("__tests__/fixtures/full.yaml"));
+  const all = buildSystemPatches(loadConfigAt("__tests__/fixtures/full.yaml"));
   expect(all.length).toBeGreaterThan(4);
   const kindOf = (document: unknown) =>
     isMapping(document) && typeof document["kind"] === "string" ? document["kind"] : "";
-  expect(all.flatMap((document) => [...undecodable(document, kindOf(document))])).toEqual([]);
+  expect(all.flatMap((document) => [...findDecodeProblems(document, kindOf(document))])).toEqual([]);
 });

@@ -1,16 +1,16 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { talosRelease } from "../../constructs/machine/talos-release";
+import { resolveTalosRelease } from "../../constructs/machine/talos-release";
 import { config } from "../support/synth";
 
-function release(changes: Partial<ClusterFile>) {
+function buildRelease(changes: Partial<ClusterFile>) {
   const cluster = config(changes);
-  return talosRelease(cluster, cluster.image);
+  return resolveTalosRelease(cluster, cluster.image);
 }
 /** Known to everybody: https://github.com/siderolabs/image-factory */
 const EMPTY_SCHEMATIC = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
 
 test("no node is upgraded when the cluster file sets no Talos version or schematic", () => {
-  expect(release({})).toEqual({
+  expect(buildRelease({})).toEqual({
     version: "",
     oldestKubernetes: 0,
     schematic: "",
@@ -20,7 +20,7 @@ test("no node is upgraded when the cluster file sets no Talos version or schemat
 });
 
 test("the Talos version and schematic in the cluster file become the upgrade target", () => {
-  expect(release({ talos: { version: "1.13.8" }, image: { schematic: {} } })).toMatchObject({
+  expect(buildRelease({ talos: { version: "1.13.8" }, image: { schematic: {} } })).toMatchObject({
     version: "v1.13.8",
     oldestKubernetes: 31,
     schematic: EMPTY_SCHEMATIC,
@@ -29,14 +29,17 @@ test("the Talos version and schematic in the cluster file become the upgrade tar
 
 test("the installer comes from image.factoryUrl unless talos.installer is set", () => {
   const image = { factoryUrl: "https://factory.example.org:8443/" };
-  expect(release({ image }).installer).toBe("factory.example.org:8443/openstack-installer");
+  expect(buildRelease({ image }).installer).toBe("factory.example.org:8443/openstack-installer");
   const installer = "registry.example.org/installers";
-  expect(release({ image, talos: { installer } }).installer).toBe(installer);
+  expect(buildRelease({ image, talos: { installer } }).installer).toBe(installer);
 });
 
 test("with an image that is not from a factory, nodes are upgraded only if talos.installer is set", () => {
   const image = { name: "talos" };
-  expect(release({ image, talos: { version: "v1.13.8" } })).toMatchObject({ version: "", imageSchematic: "" });
+  expect(buildRelease({ image, talos: { version: "v1.13.8" } })).toMatchObject({ version: "", imageSchematic: "" });
   const installer = "registry.example.org/installer";
-  expect(release({ image, talos: { version: "v1.13.8", installer } })).toMatchObject({ version: "v1.13.8", installer });
+  expect(buildRelease({ image, talos: { version: "v1.13.8", installer } })).toMatchObject({
+    version: "v1.13.8",
+    installer,
+  });
 });

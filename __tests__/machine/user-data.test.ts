@@ -4,13 +4,13 @@ import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { ConfigError } from "../../constructs/config/reader/errors";
 import { loadConfig } from "../../constructs/load";
-import { maxUserDataBytes } from "../../constructs/machine/user-data";
-import { incompressible, pool } from "../support/clusters";
+import { getMaxUserDataBytes } from "../../constructs/machine/user-data";
+import { generateIncompressible, pool } from "../support/clusters";
 import { ROOT } from "../support/root";
 import { config } from "../support/synth";
 
 /** The problems of the minimal cluster with a pool of workers, after changing these keys. */
-function problems(changes: Partial<ClusterFile>): readonly string[] {
+function findProblems(changes: Partial<ClusterFile>): readonly string[] {
   try {
     config({ workers: { general: pool() }, ...changes });
     return [];
@@ -20,19 +20,19 @@ function problems(changes: Partial<ClusterFile>): readonly string[] {
   }
 }
 
-const big = (length: number) => [{ machine: { env: { BIG: incompressible(length) } } }];
+const buildLargePatch = (length: number) => [{ machine: { env: { BIG: generateIncompressible(length) } } }];
 
 test("the user data limit is 64 KB with a config drive and 16 KB without one", () => {
-  expect([maxUserDataBytes(true), maxUserDataBytes(false)]).toEqual([65535, 16384]);
+  expect([getMaxUserDataBytes(true), getMaxUserDataBytes(false)]).toEqual([65535, 16384]);
 });
 
 test("the shipped patches fit into user data, with and without a config drive", () => {
-  expect(problems({})).toEqual([]);
-  expect(problems({ talos: { configDrive: false } })).toEqual([]);
+  expect(findProblems({})).toEqual([]);
+  expect(findProblems({ talos: { configDrive: false } })).toEqual([]);
 });
 
 test("a patch that exceeds the user data limit is reported for the affected pool", () => {
-  expect(problems({ patches: { worker: big(85_000) } })).toEqual([
+  expect(findProblems({ patches: { worker: buildLargePatch(85_000) } })).toEqual([
     expect.stringMatching(
       /^workers\.general: the machine config of its nodes will take about \d+ bytes of user data; at most 65535 are possible; the patches take \d+ of them: .*manifests\.extra$/,
     ),
@@ -40,26 +40,28 @@ test("a patch that exceeds the user data limit is reported for the affected pool
 });
 
 test("without a config drive, the error about user data size suggests talos.configDrive", () => {
-  expect(problems({ talos: { configDrive: false }, patches: { worker: big(30_000) } })).toEqual([
+  expect(findProblems({ talos: { configDrive: false }, patches: { worker: buildLargePatch(30_000) } })).toEqual([
     expect.stringMatching(/at most 16384 are possible without talos\.configDrive; .* or set talos\.configDrive: true$/),
   ]);
 });
 
 test("a single node's patch counts toward the user data limit", () => {
-  expect(problems({ patches: { nodes: { "demo-general-1": big(85_000) } } })).toEqual([
+  expect(findProblems({ patches: { nodes: { "demo-general-1": buildLargePatch(85_000) } } })).toEqual([
     expect.stringMatching(/^workers\.general: /),
   ]);
 });
 
 test("the user data limit is not checked for an empty pool", () => {
-  expect(problems({ workers: { general: pool({ count: 0 }) }, patches: { worker: big(85_000) } })).toEqual([]);
+  expect(
+    findProblems({ workers: { general: pool({ count: 0 }) }, patches: { worker: buildLargePatch(85_000) } }),
+  ).toEqual([]);
 });
 
 test("the error about user data size points to the pool's line in the cluster file", () => {
   const directory = mkdtempSync(join(tmpdir(), "user-data-"));
   try {
     cpSync(join(ROOT, "__tests__/fixtures/minimal.yaml"), join(directory, "cluster.yaml"));
-    const patch = `{ machine: { env: { BIG: ${incompressible(85_000)} } } }`;
+    const patch = `{ machine: { env: { BIG: ${generateIncompressible(85_000)} } } }`;
     writeFileSync(
       join(directory, "cluster.yaml"),
       `workers:\n  general:\n    count: 2\n    flavor: m1.large\npatches:\n  worker:\n    - ${patch}\n`,
@@ -75,5 +77,5 @@ test("the error about user data size points to the pool's line in the cluster fi
 
 test("the user data limit applies after compression, so long repetitive patches fit", () => {
   const zeros = [{ machine: { files: [{ path: "/var/zeros", permissions: 0o644, content: "0".repeat(130_000) }] } }];
-  expect(problems({ patches: { worker: zeros }, workers: { general: pool({ patches: zeros }) } })).toEqual([]);
+  expect(findProblems({ patches: { worker: zeros }, workers: { general: pool({ patches: zeros }) } })).toEqual([]);
 });

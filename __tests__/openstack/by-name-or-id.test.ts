@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Token } from "cdktf";
-import { byNameOrId, lookupBy } from "../../constructs/openstack/by-name-or-id";
+import { selectByNameOrId, lookupBy } from "../../constructs/openstack/by-name-or-id";
 import { ROOT } from "../support/root";
 
 const ID = "5f1c2d3e-0000-4000-8000-0123456789ab";
@@ -12,7 +12,7 @@ test.each([
   ["m1.small", { flavorName: "m1.small" }],
   [`${ID}-copy`, { flavorName: `${ID}-copy` }],
 ])("byNameOrId maps %s to %j", (text, expected) => {
-  expect(byNameOrId(text, "flavorId", "flavorName")).toEqual(expected);
+  expect(selectByNameOrId(text, "flavorId", "flavorName")).toEqual(expected);
 });
 
 test("lookupBy treats a token as an ID and plain text as a name", () => {

@@ -1,6 +1,6 @@
 import { NodeImage } from "../../constructs/openstack/image";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { addresses, all, config, inputOf, only, resolve, type StackJson, synth } from "../support/synth";
+import { addresses, all, config, getStepInput, only, resolve, type StackJson, synth } from "../support/synth";
 
 const EMPTY = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
 const GUEST_AGENT = "ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515";
@@ -17,7 +17,7 @@ function image(kind: ClusterFile["image"]): { json: StackJson; id: string } {
   return { json, id };
 }
 
-const made = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
+const synthImageResource = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
 
 test("an image given by ID is used without a lookup or an upload", () => {
   const { json, id } = image({ id: "5f1c0000-0000-4000-8000-000000000000" });
@@ -32,7 +32,7 @@ test("an image given by name is looked up, and the newest match is used", () => 
 });
 
 test("an image from a file is uploaded as a raw disk with its properties", () => {
-  expect(made({ file: "talos.raw", properties: { hw_qemu_guest_agent: "yes" } })).toMatchObject({
+  expect(synthImageResource({ file: "talos.raw", properties: { hw_qemu_guest_agent: "yes" } })).toMatchObject({
     name: "demo-talos-v1.13.9-amd64",
     container_format: "bare",
     disk_format: "raw",
@@ -44,25 +44,25 @@ test.each([
   [undefined, { create_before_destroy: true, destroy: false }],
   [false, { create_before_destroy: true }],
 ])("a replaced image stays in Glance unless image.keep is false: keep is %s", (keep, lifecycle) => {
-  expect(made({ ...(keep === undefined ? {} : { keep }) })["lifecycle"]).toEqual({
+  expect(synthImageResource({ ...(keep === undefined ? {} : { keep }) })["lifecycle"]).toEqual({
     ...lifecycle,
     ignore_changes: ["image_cache_path"],
   });
 });
 
 test("an image's visibility, hidden flag and minimum disk are set only if the cluster file has them", () => {
-  expect(made({ visibility: "shared", hidden: true, minDiskGiB: 20 })).toMatchObject({
+  expect(synthImageResource({ visibility: "shared", hidden: true, minDiskGiB: 20 })).toMatchObject({
     visibility: "shared",
     hidden: true,
     min_disk_gb: 20,
   });
   for (const key of ["visibility", "hidden", "min_disk_gb", "verify_checksum"]) {
-    expect(made({})).not.toHaveProperty(key);
+    expect(synthImageResource({})).not.toHaveProperty(key);
   }
 });
 
 test("verifyChecksum: false skips the image's checksum and ignores changes of its disk format", () => {
-  const { verify_checksum: verify, lifecycle } = made({ verifyChecksum: false });
+  const { verify_checksum: verify, lifecycle } = synthImageResource({ verifyChecksum: false });
   expect([verify, lifecycle]).toEqual([
     false,
     expect.objectContaining({ ignore_changes: ["image_cache_path", "disk_format"] }),
@@ -70,12 +70,12 @@ test("verifyChecksum: false skips the image's checksum and ignores changes of it
 });
 
 test("the path of an image file is relative to the stack's directory", () => {
-  expect(made({ file: "talos.raw" })["local_file_path"]).toBe("../../../talos.raw");
+  expect(synthImageResource({ file: "talos.raw" })["local_file_path"]).toBe("../../../talos.raw");
 });
 
 describe("changes that an existing image cannot take", () => {
   const lifecycle = (kind: ClusterFile["image"]) =>
-    made(kind)["lifecycle"] as {
+    synthImageResource(kind)["lifecycle"] as {
       readonly ignore_changes: readonly string[];
       readonly postcondition?: readonly { readonly condition: string; readonly error_message: string }[];
     };
@@ -108,20 +108,20 @@ describe("changes that an existing image cannot take", () => {
 
 describe("an image from Image Factory", () => {
   test("a factory image's URL contains the schematic ID, computed during the synth", () => {
-    expect(made({ schematic })["image_source_url"]).toBe(
+    expect(synthImageResource({ schematic })["image_source_url"]).toBe(
       `https://factory.talos.dev/image/${GUEST_AGENT}/v1.13.9/openstack-amd64.raw.xz`,
     );
   });
 
   test("a factory image uses the empty schematic by default", () => {
-    expect(made({})["image_source_url"]).toBe(
+    expect(synthImageResource({})["image_source_url"]).toBe(
       `https://factory.talos.dev/image/${EMPTY}/v1.13.9/openstack-amd64.raw.xz`,
     );
   });
 
   test("a factory image's URL follows factoryUrl, architecture and format", () => {
     expect(
-      made({ factoryUrl: "https://mirror.example.org/talos/", architecture: "arm64", format: "raw.zst" }),
+      synthImageResource({ factoryUrl: "https://mirror.example.org/talos/", architecture: "arm64", format: "raw.zst" }),
     ).toMatchObject({
       name: "demo-talos-v1.13.9-arm64",
       image_source_url: `https://mirror.example.org/talos/image/${EMPTY}/v1.13.9/openstack-arm64.raw.zst`,
@@ -134,13 +134,16 @@ describe("an image from Image Factory", () => {
     ["raw.gz", "raw", true],
     ["raw", "raw", false],
     ["qcow2", "qcow2", false],
-  ] as const)("a factory image in the format %s is stored as %s, with decompress %s", (format, diskFormat, decompress) => {
-    expect(made({ format })).toMatchObject({ disk_format: diskFormat, decompress });
-  });
+  ] as const)(
+    "a factory image in the format %s is stored as %s, with decompress %s",
+    (format, diskFormat, decompress) => {
+      expect(synthImageResource({ format })).toMatchObject({ disk_format: diskFormat, decompress });
+    },
+  );
 
   test("a factory image depends on the registration of its schematic", () => {
     const { json } = image({ schematic });
-    expect(inputOf(only(json, "null_resource"), "register-schematic")).toMatchObject({
+    expect(getStepInput(only(json, "null_resource"), "register-schematic")).toMatchObject({
       factory: "https://factory.talos.dev",
       id: GUEST_AGENT,
       schematic: expect.stringMatching(/^customization:\n {4}systemExtensions:\n/) as string,
@@ -151,14 +154,14 @@ describe("an image from Image Factory", () => {
   });
 
   test("a changed schematic is registered again", () => {
-    const triggers = (wanted: ClusterFile["image"]) => only(image(wanted).json, "null_resource")["triggers"];
+    const triggers = (desired: ClusterFile["image"]) => only(image(desired).json, "null_resource")["triggers"];
     expect(triggers({ schematic })).toEqual({ url: "https://factory.talos.dev", schematic: GUEST_AGENT });
     expect(triggers({ schematic: { kernelArgs: ["-quiet"] } })).not.toEqual(triggers({ schematic }));
   });
 
   test("template sequences in a schematic's kernel arguments are escaped", () => {
     const { json } = image({ schematic: { kernelArgs: ["a=${b}"] } });
-    expect(inputOf(only(json, "null_resource"), "register-schematic").schematic).toContain("a=$${b}");
+    expect(getStepInput(only(json, "null_resource"), "register-schematic").schematic).toContain("a=$${b}");
   });
 
   test.each([
@@ -173,23 +176,23 @@ describe("an image from Image Factory", () => {
 
 describe("verification of uploaded images", () => {
   const sha256 = "ab".repeat(32);
-  const made = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
+  const synthImageResource = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
 
   test("each image download gets a fresh cache directory, so the provider reuses no stale file", () => {
-    expect(made({})["image_cache_path"]).toBe(
+    expect(synthImageResource({})["image_cache_path"]).toBe(
       'images/demo-talos-v1.13.9-amd64/${formatdate("YYYYMMDDhhmmss", timestamp())}',
     );
   });
 
   // It is another one in every plan, and another one on every machine where the provider chooses it.
   test("a different cache directory does not change the image", () => {
-    expect(made({})["lifecycle"]).toMatchObject({
+    expect(synthImageResource({})["lifecycle"]).toMatchObject({
       ignore_changes: expect.arrayContaining(["image_cache_path"]) as string[],
     });
   });
 
   test("an uploaded image is checked by its own provisioner, without an extra resource", () => {
-    expect(inputOf(made({ sha256 }), "check-image")).toMatchObject({
+    expect(getStepInput(synthImageResource({ sha256 }), "check-image")).toMatchObject({
       image: "${self.id}",
       format: "raw",
       source: `https://factory.talos.dev/image/${EMPTY}/v1.13.9/openstack-amd64.raw.xz`,
@@ -201,25 +204,25 @@ describe("verification of uploaded images", () => {
   });
 
   test("the image check gets the disk format that the image has in Glance", () => {
-    expect(inputOf(made({ format: "qcow2" }), "check-image").format).toBe("qcow2");
+    expect(getStepInput(synthImageResource({ format: "qcow2" }), "check-image").format).toBe("qcow2");
   });
 
   test("an image file is checked only when image.sha256 is set", () => {
-    expect(inputOf(made({ file: "talos.raw", sha256 }), "check-image")).toMatchObject({
+    expect(getStepInput(synthImageResource({ file: "talos.raw", sha256 }), "check-image")).toMatchObject({
       file: "../../../talos.raw",
       cache: "",
       sha256,
     });
-    expect(made({ file: "talos.raw" })).not.toHaveProperty("provisioner");
+    expect(synthImageResource({ file: "talos.raw" })).not.toHaveProperty("provisioner");
   });
 });
 
 test("an image with the guest agent extension gets the hw_qemu_guest_agent property", () => {
-  const uploaded = made({ schematic });
+  const uploaded = synthImageResource({ schematic });
   expect(uploaded["properties"]).toMatchObject({ hw_qemu_guest_agent: "yes" });
   expect(uploaded).toMatchObject({
     name: "demo-talos-v1.13.9-amd64",
     image_source_url: expect.stringContaining(GUEST_AGENT) as string,
   });
-  expect(made({})["properties"]).not.toHaveProperty("hw_qemu_guest_agent");
+  expect(synthImageResource({})["properties"]).not.toHaveProperty("hw_qemu_guest_agent");
 });

@@ -6,7 +6,7 @@ const PORT = "openstack_networking_port_v2";
 const FLOATING_IP = "openstack_networking_floatingip_v2";
 const LOOKUP = "data.openstack_networking_network_v2";
 
-function reserved(changes: Partial<ServiceAddressesProps> = {}) {
+function synthAddresses(changes: Partial<ServiceAddressesProps> = {}) {
   let made: readonly IServiceAddress[] = [];
   const json: StackJson = synth((stack) => {
     const addresses = new ServiceAddresses(stack, "service-addresses", {
@@ -21,16 +21,18 @@ function reserved(changes: Partial<ServiceAddressesProps> = {}) {
 }
 
 test("each address for Services is reserved by its own port, which ignores changes of fixed_ip", () => {
-  const ports = Object.values(all(reserved().json, PORT));
+  const ports = Object.values(all(synthAddresses().json, PORT));
   expect(ports.map(({ name }) => name)).toEqual(["demo-service-a", "demo-service-b"]);
   expect(ports[0]).toMatchObject({
-    ...{ network_id: "net", fixed_ip: [{ subnet_id: "lan" }], security_group_ids: ["group"] },
+    network_id: "net",
+    fixed_ip: [{ subnet_id: "lan" }],
+    security_group_ids: ["group"],
     lifecycle: { ignore_changes: expect.arrayContaining(["fixed_ip"]) as string[] },
   });
 });
 
 test("with a floating IP pool, each address for Services gets a floating IP on its port", () => {
-  const { json, made } = reserved({ floatingIpPool: "public" });
+  const { json, made } = synthAddresses({ floatingIpPool: "public" });
   expect(only(json, LOOKUP)).toMatchObject({ name: "public", external: true });
   const ports = Object.keys(all(json, PORT)).map((name) => `\${${PORT}.${name}.id}`);
   expect(Object.values(all(json, FLOATING_IP)).map((one) => [one["port_id"], one["description"]])).toEqual([
@@ -43,13 +45,13 @@ test("with a floating IP pool, each address for Services gets a floating IP on i
 });
 
 test("adding an address for Services keeps the resource addresses of the existing ones", () => {
-  const places = (...names: string[]) => Object.keys(all(reserved({ names }).json, PORT));
+  const places = (...names: string[]) => Object.keys(all(synthAddresses({ names }).json, PORT));
   expect(places("demo-service-a", "demo-service-b", "demo-service-c")).toEqual(
     expect.arrayContaining(places("demo-service-a", "demo-service-b")),
   );
 });
 
 test("no port or lookup is created when there are no addresses for Services", () => {
-  const { json } = reserved({ names: [], floatingIpPool: "public" });
+  const { json } = synthAddresses({ names: [], floatingIpPool: "public" });
   expect([all(json, PORT), all(json, LOOKUP)]).toEqual([{}, {}]);
 });

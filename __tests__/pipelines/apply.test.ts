@@ -1,10 +1,10 @@
 import type { Shell } from "../support/shell";
-import { calls, shellWithClone, step, TREE } from "./support";
+import { listCalls, createShellWithClone, runStep, TREE } from "./support";
 
 const SECRETS = "talosconfig/demo/secrets.yaml";
 let shell: Shell;
 beforeEach(() => {
-  shell = shellWithClone();
+  shell = createShellWithClone();
   shell.write(`kept/plan-${TREE}.age`, "for age1x: the plan of the change request\n");
   shell.write(`${SECRETS}.sops`, "the keys\n");
 });
@@ -12,13 +12,13 @@ afterEach(() => {
   shell.remove();
 });
 const apply = (environment: Readonly<Record<string, string>> = {}) =>
-  step(shell, "apply", { SOPS_AGE_KEY: "a-key", ...environment });
-const applied = () => calls(shell, "tofu").filter((call) => / apply /.test(call));
+  runStep(shell, "apply", { SOPS_AGE_KEY: "a-key", ...environment });
+const listApplies = () => listCalls(shell, "tofu").filter((call) => / apply /.test(call));
 test("apply.sh applies exactly the plan that was saved for this git tree", () => {
   const { status, stdout } = apply();
   expect(status).toBe(0);
   expect(stdout).toMatch(/the plan of the change request\n$/);
-  expect(applied()).toEqual(["tofu -chdir=cdktf.out/stacks/demo apply -no-color -lock-timeout=10m plan"]);
+  expect(listApplies()).toEqual(["tofu -chdir=cdktf.out/stacks/demo apply -no-color -lock-timeout=10m plan"]);
 });
 
 test("apply.sh refuses a git tree that has no saved plan", () => {
@@ -27,13 +27,13 @@ test("apply.sh refuses a git tree that has no saved plan", () => {
     status: 1,
     last: expect.stringMatching(/^error: nobody has planned these very files/) as unknown,
   });
-  expect(applied()).toEqual([]);
+  expect(listApplies()).toEqual([]);
 });
 
 test("apply.sh does not apply a saved plan that the review now refuses", () => {
   shell.write("verdict", "would rebuild demo-general-0\n");
   expect(apply()).toMatchObject({ status: 2, last: "error: the review does not let this plan pass" });
-  expect(applied()).toEqual([]);
+  expect(listApplies()).toEqual([]);
 });
 
 test("apply.sh fails on a stale plan with OpenTofu's error and a remedy", () => {
@@ -62,7 +62,7 @@ test("apply.sh fetches secrets.yaml from the state bucket if git has no SOPS cop
 test("apply.sh applies nothing if secrets.yaml is neither in git nor in the state bucket", () => {
   shell.runText(`rm ${SECRETS}.sops`, {});
   expect(apply().last).toMatch(/^error: neither git nor the place of the state has secrets\.yaml/);
-  expect(applied()).toEqual([]);
+  expect(listApplies()).toEqual([]);
 });
 
 test("apply.sh puts neither the age key nor the SSH key on a command line", () => {
@@ -77,7 +77,7 @@ test("apply.sh pushes errored.tfstate after a failed apply, and still fails", ()
   shell.write("stale", "");
   shell.write("cdktf.out/stacks/demo/errored.tfstate", "{}");
   expect(apply().status).toBe(1);
-  expect(calls(shell, "tofu").slice(-3)).toEqual([
+  expect(listCalls(shell, "tofu").slice(-3)).toEqual([
     "tofu -chdir=cdktf.out/stacks/demo/errored init -no-color",
     "tofu -chdir=cdktf.out/stacks/demo/errored state pull",
     "tofu -chdir=cdktf.out/stacks/demo state push -no-color -",

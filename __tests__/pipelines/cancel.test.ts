@@ -2,19 +2,19 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../support/root";
 import type { Shell } from "../support/shell";
-import { shellWithClone, step, TOFU, TREE } from "./support";
+import { createShellWithClone, runStep, TOFU, TREE } from "./support";
 
 const KEYS = { AGE_RECIPIENT: "age1x", SOPS_AGE_KEY: "a-key" };
 let shell: Shell;
 beforeEach(() => {
-  shell = shellWithClone();
+  shell = createShellWithClone();
   shell.write(`kept/plan-${TREE}.age`, "for age1x: a plan\n");
   shell.write("talosconfig/demo/secrets.yaml.sops", "the keys\n");
 });
 afterEach(() => {
   shell.remove();
 });
-const script = (name: string) => join(ROOT, "examples", "pipelines", `${name}.sh`);
+const getScriptPath = (name: string) => join(ROOT, "examples", "pipelines", `${name}.sh`);
 
 /** Signals of a canceled job. The script leads a group of processes, as on a runner. */
 const FORGES = {
@@ -23,7 +23,7 @@ const FORGES = {
 };
 
 /** An OpenTofu that has the job canceled in the middle of its work, and needs a moment to end. */
-const canceled = ([first = "", second = ""]: readonly string[]) => `
+const buildCanceledTofu = ([first = "", second = ""]: readonly string[]) => `
 case "$*" in *" plan "* | *" apply "*)
   told=
   trap 'told=yes; echo "told to end" >&2' TERM
@@ -46,7 +46,7 @@ describe.each([
   });
 
   test.each(["plan", "apply"])("%s.sh succeeds with nothing on stderr", (name) => {
-    expect(step(shell, name, KEYS)).toMatchObject({ status: 0, stderr: "" });
+    expect(runStep(shell, name, KEYS)).toMatchObject({ status: 0, stderr: "" });
   });
 
   describe.each(Object.entries(FORGES))("a job that is canceled on %s", (_, signals) => {
@@ -54,8 +54,8 @@ describe.each([
       ["plan", ""],
       ["apply", "error: the apply has failed: .*\n"],
     ])("a canceled %s job signals OpenTofu once, and waits until it has unlocked the state", (name, last) => {
-      shell.stub("tofu", canceled(signals) + TOFU);
-      const { status, stderr } = shell.runText(`set -m; bash ${script(name)} & set +m; wait "$!"`, KEYS);
+      shell.stub("tofu", buildCanceledTofu(signals) + TOFU);
+      const { status, stderr } = shell.runText(`set -m; bash ${getScriptPath(name)} & set +m; wait "$!"`, KEYS);
       expect([status, stderr]).toEqual([
         1,
         expect.stringMatching(new RegExp(`^told to end\nthe state is unlocked\n${last}$`)),
@@ -65,17 +65,20 @@ describe.each([
 
   test("wait.sh waits for OpenTofu, even if the script was killed", () => {
     shell.stub("tofu", KILLED);
-    const { stdout } = shell.runText(`bash ${script("plan")} >log 2>&1; bash ${script("wait")} && cat end`, KEYS);
+    const { stdout } = shell.runText(
+      `bash ${getScriptPath("plan")} >log 2>&1; bash ${getScriptPath("wait")} && cat end`,
+      KEYS,
+    );
     expect(stdout).toBe("the state is unlocked\n");
   });
 
   test("wait.sh exits at once in a clone where OpenTofu has not run", () => {
-    expect(step(shell, "wait")).toMatchObject({ status: 0, stderr: "" });
+    expect(runStep(shell, "wait")).toMatchObject({ status: 0, stderr: "" });
   });
 });
 
 test("a workflow that uses flock waits for OpenTofu, even if the script was killed", () => {
   shell.stub("tofu", KILLED);
-  const { stdout } = shell.runText(`bash ${script("plan")} >log 2>&1 || true; flock . cat end`, KEYS);
+  const { stdout } = shell.runText(`bash ${getScriptPath("plan")} >log 2>&1 || true; flock . cat end`, KEYS);
   expect(stdout).toBe("the state is unlocked\n");
 });

@@ -1,10 +1,10 @@
 import type { Shell } from "../support/shell";
-import { calls, shellWithClone, step } from "./support";
+import { createShellWithClone, listCalls, runStep } from "./support";
 
 const MARK = "<!-- talos-openstack: cluster.yaml -->";
 let shell: Shell;
 beforeEach(() => {
-  shell = shellWithClone();
+  shell = createShellWithClone();
   shell.write("review.md", "| node | what |\n");
   shell.write("event.json", JSON.stringify({ pull_request: { head: { sha: "0123abc" } } }));
   // Lists what is in the file of a page, and nothing after the last one.
@@ -47,14 +47,14 @@ const FORGES = {
 
 describe.each(Object.entries(FORGES))("the comment on %s", (_, { environment, first, again }) => {
   const comment = (more: Readonly<Record<string, string>> = {}) =>
-    step(shell, "comment", { ...environment(), ...more }).status;
-  const body = () => (JSON.parse(shell.read("comment.json")) as { body: string }).body;
-  const written = () =>
-    calls(shell, "curl").flatMap((call) => / --output \/dev\/null (.*--data .*)/.exec(call)?.slice(1) ?? []);
+    runStep(shell, "comment", { ...environment(), ...more }).status;
+  const readBody = () => (JSON.parse(shell.read("comment.json")) as { body: string }).body;
+  const listWrites = () =>
+    listCalls(shell, "curl").flatMap((call) => / --output \/dev\/null (.*--data .*)/.exec(call)?.slice(1) ?? []);
 
   test("the plan comment contains the branch's commit and the review", () => {
     expect(comment()).toBe(0);
-    expect(body()).toBe(`${MARK}\nCommit 0123abc\n\n| node | what |\n`);
+    expect(readBody()).toBe(`${MARK}\nCommit 0123abc\n\n| node | what |\n`);
   });
 
   test("the plan comment is created once and then updated, even if it is on a later page", () => {
@@ -62,19 +62,19 @@ describe.each(Object.entries(FORGES))("the comment on %s", (_, { environment, fi
     shell.write("page-1", JSON.stringify([{ id: 9, body: "a person's" }]));
     shell.write("page-2", JSON.stringify([{ id: 42, body: `${MARK}\nold` }]));
     expect(comment()).toBe(0);
-    expect(written()).toEqual([first, again]);
+    expect(listWrites()).toEqual([first, again]);
   });
 
   test("each cluster file gets its own plan comment", () => {
     shell.write("page-1", JSON.stringify([{ id: 42, body: `${MARK}\nold` }]));
     expect(comment({ CLUSTER_FILE: "blue.yaml" })).toBe(0);
-    expect(written()).toEqual([first]);
+    expect(listWrites()).toEqual([first]);
   });
 
   test("the plan comment says that there is no plan if the job failed before planning", () => {
     shell.runText("rm review.md", {});
     expect(comment()).toBe(0);
-    expect(body()).toMatch(/\n\*\*There is no plan for this change\*\*: the log/);
+    expect(readBody()).toMatch(/\n\*\*There is no plan for this change\*\*: the log/);
   });
 
   test("comment.sh passes its token to curl on stdin, not on the command line", () => {
@@ -85,12 +85,12 @@ describe.each(Object.entries(FORGES))("the comment on %s", (_, { environment, fi
 
   test("comment.sh fails with curl's error if the API refuses the request", () => {
     shell.stub("curl", 'cat >config; echo "curl: (22) error: 401" >&2; exit 22');
-    expect(step(shell, "comment", environment())).toMatchObject({ status: 22, stderr: "curl: (22) error: 401\n" });
+    expect(runStep(shell, "comment", environment())).toMatchObject({ status: 22, stderr: "curl: (22) error: 401\n" });
   });
 });
 
 test("in a GitLab merged results pipeline, the plan comment names the source branch's commit", () => {
   const environment = { ...FORGES.GitLab.environment(), CI_MERGE_REQUEST_SOURCE_BRANCH_SHA: "4567def" };
-  expect(step(shell, "comment", environment).status).toBe(0);
+  expect(runStep(shell, "comment", environment).status).toBe(0);
   expect(shell.read("comment.json")).toContain("Commit 4567def");
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { ROOT } from "../support/root";
 import { Shell } from "../support/shell";
-import { calls, shellWithClone } from "./support";
+import { listCalls, createShellWithClone } from "./support";
 
 const DIRECTORY = join(ROOT, "examples", "pipelines");
 const read = (file: string) => readFileSync(join(DIRECTORY, file), "utf8");
@@ -56,11 +56,11 @@ describe("on GitHub", () => {
   });
 
   test("the GitHub plan job gets no decryption key, and the install step gets no secrets", () => {
-    const variables = (job: string, script: string) =>
+    const listVariables = (job: string, script: string) =>
       Object.keys(jobs[job]?.steps.find(({ run }) => run?.includes(script))?.env ?? {});
-    expect(variables("plan", "plan.sh")).not.toContain("SOPS_AGE_KEY");
-    expect(variables("apply", "apply.sh")).toContain("SOPS_AGE_KEY");
-    expect(Object.keys(jobs).flatMap((job) => variables(job, "tools.sh"))).toEqual([]);
+    expect(listVariables("plan", "plan.sh")).not.toContain("SOPS_AGE_KEY");
+    expect(listVariables("apply", "apply.sh")).toContain("SOPS_AGE_KEY");
+    expect(Object.keys(jobs).flatMap((job) => listVariables(job, "tools.sh"))).toEqual([]);
   });
 
   test("GitHub jobs that decrypt secrets always clean the clone at the end", () => {
@@ -83,17 +83,17 @@ describe("on GitHub", () => {
 
   test("the GitHub workflow passes every variable in docs/pipelines.md to the jobs that need it", () => {
     const [, table = ""] = readFileSync(join(ROOT, "docs", "pipelines.md"), "utf8").split("\n## Variables\n");
-    const wanted = [...table.matchAll(/^\| (`[A-Z_`, ]+) +\| ([^|]+) \|/gm)].flatMap(([, names = "", where = ""]) =>
+    const desired = [...table.matchAll(/^\| (`[A-Z_`, ]+) +\| ([^|]+) \|/gm)].flatMap(([, names = "", where = ""]) =>
       (where.startsWith("all") ? Object.keys(jobs) : (where.match(/\w+/g) ?? [])).flatMap((job) =>
         (names.match(/\w+/g) ?? []).map((name) => [job, name] as const),
       ),
     );
-    expect(wanted).toContainEqual(["nightly", "CLUSTER_FILE"]);
+    expect(desired).toContainEqual(["nightly", "CLUSTER_FILE"]);
     const isPassed = (job: string, name: string) =>
       jobs[job]?.steps.some(
         ({ env }) => env?.[name] === `\${{ vars.${name} }}` || env?.[name] === `\${{ secrets.${name} }}`,
       );
-    expect(wanted.filter(([job, name]) => name !== "GITLAB_TOKEN" && !isPassed(job, name))).toEqual([]);
+    expect(desired.filter(([job, name]) => name !== "GITLAB_TOKEN" && !isPassed(job, name))).toEqual([]);
   });
 
   test("the GitHub plan job fails for a fork instead of being skipped, which would count as a pass", () => {
@@ -149,7 +149,7 @@ describe("the tools", () => {
   const PROGRAM = "a program\n";
   const SUM = "5b4b5e4c0fdfb0b7f4a3b4c8f1a1ac4b";
   beforeEach(() => {
-    shell = shellWithClone();
+    shell = createShellWithClone();
     for (const name of ["apt-get", "sudo", "tar"]) shell.stub(name, "");
     shell.stub("id", "echo 0");
     shell.stub("uname", "echo x86_64");
@@ -179,6 +179,6 @@ describe("the tools", () => {
       status: 1,
       last: expect.stringMatching(/is not what its makers published$/) as unknown,
     });
-    expect(calls(shell, "npm")).toEqual([]);
+    expect(listCalls(shell, "npm")).toEqual([]);
   });
 });

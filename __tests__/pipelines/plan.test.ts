@@ -1,28 +1,28 @@
 import type { Shell } from "../support/shell";
-import { calls, shellWithClone, step, TREE } from "./support";
+import { listCalls, createShellWithClone, runStep, TREE } from "./support";
 
 let shell: Shell;
 beforeEach(() => {
-  shell = shellWithClone();
+  shell = createShellWithClone();
 });
 afterEach(() => {
   shell.remove();
 });
-const plan = () => step(shell, "plan", { AGE_RECIPIENT: "age1x" });
-const KEPT = `kept/plan-${TREE}.age`;
+const plan = () => runStep(shell, "plan", { AGE_RECIPIENT: "age1x" });
+const SAVED_PLAN = `kept/plan-${TREE}.age`;
 
 test("plan.sh saves a plan that passes the review, encrypted and named after the git tree", () => {
   expect(plan()).toMatchObject({ status: 0, stderr: "" });
-  expect(shell.read(KEPT)).toBe("for age1x: a plan\n");
+  expect(shell.read(SAVED_PLAN)).toBe("for age1x: a plan\n");
   expect(shell.read("review.md")).toBe("| node | what |\n");
 });
 
 test("plan.sh runs tofu init with -lockfile=readonly if there is a lock file", () => {
   plan();
-  expect(calls(shell, "tofu")[0]).toBe("tofu -chdir=cdktf.out/stacks/demo init -no-color");
+  expect(listCalls(shell, "tofu")[0]).toBe("tofu -chdir=cdktf.out/stacks/demo init -no-color");
   shell.write("cdktf.out/stacks/demo/.terraform.lock.hcl", "");
   plan();
-  expect(calls(shell, "tofu")).toContain("tofu -chdir=cdktf.out/stacks/demo init -no-color -lockfile=readonly");
+  expect(listCalls(shell, "tofu")).toContain("tofu -chdir=cdktf.out/stacks/demo init -no-color -lockfile=readonly");
 });
 
 test("plan.sh does not save a plan that the review refuses, and writes the reason to review.md", () => {
@@ -30,14 +30,14 @@ test("plan.sh does not save a plan that the review refuses, and writes the reaso
   const { status, last } = plan();
   expect([status, last]).toEqual([2, "error: the plan is not kept, since its review does not let it pass"]);
   expect(shell.read("review.md")).toContain("would rebuild demo-general-0");
-  expect(shell.exists(KEPT)).toBe(false);
+  expect(shell.exists(SAVED_PLAN)).toBe(false);
 });
 
 test("plan.sh writes OpenTofu's error to review.md verbatim, even if it contains Markdown", () => {
   shell.write("refusal", "Error: protected\n```\n");
   expect(plan().status).toBe(1);
   expect(shell.read("review.md")).toBe("**There is no plan for this change.**\n\n    Error: protected\n    ```\n\n");
-  expect(shell.exists(KEPT)).toBe(false);
+  expect(shell.exists(SAVED_PLAN)).toBe(false);
 });
 
 test("plan.sh writes errors in the cluster file to review.md", () => {
@@ -55,9 +55,9 @@ test("plan.sh appends preflight problems to the review, and still succeeds", () 
 test("plan.sh fails on uncommitted changes before it runs npm or tofu", () => {
   shell.write("dirty", "");
   expect(plan().last).toBe("error: files of this clone are not as they were committed");
-  expect(calls(shell, "npm", "tofu")).toEqual([]);
+  expect(listCalls(shell, "npm", "tofu")).toEqual([]);
 });
 
 test("plan.sh fails if AGE_RECIPIENT is not set", () => {
-  expect(step(shell, "plan").last).toMatch(/^error: AGE_RECIPIENT is not set/);
+  expect(runStep(shell, "plan").last).toMatch(/^error: AGE_RECIPIENT is not set/);
 });

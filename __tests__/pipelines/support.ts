@@ -35,7 +35,7 @@ esac`;
 export const TREE = "4b825dc6";
 
 /** A clone on a runner, with everything that the steps of a pipeline call. */
-export function shellWithClone(): Shell {
+export function createShellWithClone(): Shell {
   const shell = new Shell();
   shell.stub(
     "git",
@@ -50,9 +50,9 @@ export function shellWithClone(): Shell {
 }
 
 /** Runs a step. */
-export const step = (shell: Shell, name: string, environment: Readonly<Record<string, string>> = {}): Run =>
+export const runStep = (shell: Shell, name: string, environment: Readonly<Record<string, string>> = {}): Run =>
   shell.runText(`exec bash ${join(ROOT, "examples", "pipelines", name)}.sh`, environment);
 
 /** The step's calls of these programs, in order. */
-export const calls = (shell: Shell, ...programs: readonly string[]): string[] =>
+export const listCalls = (shell: Shell, ...programs: readonly string[]): string[] =>
   shell.calls.filter((call) => programs.includes(call.split(" ")[0] ?? ""));

@@ -1,8 +1,8 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
-import { planOf } from "../support/plan";
-import { fileWith } from "../support/synth";
+import { buildPlan } from "../support/plan";
+import { buildFile } from "../support/synth";
 
 const octavia: Partial<ClusterFile> = {
   network: { name: "nodes", cidr: "10.0.0.0/24" },
@@ -13,9 +13,9 @@ const access = (kubernetesApi: readonly string[]): Partial<ClusterFile> => ({
 });
 
 /** Who may use which port, where that changes. */
-function ports(before: Partial<ClusterFile> | undefined, after: Partial<ClusterFile>): string[] {
-  const file = fileWith(after);
-  const review = reviewPlan(planOf(before && fileWith(before), file), file);
+function reviewPorts(before: Partial<ClusterFile> | undefined, after: Partial<ClusterFile>): string[] {
+  const file = buildFile(after);
+  const review = reviewPlan(buildPlan(before && buildFile(before), file), file);
   return review.access.map(
     ({ of, service, port, before: was, after: is }) =>
       `${service} (${port}) of ${of}: ${was.join(" ")} -> ${is.join(" ")}`,
@@ -23,18 +23,18 @@ function ports(before: Partial<ClusterFile> | undefined, after: Partial<ClusterF
 }
 
 test("the review reports no access change for an unchanged cluster file", () => {
-  expect(ports({}, {})).toEqual([]);
+  expect(reviewPorts({}, {})).toEqual([]);
 });
 
 test("the review shows a port's sources before and after a network is added", () => {
-  expect(ports({}, access(["10.0.0.0/8", "203.0.113.0/24"]))).toEqual([
+  expect(reviewPorts({}, access(["10.0.0.0/8", "203.0.113.0/24"]))).toEqual([
     "kubernetes-api (tcp 6443) of the load balancer: 10.0.0.0/8 the nodes -> 10.0.0.0/8 203.0.113.0/24 the nodes",
   ]);
 });
 
 test("the review shows a closed port with its former sources and no new ones", () => {
   const opened = { access: { ...good.access, nodePorts: ["192.0.2.0/24"] } };
-  expect(ports(opened, {})).toEqual([
+  expect(reviewPorts(opened, {})).toEqual([
     "node-ports-tcp (tcp 30000-32767) of the nodes: 192.0.2.0/24 -> ",
     "node-ports-udp (udp 30000-32767) of the nodes: 192.0.2.0/24 -> ",
   ]);
@@ -42,11 +42,11 @@ test("the review shows a closed port with its former sources and no new ones", (
 
 // Their groups have no IDs yet, so the rules name them by their blocks.
 test("the review of a first apply names security groups that do not exist yet", () => {
-  expect(ports(undefined, {})).toContain("etcd (tcp 2379-2380) of the control planes:  -> the control planes");
+  expect(reviewPorts(undefined, {})).toContain("etcd (tcp 2379-2380) of the control planes:  -> the control planes");
 });
 
 test("the review shows changes to the allowed networks of Octavia listeners", () => {
-  expect(ports(octavia, { ...octavia, ...access(["10.0.0.0/8", "203.0.113.0/24"]) })).toContainEqual(
+  expect(reviewPorts(octavia, { ...octavia, ...access(["10.0.0.0/8", "203.0.113.0/24"]) })).toContainEqual(
     expect.stringMatching(
       /^kubernetes-api \(tcp 6443\) of the load balancer: .*10\.0\.0\.0\/8.* -> .*203\.0\.113\.0\/24/,
     ),

@@ -2,18 +2,18 @@ import { reviewMarkdown } from "../../constructs/review/markdown";
 import { reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
 import { pool } from "../support/clusters";
-import { planOf } from "../support/plan";
-import { fileWith } from "../support/synth";
+import { buildPlan } from "../support/plan";
+import { buildFile } from "../support/synth";
 
-const BEFORE = fileWith({ workers: { general: pool() } });
+const BEFORE = buildFile({ workers: { general: pool() } });
 
 test("the Markdown review lists refusals first, then the changes to nodes and ports", () => {
-  const after = fileWith({
+  const after = buildFile({
     workers: { general: pool({ count: 3 }) },
     access: { ...good.access, talosApi: ["10.0.0.0/8", "192.0.2.0/24"] },
     review: { allow: { servers: ["demo-general-7"] } },
   });
-  expect(reviewMarkdown(reviewPlan(planOf(BEFORE, after), after))).toMatchInlineSnapshot(`
+  expect(reviewMarkdown(reviewPlan(buildPlan(BEFORE, after), after))).toMatchInlineSnapshot(`
     "### Plan of demo: refused; 9 to add, 0 to change, 2 to destroy
 
     - **refused** \`192.0.2.0/24\`: gets access to the Talos API (port 50000)<br>remove the network from access; to allow it: \`review.allow.apis: [192.0.2.0/24]\`
@@ -35,7 +35,7 @@ test("the Markdown review merges refusals with the same reason and suggests one 
   const server = (node: string) =>
     [`openstack_compute_instance_v2.cluster_pools_${node}`, "replace_by_request"] as const;
   const replaced = Object.fromEntries([server("general_0"), server("general_1")]);
-  const markdown = reviewMarkdown(reviewPlan(planOf(BEFORE, BEFORE, { replaced }), BEFORE));
+  const markdown = reviewMarkdown(reviewPlan(buildPlan(BEFORE, BEFORE, { replaced }), BEFORE));
   expect(markdown.match(/\*\*refused\*\*/g)).toHaveLength(1);
   expect(markdown).toContain("`demo-general-0 to 1`: replaced; requested with -replace<br>");
   expect(markdown).toContain("`review.allow.servers: [demo-general-0, demo-general-1]`");
@@ -53,8 +53,8 @@ test.each([
   "\u001b[2J",
 ])("the Markdown review renders text from the cloud as inline code: %j", (text) => {
   const besides = { found: { "ingress-ssh-10-0-0-0-8": { description: text } } };
-  const open = fileWith({ workers: { general: pool() }, access: { ...good.access, ssh: ["10.0.0.0/8"] } });
-  const markdown = reviewMarkdown(reviewPlan(planOf(open, open, besides), open));
+  const open = buildFile({ workers: { general: pool() }, access: { ...good.access, ssh: ["10.0.0.0/8"] } });
+  const markdown = reviewMarkdown(reviewPlan(buildPlan(open, open, besides), open));
   const row = markdown.split("\n").find((line) => line.includes("(tcp 22) of the load balancer")) ?? "";
   expect(row).toMatch(/^\| `[^`|]+` \| [^|]+ \| [^|]+ \|$/);
 });

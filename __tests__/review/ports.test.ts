@@ -3,22 +3,26 @@ import { reviewMarkdown } from "../../constructs/review/markdown";
 import { reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
 import { pool } from "../support/clusters";
-import { type Besides, planOf } from "../support/plan";
-import { fileWith } from "../support/synth";
+import { type OutsideChanges, buildPlan } from "../support/plan";
+import { buildFile } from "../support/synth";
 
 const GROUP = "5f0c1bd5-7a0e-4a33-9d4c-0f6a0b1c2d3e";
 const controlPlane = (settings: object): Partial<ClusterFile> => ({
   controlPlane: { ...good.controlPlane, count: 3, ...settings },
 });
 
-function review(before: Partial<ClusterFile> | undefined, after: Partial<ClusterFile>, besides: Besides = {}) {
-  const file = fileWith(after);
+function reviewChange(
+  before: Partial<ClusterFile> | undefined,
+  after: Partial<ClusterFile>,
+  besides: OutsideChanges = {},
+) {
+  const file = buildFile(after);
   const found = { type: "openstack_networking_secgroup_v2", values: { id: GROUP, name: "storage" } };
-  const plan = planOf(before && fileWith(before), file, besides);
+  const plan = buildPlan(before && buildFile(before), file, besides);
   return reviewPlan({ ...plan, prior_state: { values: { root_module: { resources: [found] } } } }, file);
 }
-const ports = (...files: Parameters<typeof review>) =>
-  review(...files).ports.map(({ port, what }) => `${port} ${what}`);
+const ports = (...files: Parameters<typeof reviewChange>) =>
+  reviewChange(...files).ports.map(({ port, what }) => `${port} ${what}`);
 
 test("the review names an existing security group at each port that gains or loses it", () => {
   const gets = "gets security group storage, whose rules are not in this plan";
@@ -27,7 +31,7 @@ test("the review names an existing security group at each port that gains or los
   expect(ports(without, with_)).toEqual(nodes.map((node) => `${node} ${gets}`));
   expect(ports(with_, without)).toEqual(nodes.map((node) => `${node} loses security group storage`));
   expect(ports(with_, with_)).toEqual([]);
-  expect(reviewMarkdown(review(without, with_))).toContain(`| demo-control-plane-0 to 2 | ${gets} |`);
+  expect(reviewMarkdown(reviewChange(without, with_))).toContain(`| demo-control-plane-0 to 2 | ${gets} |`);
 });
 
 test("the review names an existing security group on a new port that has no ID yet", () => {
@@ -39,11 +43,14 @@ describe("when a new group of the cluster makes a port's group IDs unknown", () 
   const access = { ...good.access, rules: [{ to: "workers", protocol: 4 }] } as const;
   const workers = (securityGroups: readonly string[]) => ({ general: pool({ count: 1, securityGroups }) });
 
-  test.each([GROUP, "storage"])("the review shows that a port gains the group %s while another group's ID is unknown", (group) => {
-    expect(ports({ workers: workers([]) }, { access, workers: workers([group]) })).toEqual([
-      "demo-general-0 gets security group storage, whose rules are not in this plan",
-    ]);
-  });
+  test.each([GROUP, "storage"])(
+    "the review shows that a port gains the group %s while another group's ID is unknown",
+    (group) => {
+      expect(ports({ workers: workers([]) }, { access, workers: workers([group]) })).toEqual([
+        "demo-general-0 gets security group storage, whose rules are not in this plan",
+      ]);
+    },
+  );
 
   test("the review shows no change of a port's existing groups while a new group's ID is unknown", () => {
     const before = { workers: workers([GROUP]) };
@@ -67,7 +74,7 @@ test("the review names a group added by two resources once, and not at all if th
         configuration: {},
         resource_changes: [change("port", before, after), change("port_secgroup_associate", null, added)],
       },
-      { config: fileWith({}).config },
+      { config: buildFile({}).config },
     ).ports;
   expect(changes(port, { ...port, security_group_ids: ["nodes", GROUP] })).toHaveLength(1);
   const had = { ...port, all_security_group_ids: ["nodes", GROUP] };

@@ -1,10 +1,12 @@
-import { ask, type Call, programs } from "../../runtime/exec";
+import { exec, type Command, programs } from "../../runtime/exec";
 
-const call = (script: string, changes: Partial<Call> = {}): Call => ({
-  ...{ program: "sh", args: ["-c", script], seconds: 60 },
+const buildCall = (script: string, changes: Partial<Command> = {}): Command => ({
+  program: "sh",
+  args: ["-c", script],
+  timeoutSeconds: 60,
   ...changes,
 });
-const run = (script: string, changes: Partial<Call> = {}) => programs.run(call(script, changes));
+const run = (script: string, changes: Partial<Command> = {}) => programs.run(buildCall(script, changes));
 
 test("a program gets its stdin, environment and directory, and its status and output are returned", async () => {
   process.env["FOREIGN"] = "foreign";
@@ -24,7 +26,7 @@ test("a program killed by a signal has status 1", async () => {
 });
 
 test("a program that is not installed has the status 'missing'", async () => {
-  expect(await programs.run({ program: "no-such-program", args: [], seconds: 60 })).toMatchObject({
+  expect(await programs.run({ program: "no-such-program", args: [], timeoutSeconds: 60 })).toMatchObject({
     status: "missing",
   });
 });
@@ -74,21 +76,21 @@ describe("the reason for a failure", () => {
   test.each([
     ["the last line of stderr", "echo no; echo usage >&2; echo '  * denied' >&2; exit 1", {}, "denied"],
     ["the last line of stdout if stderr is empty", "echo first; echo denied; exit 1", {}, "denied"],
-    ["all of stderr on request", "echo one >&2; echo '  two' >&2; exit 1", { wholeReason: true }, "one two"],
+    ["all of stderr on request", "echo one >&2; echo '  two' >&2; exit 1", { hasFullReason: true }, "one two"],
     ["a generic message if it prints nothing", "exit 1", {}, "sh failed"],
-    ["the timeout if it runs too long", "exec sleep 60", { seconds: 0.1 }, "sh gave no answer in 0.1s"],
+    ["the timeout if it runs too long", "exec sleep 60", { timeoutSeconds: 0.1 }, "sh gave no answer in 0.1s"],
   ])("the failure reason of a program is %s", async (_name, script, changes, reason) => {
-    expect(await ask(call(script, changes))).toEqual({ known: false, reason });
+    expect(await exec(buildCall(script, changes))).toEqual({ ok: false, reason });
   });
 
   test("the error for a missing program says what it is needed for", async () => {
     const environment = { PATH: "/nowhere" };
-    await expect(ask({ program: "talosctl", args: [], seconds: 1, environment })).rejects.toThrow(
+    await expect(exec({ program: "talosctl", args: [], timeoutSeconds: 1, environment })).rejects.toThrow(
       "talosctl is not installed on this machine; it is needed to talk to the Talos API",
     );
   });
 });
 
 test("the result of a successful program is its stdout, without stderr", async () => {
-  expect(await ask(call("echo answer; echo warning >&2"))).toEqual({ known: true, value: "answer\n" });
+  expect(await exec(buildCall("echo answer; echo warning >&2"))).toEqual({ ok: true, value: "answer\n" });
 });

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { keep, keepCopy, removeWork, sha256Of, workBeside } from "../../runtime/files";
-import { startOf } from "../../runtime/process";
+import { writePrivate, copyPrivate, removeWorkDir, hashFile, ensureWorkDir } from "../../runtime/files";
+import { getStartTime } from "../../runtime/process";
 import { Operator } from "../support/operator";
 import fs, { chmodSync, mkdirSync, readdirSync, symlinkSync, utimesSync } from "node:fs";
 
@@ -14,27 +14,27 @@ afterEach(() => {
   operator.leave();
 });
 
-const git = (...args: readonly string[]) =>
+const runGit = (...args: readonly string[]) =>
   execFileSync("git", ["-C", operator.directory, ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
 
 /** Process identities: one that has exited, one whose PID has been reused, and one that is running. */
 const ENDED = `${hostname()}.1.0`;
-const EARLIER = `${hostname()}.${process.ppid}.0`;
-const ALIVE = `${hostname()}.${process.ppid}.${startOf(process.ppid)}`;
+const REUSED_PID = `${hostname()}.${process.ppid}.0`;
+const ALIVE = `${hostname()}.${process.ppid}.${getStartTime(process.ppid)}`;
 
 describe("writing a private file", () => {
   test.each([
     [
       "text",
       (path: string) => {
-        keep(path, "content");
+        writePrivate(path, "content");
       },
     ],
     [
       "content copied from a world-readable file",
       (path: string) => {
         chmodSync(operator.write("from", "content"), 0o644);
-        keepCopy(path, "from");
+        copyPrivate(path, "from");
       },
     ],
   ])("a private file with %s gets mode 600, its directories 700, and no temporary file is left", (_name, write) => {
@@ -47,13 +47,13 @@ describe("writing a private file", () => {
   test("writing a private file does not follow a symlink at its path", () => {
     mkdirSync("some");
     symlinkSync("../elsewhere", "some/to");
-    keep("some/to", "content");
+    writePrivate("some/to", "content");
     expect([operator.exists("elsewhere"), operator.read("some/to")]).toEqual([false, "content"]);
   });
 
   test("writing a private file removes temporary files of killed processes, but not of running ones", () => {
-    for (const writer of [ENDED, EARLIER, ALIVE]) operator.write(`some/.to.new.${writer}.abc`, "half");
-    keep("some/to", "content");
+    for (const writer of [ENDED, REUSED_PID, ALIVE]) operator.write(`some/.to.new.${writer}.abc`, "half");
+    writePrivate("some/to", "content");
     expect(readdirSync("some")).toEqual([`.to.new.${ALIVE}.abc`, "to"]);
   });
 
@@ -66,61 +66,66 @@ describe("writing a private file", () => {
         real(...args);
       });
     }
-    keep("some/to", "content");
+    writePrivate("some/to", "content");
     expect(order).toEqual(["fsyncSync", "renameSync"]);
   });
 
   test("writing a private file into a world-writable directory prints a warning", async () => {
     mkdirSync("some");
     chmodSync("some", 0o777);
-    const { said } = await operator.run(() => {
-      keep("some/to", "content");
+    const { output } = await operator.run(() => {
+      writePrivate("some/to", "content");
     });
-    expect(said).toMatch(/^warning: every user of this machine can write to some, .*chmod 700 some\n$/);
+    expect(output).toMatch(/^warning: every user of this machine can write to some, .*chmod 700 some\n$/);
   });
 });
 
 describe("keeping secrets out of git", () => {
   beforeEach(() => {
-    git("init", "--quiet");
+    runGit("init", "--quiet");
   });
 
-  test.each(["talos", "clusters/blue/keys", "kube"])("git ignores a directory that a step has created: %s", (directory) => {
-    keep(`${directory}/kubeconfig-demo`, "secret");
-    keep(`${directory}/nodes/a.yaml`, "secret");
-    expect(git("ls-files", "--others", "--exclude-standard", directory)).toBe("");
-  });
+  test.each(["talos", "clusters/blue/keys", "kube"])(
+    "git ignores a directory that a step has created: %s",
+    (directory) => {
+      writePrivate(`${directory}/kubeconfig-demo`, "secret");
+      writePrivate(`${directory}/nodes/a.yaml`, "secret");
+      expect(runGit("ls-files", "--others", "--exclude-standard", directory)).toBe("");
+    },
+  );
 
   test("git ignores a directory that the user created for secrets.yaml, even with a .DS_Store in it", () => {
     operator.write("talos/secrets.yaml", "secret");
     operator.write("talos/.DS_Store");
-    workBeside("talos/secrets.yaml");
-    expect(git("ls-files", "--others", "--exclude-standard", "talos")).toBe("");
+    ensureWorkDir("talos/secrets.yaml");
+    expect(runGit("ls-files", "--others", "--exclude-standard", "talos")).toBe("");
   });
 
   test("a directory with other files gets no .gitignore, and a warning says that git sees the keys", async () => {
     operator.write("some/readme", "mine");
-    const { said } = await operator.run(() => {
-      keep("some/kubeconfig-demo", "secret");
+    const { output } = await operator.run(() => {
+      writePrivate("some/kubeconfig-demo", "secret");
     });
-    expect(said).toBe("warning: git does not ignore some/kubeconfig-demo, which holds keys; add it to a .gitignore\n");
+    expect(output).toBe(
+      "warning: git does not ignore some/kubeconfig-demo, which holds keys; add it to a .gitignore\n",
+    );
     expect(readdirSync("some")).toEqual(["kubeconfig-demo", "readme"]);
   });
 });
 
 describe("the work directory", () => {
   test("the work directory is created next to the secrets with mode 700, and is removed afterwards", () => {
-    const work = workBeside("talos/secrets.yaml");
+    const work = ensureWorkDir("talos/secrets.yaml");
     operator.write(join(work, "key"), "secret");
     expect([work, operator.mode(work)]).toEqual([expect.stringMatching(/^talos\/\.work\/./), "700"]);
-    removeWork();
+    removeWorkDir();
     expect(readdirSync("talos/.work")).toEqual([]);
   });
 
   test("the work directory of a killed process is removed, but not that of a running one", () => {
-    for (const writer of [ENDED, EARLIER, ALIVE]) operator.write(`talos/.work/${writer}/key`, "secret");
-    workBeside("talos/secrets.yaml");
-    removeWork();
+    for (const writer of [ENDED, REUSED_PID, ALIVE]) operator.write(`talos/.work/${writer}/key`, "secret");
+    ensureWorkDir("talos/secrets.yaml");
+    removeWorkDir();
     expect(readdirSync("talos/.work")).toEqual([ALIVE]);
   });
 
@@ -128,8 +133,8 @@ describe("the work directory", () => {
     for (const writer of ["elsewhere.1.1", "elsewhere.2.2"]) operator.write(`talos/.work/${writer}/key`, "secret");
     const yesterday = Date.now() / 1000 - 90_000;
     utimesSync("talos/.work/elsewhere.1.1", yesterday, yesterday);
-    workBeside("talos/secrets.yaml");
-    removeWork();
+    ensureWorkDir("talos/secrets.yaml");
+    removeWorkDir();
     expect(readdirSync("talos/.work")).toEqual(["elsewhere.2.2"]);
   });
 });
@@ -142,5 +147,5 @@ test.each([
   operator.write("file", "abc");
   operator.write("part", content);
   const [sum] = execFileSync("sha256sum", ["part"], { encoding: "utf8" }).split(" ");
-  expect(await sha256Of("file", length)).toBe(sum);
+  expect(await hashFile("file", length)).toBe(sum);
 });

@@ -1,34 +1,34 @@
 import dns from "node:dns";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
-import { fetchText, persistently, send } from "../../runtime/http";
+import { fetchText, sendWithRetry, send } from "../../runtime/http";
 import { PKI } from "../support/logins/cloud";
 import { LoopbackServer } from "../support/loopback";
 import { Operator } from "../support/operator";
 
 /** A server that responds by path and records its requests. */
 class Site extends LoopbackServer {
-  public readonly asked: string[] = [];
+  public readonly requests: string[] = [];
   public answers: Record<string, (response: ServerResponse) => void> = {};
 
   protected override answer({ url = "" }: IncomingMessage, _body: string, response: ServerResponse): void {
-    this.asked.push(url);
-    const answer = this.answers[url];
-    if (answer === undefined) response.end(`content of ${url}`);
-    else answer(response);
+    this.requests.push(url);
+    const result = this.answers[url];
+    if (result === undefined) response.end(`content of ${url}`);
+    else result(response);
   }
 }
 
 /** An HTTP proxy for which every host is this machine. */
-function proxyTo(asked: string[]): Server {
-  const portOf = (url: string) => Number(/:(\d+)/.exec(url.replace(/^http:/, ""))?.[1]);
+function createProxy(requests: string[]): Server {
+  const parsePort = (url: string) => Number(/:(\d+)/.exec(url.replace(/^http:/, ""))?.[1]);
   const server = createServer((request, response) => {
-    asked.push(`${request.method} ${request.url}`);
+    requests.push(`${request.method} ${request.url}`);
     response.end("by the proxy");
   });
   return server.on("connect", (request: IncomingMessage, client: Socket) => {
-    asked.push(`CONNECT ${request.url}`);
-    const target = connect(portOf(request.url ?? ""), "127.0.0.1", () => {
+    requests.push(`CONNECT ${request.url}`);
+    const target = connect(parsePort(request.url ?? ""), "127.0.0.1", () => {
       client.write("HTTP/1.1 200 OK\r\n\r\n");
       target.pipe(client).pipe(target);
     });
@@ -43,7 +43,7 @@ beforeEach(async () => {
   site = await new Site().start();
   // Every hostname resolves to this machine.
   jest.spyOn(dns, "lookup").mockImplementation((...args: readonly unknown[]) => {
-    const [options, done] = args.slice(-2) as [dns.LookupOptions, (error: null, ...answer: unknown[]) => void];
+    const [options, done] = args.slice(-2) as [dns.LookupOptions, (error: null, ...result: unknown[]) => void];
     if (options.all === true) done(null, [{ address: "127.0.0.1", family: 4 }]);
     else done(null, "127.0.0.1", 4);
   });
@@ -54,11 +54,11 @@ afterEach(() => {
 });
 
 describe("a proxy set in the environment", () => {
-  const asked: string[] = [];
+  const requests: string[] = [];
   let proxy: Server;
   beforeEach(async () => {
-    asked.length = 0;
-    proxy = proxyTo(asked);
+    requests.length = 0;
+    proxy = createProxy(requests);
     await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
     const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
     operator.export({ HTTP_PROXY: url, HTTPS_PROXY: url, http_proxy: "", https_proxy: "", NO_PROXY: "", no_proxy: "" });
@@ -68,11 +68,11 @@ describe("a proxy set in the environment", () => {
     proxy.close();
   });
   /** The same server by a name. */
-  const named = (url: string, name = "site.example.org") => url.replace("127.0.0.1", name);
+  const withHostname = (url: string, name = "site.example.org") => url.replace("127.0.0.1", name);
 
   test("an http request goes through HTTP_PROXY", async () => {
-    expect((await send("GET", `${named(site.url)}/a`)).text).toBe("by the proxy");
-    expect(asked).toEqual([`GET ${named(site.url)}/a`]);
+    expect((await send("GET", `${withHostname(site.url)}/a`)).text).toBe("by the proxy");
+    expect(requests).toEqual([`GET ${withHostname(site.url)}/a`]);
   });
 
   test("an https request is tunnelled through the proxy, which sees only the host and port", async () => {
@@ -81,8 +81,11 @@ describe("a proxy set in the environment", () => {
         super({ cert: PKI.certificate.text, key: PKI.key.text });
       }
     })().start();
-    const { text } = await send("GET", `${named(secure.url)}/a`, {}, undefined, { verify: false });
-    expect([text, asked]).toEqual(["content of /a", [`CONNECT ${named(secure.url).replace("https://", "")}`]]);
+    const { text } = await send("GET", `${withHostname(secure.url)}/a`, {}, undefined, { verify: false });
+    expect([text, requests]).toEqual([
+      "content of /a",
+      [`CONNECT ${withHostname(secure.url).replace("https://", "")}`],
+    ]);
     secure.close();
   });
 
@@ -90,29 +93,29 @@ describe("a proxy set in the environment", () => {
     "the proxy is bypassed for a host that matches NO_PROXY: %s",
     async (excepted) => {
       operator.export({ NO_PROXY: excepted });
-      expect((await send("GET", `${named(site.url)}/a`)).text).toBe("content of /a");
-      expect(asked).toEqual([]);
+      expect((await send("GET", `${withHostname(site.url)}/a`)).text).toBe("content of /a");
+      expect(requests).toEqual([]);
     },
   );
 
   test.each(["127.0.0.1", "localhost"])("the proxy is bypassed for loopback hosts: %s", async (name) => {
-    expect((await send("GET", `${named(site.url, name)}/a`)).text).toBe("content of /a");
-    expect(asked).toEqual([]);
+    expect((await send("GET", `${withHostname(site.url, name)}/a`)).text).toBe("content of /a");
+    expect(requests).toEqual([]);
   });
 });
 
 describe("fetchText", () => {
-  const leadTo = (location: string) => (response: ServerResponse) => response.writeHead(302, { location }).end();
+  const redirectTo = (location: string) => (response: ServerResponse) => response.writeHead(302, { location }).end();
 
   test("fetchText follows relative and absolute redirects", async () => {
-    site.answers = { "/a": leadTo("b/c"), "/b/c": leadTo(`${site.url}/d`) };
+    site.answers = { "/a": redirectTo("b/c"), "/b/c": redirectTo(`${site.url}/d`) };
     expect(await fetchText(`${site.url}/a`, 100)).toBe("content of /d");
   });
 
   test("fetchText gives up on a redirect loop after six requests", async () => {
-    site.answers = { "/a": leadTo("/a") };
+    site.answers = { "/a": redirectTo("/a") };
     await expect(fetchText(`${site.url}/a`, 100)).rejects.toThrow("HTTP 302");
-    expect(site.asked).toHaveLength(6);
+    expect(site.requests).toHaveLength(6);
   });
 
   test("fetchText rejects a body that exceeds its byte limit", async () => {
@@ -124,7 +127,7 @@ describe("fetchText", () => {
   test("fetchText fails on HTTP 404 without a retry", async () => {
     site.answers = { "/a": (response) => response.writeHead(404).end("no") };
     await expect(fetchText(`${site.url}/a`, 100)).rejects.toThrow("HTTP 404");
-    expect(site.asked).toHaveLength(1);
+    expect(site.requests).toHaveLength(1);
   });
 });
 
@@ -136,16 +139,16 @@ describe("a server that fails", () => {
     ["a dropped connection", (response: ServerResponse) => response.destroy()],
   ])("a request that fails temporarily with %s is retried with increasing delays", async (_name, failure) => {
     site.answers = {
-      "/a": (response) => (site.asked.length < 4 ? failure(response) : response.end("at last")),
+      "/a": (response) => (site.requests.length < 4 ? failure(response) : response.end("at last")),
     };
-    expect(await persistently(() => send("GET", `${site.url}/a`))).toMatchObject({ status: 200, text: "at last" });
+    expect(await sendWithRetry(() => send("GET", `${site.url}/a`))).toMatchObject({ status: 200, text: "at last" });
     expect(operator.seconds).toBe(1 + 2 + 3);
   });
 
   test("a request that keeps failing returns the last response after four attempts", async () => {
     site.answers = { "/a": fail };
-    expect(await persistently(() => send("GET", `${site.url}/a`))).toMatchObject({ status: 503, text: "busy" });
-    expect(site.asked).toHaveLength(4);
+    expect(await sendWithRetry(() => send("GET", `${site.url}/a`))).toMatchObject({ status: 503, text: "busy" });
+    expect(site.requests).toHaveLength(4);
   });
 });
 
@@ -163,13 +166,13 @@ test("a response that does not finish in time fails with a timeout", async () =>
 
 test("an endless response is aborted at 64 MiB and not retried", async () => {
   const part = Buffer.alloc(2 ** 20);
-  const goOn = (response: ServerResponse) => {
+  const writeForever = (response: ServerResponse) => {
     if (response.destroyed) return;
     response.write(part, () => {
-      goOn(response);
+      writeForever(response);
     });
   };
-  site.answers = { "/a": goOn };
-  await expect(persistently(() => send("GET", `${site.url}/a`))).rejects.toThrow("the answer has more than 64 MiB");
-  expect(site.asked).toHaveLength(1);
+  site.answers = { "/a": writeForever };
+  await expect(sendWithRetry(() => send("GET", `${site.url}/a`))).rejects.toThrow("the answer has more than 64 MiB");
+  expect(site.requests).toHaveLength(1);
 });

@@ -31,40 +31,41 @@ afterEach(() => {
 });
 
 /** What OpenTofu has in the environment of a step. */
-const variables = <Name extends StepName>(input: StepInput<Name>) => ({
-  ...{ PATH: shell.path("bin"), HERE: shell.directory },
+const buildEnvironment = <Name extends StepName>(input: StepInput<Name>) => ({
+  PATH: shell.path("bin"),
+  HERE: shell.directory,
   STEP_INPUT: gzipSync(JSON.stringify(input)).toString("base64"),
 });
 
 const run = <Name extends StepName>(name: Name, input: StepInput<Name>) =>
   spawnSync(process.execPath, ["steps.cjs", name], {
-    ...{ cwd: shell.directory, encoding: "utf8", env: variables(input) },
+    cwd: shell.directory,
+    encoding: "utf8",
+    env: buildEnvironment(input),
   });
 
 /** A load balancer, for whose configuration `ssh` works in a directory with keys. */
 const LOAD_BALANCER: StepInput<"configure-load-balancer"> = {
-  ...{
-    host: "192.0.2.10",
-    server: "0d7a",
-    resource: "openstack_compute_instance_v2.lb",
-    user: "debian",
-    keyFile: "",
-    entrance: "",
-    knownHosts: "talos",
-    seconds: 60,
-  },
+  host: "192.0.2.10",
+  server: "0d7a",
+  resource: "openstack_compute_instance_v2.lb",
+  user: "debian",
+  keyFile: "",
+  entrance: "",
+  knownHosts: "talos",
+  timeoutSeconds: 60,
   bastion: { host: "", user: "", port: "" },
   haproxy: { configuration: "", script: "" },
 };
 
 /** A command for a stub: a process that can be found by its mark, and that does not hold the stub's output open. */
-const started = (mark: string) => `(exec -a mark-${mark} /bin/sleep 60) >/dev/null 2>&1`;
+const buildMarkedCommand = (mark: string) => `(exec -a mark-${mark} /bin/sleep 60) >/dev/null 2>&1`;
 
 /** Processes that a stub has started. */
-const atWork = (mark: string) =>
-  readdirSync("/proc").filter((pid) => /^\d+$/.test(pid) && commandLine(pid).startsWith(`mark-${mark}`));
+const findMarkedProcesses = (mark: string) =>
+  readdirSync("/proc").filter((pid) => /^\d+$/.test(pid) && readCommandLine(pid).startsWith(`mark-${mark}`));
 
-function commandLine(pid: string): string {
+function readCommandLine(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8");
   } catch {
@@ -72,9 +73,9 @@ function commandLine(pid: string): string {
   }
 }
 
-async function until(what: () => boolean): Promise<void> {
-  for (let tries = 0; !what(); tries++) {
-    if (tries > 200) throw new Error(`not seen in twenty seconds: ${what.toString()}`);
+async function waitUntil(condition: () => boolean): Promise<void> {
+  for (let tries = 0; !condition(); tries++) {
+    if (tries > 200) throw new Error(`not seen in twenty seconds: ${condition.toString()}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
@@ -85,22 +86,27 @@ onLinux.each(["step", "opentofu"] as const)(
   async (victim) => {
     const mark = String(Math.random()).slice(2);
     // One of them ignores SIGTERM.
-    shell.stub("ssh", `echo secret >key; ${started(mark)} & (trap '' TERM; ${started(mark)}) & : >"$HERE/begun"; wait`);
+    shell.stub(
+      "ssh",
+      `echo secret >key; ${buildMarkedCommand(mark)} & (trap '' TERM; ${buildMarkedCommand(mark)}) & : >"$HERE/begun"; wait`,
+    );
     const opentofu = spawn(
       "/bin/bash",
       ["-c", `"${process.execPath}" steps.cjs configure-load-balancer & echo $! >step; wait`],
-      { cwd: shell.directory, stdio: "ignore", env: variables(LOAD_BALANCER) },
+      { cwd: shell.directory, stdio: "ignore", env: buildEnvironment(LOAD_BALANCER) },
     );
-    await until(() => shell.exists("begun") && atWork(mark).length === 2);
+    await waitUntil(() => shell.exists("begun") && findMarkedProcesses(mark).length === 2);
     expect(readdirSync(shell.path("talos", ".work"))).toHaveLength(1);
     process.kill(victim === "step" ? Number(shell.read("step")) : (opentofu.pid ?? 0), "SIGKILL");
-    await until(() => atWork(mark).length === 0 && readdirSync(shell.path("talos", ".work")).length === 0);
+    await waitUntil(
+      () => findMarkedProcesses(mark).length === 0 && readdirSync(shell.path("talos", ".work")).length === 0,
+    );
   },
   60_000,
 );
 
 onLinux("a failing step exits with status 1 and ends its remaining child processes", () => {
-  shell.stub("ssh", `${started("left")} & umask >"$HERE/umask"; echo "Host key changed" >&2; exit 255`);
+  shell.stub("ssh", `${buildMarkedCommand("left")} & umask >"$HERE/umask"; echo "Host key changed" >&2; exit 255`);
   const { status, stderr } = run("configure-load-balancer", LOAD_BALANCER);
   expect([status, stderr]).toEqual([
     1,
@@ -108,7 +114,7 @@ onLinux("a failing step exits with status 1 and ends its remaining child process
   ]);
   // Files of programs are for their owner only.
   expect(shell.read("umask")).toBe("0077\n");
-  expect([atWork("left"), readdirSync(shell.path("talos", ".work"))]).toEqual([[], []]);
+  expect([findMarkedProcesses("left"), readdirSync(shell.path("talos", ".work"))]).toEqual([[], []]);
 });
 
 test("a successful step prints only its own output, and nothing from the supervisor", () => {

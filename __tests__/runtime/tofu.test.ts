@@ -1,7 +1,7 @@
 import { isInState } from "../../runtime/tofu";
 import { Operator, refusal } from "../support/operator";
 
-const WHOLE = "terraform_data.members_whole_6E43DA66";
+const CLUSTER_MARKER = "terraform_data.members_whole_6E43DA66";
 
 /** What OpenTofu 1.12.6 says while an apply writes a local state. */
 const BEING_WRITTEN = `
@@ -21,9 +21,9 @@ afterEach(() => {
 });
 
 test("isInState is true only for an address that tofu state list prints exactly", async () => {
-  operator.install("tofu", () => `null_resource.talos_secrets\n${WHOLE}\n`);
-  expect(await isInState(WHOLE)).toEqual({ known: true, value: true });
-  expect(await isInState("terraform_data.members_whole")).toEqual({ known: true, value: false });
+  operator.install("tofu", () => `null_resource.talos_secrets\n${CLUSTER_MARKER}\n`);
+  expect(await isInState(CLUSTER_MARKER)).toEqual({ ok: true, value: true });
+  expect(await isInState("terraform_data.members_whole")).toEqual({ ok: true, value: false });
 });
 
 test("the user's TF_CLI_ARGS are not passed to tofu state list", async () => {
@@ -33,17 +33,17 @@ test("the user's TF_CLI_ARGS are not passed to tofu state list", async () => {
     ({ environment } = call);
     return "";
   });
-  await isInState(WHOLE);
+  await isInState(CLUSTER_MARKER);
   expect(environment).toEqual({ TF_CLI_ARGS: "-no-color" });
 });
 
 test("isInState returns an error if the state cannot be read", async () => {
   operator.install("tofu", () => refusal(BEING_WRITTEN));
-  const answer = await isInState(WHOLE);
-  expect(answer.known ? "" : answer.reason).toMatch(/fails: Error: No state file was found State/);
+  const result = await isInState(CLUSTER_MARKER);
+  expect(result.ok ? "" : result.reason).toMatch(/fails: Error: No state file was found State/);
 });
 
 test("isInState returns an error for an empty state list, so that no step mistakes it for a destroy", async () => {
   operator.install("tofu", () => "");
-  expect(await isInState(WHOLE)).toMatchObject({ known: false });
+  expect(await isInState(CLUSTER_MARKER)).toMatchObject({ ok: false });
 });

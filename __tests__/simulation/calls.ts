@@ -1,11 +1,11 @@
-import type { Call, Ended } from "../../runtime/exec";
+import type { Command, ExecResult } from "../../runtime/exec";
 import type { StubResponse } from "../support/cloud-stub";
 import type { FakeNode, Host } from "../support/fake-cluster";
 import type { Program } from "../support/operator";
 import { refusal } from "../support/refusal";
-import { snapshotOf } from "../support/snapshot";
+import { createSnapshot } from "../support/snapshot";
 import type { CloudWorld } from "./cloud";
-import { configOf, fileOf } from "./cluster-file";
+import { renderMachineConfig, createInitialFile } from "./cluster-file";
 import { Disk } from "./disk";
 import { Faults } from "./faults";
 import type { Outside, Session, StepProcess } from "./process";
@@ -16,8 +16,8 @@ import type { Scenario } from "./scenario";
 import { Scheduler } from "./scheduler";
 import { World } from "./world";
 
-export const SNAPSHOT = snapshotOf();
-export const WHOLE = "terraform_data.whole";
+export const SNAPSHOT = createSnapshot();
+export const CLUSTER_MARKER = "terraform_data.whole";
 
 /** What a call that fails says: the errors of an overloaded API, and of a broken connection. */
 const ERRORS: Readonly<Record<string, string>> = {
@@ -28,10 +28,10 @@ const ERRORS: Readonly<Record<string, string>> = {
 /** Seconds that calls take besides their way: a drain that fails has waited for its --timeout. */
 const DURATIONS: Readonly<Record<string, number>> = { upgrade: 15, "upgrade-k8s": 60, image: 10 };
 
-const ended = (answer: string | Partial<Ended>): Ended =>
-  typeof answer === "string"
-    ? { status: 0, stdout: answer, stderr: "" }
-    : { status: answer.status ?? 0, stdout: answer.stdout ?? "", stderr: answer.stderr ?? "" };
+const toEnded = (result: string | Partial<ExecResult>): ExecResult =>
+  typeof result === "string"
+    ? { status: 0, stdout: result, stderr: "" }
+    : { status: result.status ?? 0, stdout: result.stdout ?? "", stderr: result.stderr ?? "" };
 
 /** Carries the calls of steps to the world, past the faults and the promises. */
 export class Calls implements Outside, Host {
@@ -48,7 +48,7 @@ export class Calls implements Outside, Host {
   /** The rest of the project, in a destroy. */
   public cloud: { readonly world: CloudWorld; readonly keepVolumes: boolean } | undefined;
   /** Whether the state has the resource that a destroy removes first. */
-  public isWhole = true;
+  public hasClusterMarker = true;
   readonly #programs = new Map<string, Program>();
   readonly #random: Random;
   readonly #isRecorded: boolean;
@@ -59,7 +59,7 @@ export class Calls implements Outside, Host {
     this.#isRecorded = isRecorded;
     this.shortestSleep = random.pick([0, 5, 10, 10, 15, 15, 15, 15]);
     this.world = new World(scenario, this, random);
-    this.promises = new Promises(this.world, scenario, fileOf(scenario));
+    this.promises = new Promises(this.world, scenario, createInitialFile(scenario));
     this.faults = new Faults(scenario, this.world);
     this.rotation = new Rotation(this);
   }
@@ -92,24 +92,25 @@ export class Calls implements Outside, Host {
     if (this.#isRecorded) this.calls.push(`${this.seconds.toFixed(1).padStart(7)}s ${text()}`);
   }
 
-  public run(call: Call, process: StepProcess): Promise<Ended> {
+  public run(call: Command, process: StepProcess): Promise<ExecResult> {
     const { program, args } = call;
     const own = args.slice(args[0] === "--talosconfig" ? 6 : args[0] === "--kubeconfig" ? 3 : 0);
     // What talosctl does without a cluster neither fails nor takes time.
-    if (program === "talosctl" && own.length === args.length) return Promise.resolve(ended(this.#local(call, process)));
+    if (program === "talosctl" && own.length === args.length)
+      return Promise.resolve(toEnded(this.#local(call, process)));
     if (own[0] === "rotate-ca") return this.rotation.rotate(call, process);
     const [verb = "", what = ""] = own;
     const kind = `${program} ${verb}${["get", "etcd", "service"].includes(verb) ? ` ${what}` : ""}`;
-    return this.#carry(kind, call.seconds, process, {
-      effect: () => ended(this.#answer(call, own, process)),
+    return this.#carry(kind, call.timeoutSeconds, process, {
+      effect: () => toEnded(this.#answer(call, own, process)),
       duration: ({ status }) => (verb === "drain" ? (status === 0 ? 3 : 20) : (DURATIONS[verb] ?? 0)),
-      failure: ended(refusal(ERRORS[program] ?? "failed")),
-      timeout: ended({ status: "late" }),
+      failure: toEnded(refusal(ERRORS[program] ?? "failed")),
+      timeout: toEnded({ status: "late" }),
       words: ({ status, stderr }) =>
         `${program} ${program === "talosctl" ? `-n ${args[5] ?? ""} ` : ""}${own.join(" ")}${status === 0 ? "" : ` -> ${stderr.trim() || status}`}`,
-    }).then((answer) => {
-      if (call.onLine !== undefined) `${answer.stdout}${answer.stderr}`.trimEnd().split("\n").forEach(call.onLine);
-      return answer;
+    }).then((result) => {
+      if (call.onLine !== undefined) `${result.stdout}${result.stderr}`.trimEnd().split("\n").forEach(call.onLine);
+      return result;
     });
   }
 
@@ -139,7 +140,7 @@ export class Calls implements Outside, Host {
         duration: () => 0,
         failure,
         timeout: failure,
-        words: (answer) => `${method} ${url} -> ${answer instanceof Error ? answer.message : answer.status}`,
+        words: (result) => `${method} ${url} -> ${result instanceof Error ? result.message : result.status}`,
       },
     );
   }
@@ -150,7 +151,7 @@ export class Calls implements Outside, Host {
     const { session } = process;
     const fault = this.faults.at(kind, session, this.seconds);
     return new Promise((resolve) => {
-      const answer = (seconds: number, result: T) => {
+      const respond = (seconds: number, result: T) => {
         this.note(() => `${session.name} ${process.step}: ${how.words(result)}${fault ? ` [${fault.fault}]` : ""}`);
         process.after(seconds, () => {
           resolve(result);
@@ -158,9 +159,9 @@ export class Calls implements Outside, Host {
       };
       const delay = 0.05 + this.#random.next() * 0.4 + (fault?.fault === "is late" ? fault.seconds : 0);
       if (fault?.fault === "kill before") session.kill();
-      else if (delay > limit) answer(limit, how.timeout);
+      else if (delay > limit) respond(limit, how.timeout);
       else if (fault !== undefined && ["fails once", "fails for good", "begins an outage"].includes(fault.fault))
-        answer(delay, how.failure);
+        respond(delay, how.failure);
       else {
         this.scheduler.after(delay, () => {
           // The programs of a killed step end within seconds: runtime/supervisor.ts.
@@ -168,26 +169,29 @@ export class Calls implements Outside, Host {
           this.world.cluster.catchUp();
           const result = how.effect();
           if (fault?.fault === "kill after") session.kill();
-          answer(how.duration(result), fault?.fault === "loses its answer" ? how.failure : result);
+          respond(how.duration(result), fault?.fault === "loses its answer" ? how.failure : result);
         });
       }
     });
   }
 
-  #local(call: Call, process: StepProcess): string | Partial<Ended> {
+  #local(call: Command, process: StepProcess): string | Partial<ExecResult> {
     const { args } = call;
     // A certificate begins when it is made, by the clock of its machine: cmd/talosctl/cmd/mgmt/gen/crt.go.
     if (args[1] === "crt") process.validFrom = this.seconds + this.skewOf(process.session);
     if (args[1] === "secrets") return this.rotation.takeSecrets(args);
-    const answer = this.#programs.get("talosctl")?.(args, call) as string;
-    if (args[1] !== "config" || args.includes("talosconfig")) return answer;
-    return configOf(/^\{"patch".*/m.exec(this.world.cluster.patches)?.[0] ?? "", this.rotation.authoritiesInSecrets);
+    const result = this.#programs.get("talosctl")?.(args, call) as string;
+    if (args[1] !== "config" || args.includes("talosconfig")) return result;
+    return renderMachineConfig(
+      /^\{"patch".*/m.exec(this.world.cluster.patches)?.[0] ?? "",
+      this.rotation.authoritiesInSecrets,
+    );
   }
 
-  #answer(call: Call, own: readonly string[], process: StepProcess): string | Partial<Ended> {
+  #answer(call: Command, own: readonly string[], process: StepProcess): string | Partial<ExecResult> {
     const { program, args } = call;
     const { cluster } = this.world;
-    if (own[0] === "state") return `terraform_data.facts\n${this.isWhole ? WHOLE : ""}\n`;
+    if (own[0] === "state") return `terraform_data.facts\n${this.hasClusterMarker ? CLUSTER_MARKER : ""}\n`;
     const refused = this.rotation.refuse(call, process);
     if (refused !== undefined) return refused;
     if (program === "kubectl") {
@@ -198,14 +202,14 @@ export class Calls implements Outside, Host {
         return refusal("error reading server preface: remote error: tls: expired certificate");
       if (own[0] === "kubeconfig") process.kubeconfigAt = this.seconds;
       const node = cluster.nodes.find(({ address, isDown, isForeign }) => address === args[5] && !isDown && !isForeign);
-      const answer = node === undefined ? undefined : this.#answerNode(node, own);
-      if (answer !== undefined) return answer;
+      const result = node === undefined ? undefined : this.#answerNode(node, own);
+      if (result !== undefined) return result;
     }
-    return this.#programs.get(program)?.(args, call) as string | Partial<Ended>;
+    return this.#programs.get(program)?.(args, call) as string | Partial<ExecResult>;
   }
 
   /** The calls whose effects only the simulation follows. */
-  #answerNode(node: FakeNode, own: readonly string[]): string | Partial<Ended> | undefined {
+  #answerNode(node: FakeNode, own: readonly string[]): string | Partial<ExecResult> | undefined {
     const { cluster } = this.world;
     this.promises.beforeTalos(node, own, own.includes("--dry-run"));
     if (own[1] === "snapshot") {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { send } from "../../runtime/http";
-import { applyName } from "../../runtime/supervisor";
+import { getApplyName } from "../../runtime/supervisor";
 import { removeMadeByKubernetes } from "../../steps/made-by-kubernetes/made-by-kubernetes";
 import { Operator } from "../support/operator";
 import { CloudWorld } from "./cloud";
@@ -10,13 +10,13 @@ jest.mock("../../runtime/http", () => ({ ...jest.requireActual<object>("../../ru
 let operator: Operator;
 beforeEach(() => {
   operator = new Operator();
-  operator.write(`.destroying-demo.${applyName()}`);
+  operator.write(`.destroying-demo.${getApplyName()}`);
 });
 afterEach(() => {
   operator.leave();
 });
 
-function worldOf(seed: number): CloudWorld {
+function createWorld(seed: number): CloudWorld {
   let draws = 0;
   const random = () => createHash("sha256").update(`${seed} ${draws++}`).digest().readUInt32BE() / 2 ** 32;
   const world = new CloudWorld(random, () => operator.seconds);
@@ -32,7 +32,9 @@ function destroy(world: CloudWorld, keepVolumes: boolean, deletions = Infinity) 
     if (method === "DELETE") left--;
     return Promise.resolve(world.respond(method, url, headers, body));
   });
-  return operator.run(() => removeMadeByKubernetes({ ...world.input(keepVolumes), whole: "terraform_data.whole" }));
+  return operator.run(() =>
+    removeMadeByKubernetes({ ...world.input(keepVolumes), clusterMarker: "terraform_data.whole" }),
+  );
 }
 
 const SEEDS = Array.from({ length: 12 }, (_, seed) => seed);
@@ -40,22 +42,25 @@ const SEEDS = Array.from({ length: 12 }, (_, seed) => seed);
 test.each(SEEDS)(
   "a destroy deletes the cluster's resources and nothing else in the simulated project of seed %i",
   async (seed) => {
-    const [world, keepVolumes] = [worldOf(seed), seed % 4 === 0];
+    const [world, keepVolumes] = [createWorld(seed), seed % 4 === 0];
     expect(world.left(keepVolumes)).not.toEqual([]);
     const { failure } = await destroy(world, keepVolumes);
     expect([failure, world.broken(keepVolumes), world.left(keepVolumes)]).toEqual([undefined, undefined, []]);
   },
 );
 
-test.each(SEEDS)("a destroy that is interrupted after a deletion resumes in the simulated project of seed %i", async (seed) => {
-  const world = worldOf(seed);
-  expect((await destroy(world, false, 1 + (seed % 3))).failure).toMatch(/Run tofu destroy again$/);
-  const { failure } = await destroy(world, false);
-  expect([failure, world.broken(false), world.left(false)]).toEqual([undefined, undefined, []]);
-});
+test.each(SEEDS)(
+  "a destroy that is interrupted after a deletion resumes in the simulated project of seed %i",
+  async (seed) => {
+    const world = createWorld(seed);
+    expect((await destroy(world, false, 1 + (seed % 3))).failure).toMatch(/Run tofu destroy again$/);
+    const { failure } = await destroy(world, false);
+    expect([failure, world.broken(false), world.left(false)]).toEqual([undefined, undefined, []]);
+  },
+);
 
 test("the simulated cloud detects the deletion of another cluster's floating IP", () => {
-  const world = worldOf(0);
+  const world = createWorld(0);
   world.respond("DELETE", "/network/v2.0/floatingips/demo2-web0-ip");
   expect(world.broken(false)).toBe("floating IP demo2-web0-ip belongs to others, and was deleted");
 });

@@ -78,7 +78,7 @@ export class CloudWorld {
     return Object.fromEntries(Object.entries(this.#stub.environment).filter(([name]) => name.startsWith("OS_")));
   }
 
-  /** Input of the step `remove-made-by-kubernetes`, without `whole`. */
+  /** Input of the step `remove-made-by-kubernetes`, without `clusterMarker`. */
   public input(keepVolumes: boolean) {
     return {
       cluster: "demo",
@@ -89,7 +89,7 @@ export class CloudWorld {
       network: this.#ownsNetwork ? "home" : "",
       ...(this.#isOldState ? {} : { existingNetwork: this.#ownsNetwork ? "" : "home", group: "home-group" }),
       keepVolumes,
-      seconds: 1800,
+      timeoutSeconds: 1800,
     };
   }
 
@@ -150,7 +150,7 @@ export class CloudWorld {
   }
 
   #add(list: List, fate: Fate, row: Row, refuses?: () => number | undefined): void {
-    this.#things.set(row.id, { fate, what: WORDS[list] });
+    this.#things.set(row.id, { fate, what: LABELS[list] });
     this.#cloud.add(list, row, refuses);
   }
 
@@ -302,7 +302,7 @@ export class CloudWorld {
   }
 }
 
-const WORDS: Readonly<Record<List, string>> = {
+const LABELS: Readonly<Record<List, string>> = {
   loadBalancers: "load balancer",
   floatingIps: "floating IP",
   securityGroups: "security group",

@@ -1,5 +1,5 @@
 import type { Edit, Harm, Scenario } from "./scenario";
-import { namesIn } from "./scenario";
+import { listPoolNodes } from "./scenario";
 
 /** What the cluster file says. */
 export interface ClusterFile {
@@ -17,7 +17,7 @@ export interface ClusterFile {
 
 export const TALOS = { first: "v1.13.8", before: "v1.13.9", after: "v1.13.10" } as const;
 
-export const fileOf = ({ pools, maxUnavailable }: Scenario): ClusterFile => ({
+export const createInitialFile = ({ pools, maxUnavailable }: Scenario): ClusterFile => ({
   pools,
   maxUnavailable,
   generations: {},
@@ -27,17 +27,18 @@ export const fileOf = ({ pools, maxUnavailable }: Scenario): ClusterFile => ({
   manifest: 1,
 });
 
-export const poolOf = (name: string): string => name.slice(0, name.lastIndexOf("-"));
-export const typeOf = (name: string): "controlplane" | "worker" => (poolOf(name) === "cp" ? "controlplane" : "worker");
-export const nodesOf = ({ pools }: ClusterFile): readonly string[] => namesIn(pools);
+export const getPoolName = (name: string): string => name.slice(0, name.lastIndexOf("-"));
+export const getMachineType = (name: string): "controlplane" | "worker" =>
+  getPoolName(name) === "cp" ? "controlplane" : "worker";
+export const listNodeNames = ({ pools }: ClusterFile): readonly string[] => listPoolNodes(pools);
 
 /** The file after an edit. */
-export function edited(file: ClusterFile, edit: Edit): ClusterFile {
+export function applyEdit(file: ClusterFile, edit: Edit): ClusterFile {
   switch (edit.edit) {
     case "count":
       return { ...file, pools: { ...file.pools, [edit.pool]: edit.count } };
     case "replace": {
-      const names = [edit.nodes, ...nodesOf(file).filter((name) => poolOf(name) === edit.nodes)];
+      const names = [edit.nodes, ...listNodeNames(file).filter((name) => getPoolName(name) === edit.nodes)];
       const raised = names.map((name) => [name, (file.generations[name] ?? 0) + 1] as const);
       return { ...file, generations: { ...file.generations, ...Object.fromEntries(raised) } };
     }
@@ -59,15 +60,15 @@ export function edited(file: ClusterFile, edit: Edit): ClusterFile {
 }
 
 /** What a node's patches say. Only control planes have manifests. */
-export const patchOf = ({ patch, manifest }: ClusterFile, name: string): string =>
-  `{"patch":${patch[typeOf(name)]},"manifest":${typeOf(name) === "worker" ? 0 : manifest}}`;
+export const renderPatch = ({ patch, manifest }: ClusterFile, name: string): string =>
+  `{"patch":${patch[getMachineType(name)]},"manifest":${getMachineType(name) === "worker" ? 0 : manifest}}`;
 
 /** The machine config of a node. */
-export const configOf = (patch: string, authorities: string): string =>
+export const renderMachineConfig = (patch: string, authorities: string): string =>
   `version: v1alpha1\nmachine:\n  sysctls: ${patch}\n  ca: ${authorities}\n`;
 
 /** The harm that a node suffers with this Talos and this config. */
-export function harmOf(edits: readonly Edit[], talos: string, config: string): Harm | undefined {
+export function findHarm(edits: readonly Edit[], talos: string, config: string): Harm | undefined {
   const has = { talos: talos === TALOS.after, patch: config.includes('"patch":2') };
   return edits.flatMap((one) => ("harm" in one && has[one.edit] ? [one.harm] : []))[0];
 }

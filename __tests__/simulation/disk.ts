@@ -1,4 +1,4 @@
-const failure = (code: string, path: string) => Object.assign(new Error(`${code}: ${path}`), { code });
+const createFsError = (code: string, path: string) => Object.assign(new Error(`${code}: ${path}`), { code });
 
 /** The files of the operator's machine, in memory, with as much of node:fs as the steps use. */
 export class Disk {
@@ -40,7 +40,7 @@ export class Disk {
     },
     renameSync: (from: string, to: string) => {
       if (this.#files.get(from) === undefined) {
-        if (this.#below(to).length > 0) throw failure("ENOTEMPTY", to);
+        if (this.#below(to).length > 0) throw createFsError("ENOTEMPTY", to);
         for (const path of this.#below(from)) this.#files.set(to + path.slice(from.length), this.#files.get(path));
       }
       this.#files.set(to, this.#files.get(from));
@@ -74,7 +74,7 @@ export class Disk {
 
   #content(path: string): string | Buffer {
     const content = this.#files.get(path);
-    if (content === undefined) throw failure("ENOENT", path);
+    if (content === undefined) throw createFsError("ENOENT", path);
     return content;
   }
 

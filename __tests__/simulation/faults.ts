@@ -1,4 +1,4 @@
-import { WELL } from "../support/fake-cluster";
+import { HEALTHY_SERVICE } from "../support/fake-cluster";
 import type { Session } from "./process";
 import type { CallFault, Fault, Item, Scenario } from "./scenario";
 import type { World } from "./world";
@@ -64,7 +64,7 @@ export class Faults {
       const node = this.#world.find(fault.node);
       if (node === undefined || node.isDown || failures.has(node.name)) continue;
       const runs = (address: string) =>
-        cluster.nodes.some((one) => one.address === address && !one.isDown && one.services["etcd"] === WELL);
+        cluster.nodes.some((one) => one.address === address && !one.isDown && one.services["etcd"] === HEALTHY_SERVICE);
       const voters = cluster.members.filter(([, isLearner]) => isLearner !== true);
       // No step could keep a majority that the failure itself ends.
       if (node.machineType === "worker") this.#world.fail(node, "dead kubelet");

@@ -3,7 +3,7 @@ import { fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { MUTATIONS } from "./mutations";
-import { kindOf, report } from "./report";
+import { classifyBreach, report } from "./report";
 import { simulate } from "./run";
 import { drawScenario } from "./scenario";
 import { loadSteps, type Steps } from "./steps";
@@ -61,15 +61,15 @@ async function runShare(share: number): Promise<Share> {
     });
     calls += result.calls;
     if (result.breach === undefined || (unplanted && !(await isClean(unplanted, seed)))) continue;
-    breaches.push({ seed, kind: kindOf(result.breach) });
+    breaches.push({ seed, kind: classifyBreach(result.breach) });
     if (unplanted !== undefined) break;
     // A long run tells at once.
-    if (breaches.length <= 20) console.error(`seed ${seed}: ${kindOf(result.breach)}`);
+    if (breaches.length <= 20) console.error(`seed ${seed}: ${classifyBreach(result.breach)}`);
   }
   return { calls, breaches };
 }
 
-const inChild = (share: number): Promise<Share> =>
+const runInChild = (share: number): Promise<Share> =>
   new Promise((resolve, reject) => {
     const child = fork(__filename, [...process.argv.slice(2), "--share", String(share)]);
     child.on("message", (found) => {
@@ -112,7 +112,7 @@ async function main(): Promise<void> {
   const shares =
     Math.min(jobs, runs) === 1
       ? [await runShare(0)]
-      : await Promise.all(Array.from({ length: jobs }, (_, share) => inChild(share)));
+      : await Promise.all(Array.from({ length: jobs }, (_, share) => runInChild(share)));
   const seconds = Math.round((performance.now() - start) / 1000);
   const breaches = shares.flatMap((share) => share.breaches).sort((a, b) => a.seed - b.seed);
   for (const kind of new Set(breaches.map((breach) => breach.kind))) {

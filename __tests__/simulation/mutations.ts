@@ -28,7 +28,9 @@ export const MUTATIONS: Readonly<Record<string, Readonly<Record<string, readonly
   },
   HEAD: {
     "no-boot-check": [{ file: "runtime/cluster/boot.ts", from: 'stage === "running"', to: "true" }],
-    "no-drain": [{ file: "runtime/cluster/drain.ts", from: "if (await listed(", to: "if (false && await listed(" }],
+    "no-drain": [
+      { file: "runtime/cluster/drain.ts", from: "if (await listOrFail(", to: "if (false && await listOrFail(" },
+    ],
     "volumes-by-prefix": [{ ...VOLUMES_BY_PREFIX, file: "runtime/openstack/made-by-kubernetes.ts" }],
     "member-by-prefix": [{ ...MEMBER_BY_PREFIX, file: "runtime/cluster/etcd.ts" }],
   },

@@ -1,16 +1,16 @@
 import type { LeaveInput } from "../../steps/leave";
 import type { RolloutInput } from "../../steps/rollout/rollout";
-import { WANTED } from "../support/wanted";
-import { type Calls, WHOLE } from "./calls";
-import { type ClusterFile, nodesOf, patchOf, poolOf, typeOf } from "./cluster-file";
+import { DESIRED_NODE } from "../support/desired-node";
+import { type Calls, CLUSTER_MARKER } from "./calls";
+import { type ClusterFile, getMachineType, getPoolName, listNodeNames, renderPatch } from "./cluster-file";
 import { runStep, type Session } from "./process";
 import type { Random } from "./random";
 import { SECRETS } from "./rotation";
 import type { StepName, Steps } from "./steps";
-import { markOf } from "./world";
+import { computeMark } from "./world";
 
 /** Shorter than the defaults, as the model's nodes are quicker than real ones. */
-const TIMEOUTS = { seconds: 150, drainSeconds: 60, kubernetesApiSeconds: 150, talosApiSeconds: 150 };
+const TIMEOUTS = { timeoutSeconds: 150, drainSeconds: 60, kubernetesApiSeconds: 150, talosApiSeconds: 150 };
 
 const VOLUME = { name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" };
 
@@ -34,14 +34,14 @@ export class OpenTofu {
     this.#steps = steps;
     this.#calls = calls;
     this.#random = random;
-    this.#members = new Set(nodesOf(file));
+    this.#members = new Set(listNodeNames(file));
     for (const step of ["bootstrap", "nodes-ready", "rollout"] as const)
-      this.#triggers.set(step, triggerOf(step, file));
+      this.#triggers.set(step, computeTrigger(step, file));
   }
 
   /** Whether the plan changes servers, and whether it has a rollout. */
   public plan(file: ClusterFile): { readonly servers: boolean; readonly rollout: boolean } {
-    const has = (step: StepName) => this.#triggers.get(step) !== triggerOf(step, file);
+    const has = (step: StepName) => this.#triggers.get(step) !== computeTrigger(step, file);
     return { servers: has("nodes-ready"), rollout: has("rollout") };
   }
 
@@ -52,9 +52,9 @@ export class OpenTofu {
 
   public async apply(file: ClusterFile, session: Session): Promise<boolean> {
     const { world, promises } = this.#calls;
-    const names = nodesOf(file);
+    const names = listNodeNames(file);
     const due = (["bootstrap", "nodes-ready", "rollout"] as const).filter(
-      (step) => this.#triggers.get(step) !== triggerOf(step, file),
+      (step) => this.#triggers.get(step) !== computeTrigger(step, file),
     );
     this.taint(...due);
     const task = (before: readonly Task[], work: () => boolean | Task) => this.#task(session, before, work);
@@ -95,7 +95,7 @@ export class OpenTofu {
     for (const step of due) {
       const done = task(before, async () => {
         const hasSucceeded = await this.#run(session, step, this.#inputOf(step, file));
-        if (hasSucceeded) this.#triggers.set(step, triggerOf(step, file));
+        if (hasSucceeded) this.#triggers.set(step, computeTrigger(step, file));
         return hasSucceeded;
       });
       before = [done];
@@ -106,19 +106,21 @@ export class OpenTofu {
   public async destroy(file: ClusterFile, session: Session, input: object): Promise<boolean> {
     const calls = this.#calls;
     const task = (before: readonly Task[], work: () => boolean | Task) => this.#task(session, before, work);
-    const whole = task([], async () => {
-      if (calls.isWhole) await this.#run(session, "note-destroying", { cluster: "demo" });
-      calls.isWhole = false;
+    const clusterMarker = task([], async () => {
+      if (calls.hasClusterMarker) await this.#run(session, "note-destroying", { cluster: "demo" });
+      calls.hasClusterMarker = false;
       return true;
     });
     calls.world.cluster.onQuorumLost = () => undefined;
     const servers = [...this.#members].map((name) =>
-      task([task([whole], () => this.#run(session, "leave", this.#leaveInput(file, name, false)))], () => {
+      task([task([clusterMarker], () => this.#run(session, "leave", this.#leaveInput(file, name, false)))], () => {
         calls.world.deleteServer(name);
         return this.#members.delete(name);
       }),
     );
-    const rest = task([whole, ...servers], () => this.#run(session, "made-by-kubernetes", { ...input, whole: WHOLE }));
+    const rest = task([clusterMarker, ...servers], () =>
+      this.#run(session, "made-by-kubernetes", { ...input, clusterMarker: CLUSTER_MARKER }),
+    );
     return await this.#end(session, [...servers, rest]);
   }
 
@@ -146,13 +148,19 @@ export class OpenTofu {
 
   /** The queue of a worker follows from a hash of its name; -1 for control planes. */
   #queueOf(name: string): number {
-    if (!this.#queues.has(name)) this.#queues.set(name, typeOf(name) === "worker" ? this.#random.between(0, 3) : -1);
+    if (!this.#queues.has(name))
+      this.#queues.set(name, getMachineType(name) === "worker" ? this.#random.between(0, 3) : -1);
     return this.#queues.get(name) ?? -1;
   }
 
   #clusterInput(file: ClusterFile) {
     const { world } = this.#calls;
-    const nodes = nodesOf(file).map((name) => ({ name, machineType: typeOf(name), pool: poolOf(name), address: world.addressOf(name) }));
+    const nodes = listNodeNames(file).map((name) => ({
+      name,
+      machineType: getMachineType(name),
+      pool: getPoolName(name),
+      address: world.addressOf(name),
+    }));
     return {
       cluster: "demo",
       endpoint: "demo.example.org",
@@ -164,34 +172,38 @@ export class OpenTofu {
   }
 
   #leaveInput(file: ClusterFile, node: string, returns: boolean): LeaveInput {
-    const isWorker = typeOf(node) === "worker";
+    const isWorker = getMachineType(node) === "worker";
     return {
       ...this.#clusterInput(file),
-      nodes: nodesOf(file).map((name) => ({ prefix: name, machineType: typeOf(name), pool: poolOf(name) })),
+      nodes: listNodeNames(file).map((name) => ({
+        prefix: name,
+        machineType: getMachineType(name),
+        pool: getPoolName(name),
+      })),
       ...TIMEOUTS,
       node,
       address: this.#calls.world.addressOf(node),
-      machineType: typeOf(node),
-      returns,
+      machineType: getMachineType(node),
+      isReplaced: returns,
       ...(returns ? { volumes: isWorker ? ["data"] : [] } : {}),
-      besides: returns && isWorker ? file.maxUnavailable - 1 : 0,
-      whole: WHOLE,
+      maxOthersDown: returns && isWorker ? file.maxUnavailable - 1 : 0,
+      clusterMarker: CLUSTER_MARKER,
     };
   }
 
   #inputOf(step: StepName, file: ClusterFile): object {
     const common = { ...this.#clusterInput(file), ...TIMEOUTS, talosconfig: "talos/talosconfig" };
-    if (step === "bootstrap") return { ...common, loadBalancer: "demo.example.org", whole: WHOLE };
+    if (step === "bootstrap") return { ...common, loadBalancer: "demo.example.org", clusterMarker: CLUSTER_MARKER };
     if (step === "nodes-ready") return { ...common, cni: "flannel", zones: [], rolloutFollows: true };
-    const wanted = { ...WANTED, version: file.talos, blocksMetadata: false };
+    const desired = { ...DESIRED_NODE, version: file.talos, blocksMetadata: false };
     return {
       ...common,
-      roles: { controlplane: wanted, worker: { ...wanted, volumes: [VOLUME] } },
-      changes: nodesOf(file).map((node) => ({
+      roles: { controlplane: desired, worker: { ...desired, volumes: [VOLUME] } },
+      changes: listNodeNames(file).map((node) => ({
         node,
-        machineType: typeOf(node),
-        mark: markOf(file, node),
-        rolePatches: [patchOf(file, node)].filter(Boolean),
+        machineType: getMachineType(node),
+        mark: computeMark(file, node),
+        rolePatches: [renderPatch(file, node)].filter(Boolean),
       })),
       maxUnavailable: { w: file.maxUnavailable, db: file.maxUnavailable },
       allowReboots: true,
@@ -201,8 +213,8 @@ export class OpenTofu {
   }
 }
 
-function triggerOf(step: StepName, file: ClusterFile): string {
-  const names = nodesOf(file).filter((name) => step !== "bootstrap" || typeOf(name) === "controlplane");
-  if (step === "rollout") return [file.kubernetes, ...names.map((name) => `${name}=${markOf(file, name)}`)].join();
+function computeTrigger(step: StepName, file: ClusterFile): string {
+  const names = listNodeNames(file).filter((name) => step !== "bootstrap" || getMachineType(name) === "controlplane");
+  if (step === "rollout") return [file.kubernetes, ...names.map((name) => `${name}=${computeMark(file, name)}`)].join();
   return names.map((name) => `${name}=${file.generations[name] ?? 0}`).join();
 }

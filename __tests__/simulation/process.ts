@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { LineCounter, parse, parseAllDocuments, stringify, visit } from "yaml";
-import type { Call, Ended } from "../../runtime/exec";
+import type { Command, ExecResult } from "../../runtime/exec";
 import type { StubResponse } from "../support/cloud-stub";
 import type { Disk } from "./disk";
 import type { Scheduler } from "./scheduler";
@@ -52,7 +52,7 @@ export interface Outside {
   readonly shortestSleep: number;
   /** Seconds that the clock of a session's machine is ahead. */
   skewOf: (session: Session) => number;
-  run: (call: Call, process: StepProcess) => Promise<Ended>;
+  run: (call: Command, process: StepProcess) => Promise<ExecResult>;
   request: (
     method: string,
     url: string,
@@ -66,7 +66,7 @@ const START = Date.UTC(2026, 0, 1);
 const requireReal = createRequire(__filename);
 
 /** Remembers results by their argument: steps parse the same few texts again and again. */
-function cached<T>(compute: (text: string) => T): (text: string) => T {
+function memoize<T>(compute: (text: string) => T): (text: string) => T {
   const results = new Map<string, T>();
   return (text) => {
     let result = results.get(text);
@@ -77,14 +77,14 @@ function cached<T>(compute: (text: string) => T): (text: string) => T {
   };
 }
 
-const CACHED_JSON = { parse: cached((text): unknown => JSON.parse(text)), stringify: JSON.stringify };
-const toYaml = cached((text) => stringify(JSON.parse(text), { lineWidth: 0 }));
+const CACHED_JSON = { parse: memoize((text): unknown => JSON.parse(text)), stringify: JSON.stringify };
+const toYaml = memoize((text) => stringify(JSON.parse(text), { lineWidth: 0 }));
 const YAML = {
   LineCounter,
   visit,
-  parse: cached((text): unknown => parse(text)),
+  parse: memoize((text): unknown => parse(text)),
   stringify: (value: unknown) => toYaml(JSON.stringify(value)),
-  parseAllDocuments: cached((text) =>
+  parseAllDocuments: memoize((text) =>
     parseAllDocuments(text).map((document) => {
       const value: unknown = document.toJS();
       return Object.assign(document, { toJS: () => value });
@@ -246,14 +246,14 @@ function request(outside: Outside, process: StepProcess, args: RequestArguments)
     args.length === 3 ? args : [`https://${args[0].host ?? ""}${args[0].path ?? ""}`, ...args];
   const sent = new EventEmitter();
   const end = async (body = "") => {
-    const answer = await outside.request(method, url, headers, body, process);
-    if (answer instanceof Error) {
-      sent.emit("error", answer);
+    const result = await outside.request(method, url, headers, body, process);
+    if (result instanceof Error) {
+      sent.emit("error", result);
       return;
     }
     const response = new EventEmitter();
-    respond(Object.assign(response, { statusCode: answer.status, headers: answer.headers, resume: () => undefined }));
-    response.emit("data", Buffer.from(answer.text));
+    respond(Object.assign(response, { statusCode: result.status, headers: result.headers, resume: () => undefined }));
+    response.emit("data", Buffer.from(result.text));
     response.emit("end");
   };
   return Object.assign(sent, { end });

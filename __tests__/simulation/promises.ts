@@ -1,5 +1,13 @@
-import { type FakeNode, WELL } from "../support/fake-cluster";
-import { type ClusterFile, configOf, harmOf, nodesOf, patchOf, poolOf, typeOf } from "./cluster-file";
+import { type FakeNode, HEALTHY_SERVICE } from "../support/fake-cluster";
+import {
+  type ClusterFile,
+  renderMachineConfig,
+  findHarm,
+  listNodeNames,
+  renderPatch,
+  getPoolName,
+  getMachineType,
+} from "./cluster-file";
 import type { StepProcess } from "./process";
 import type { Edit, Scenario } from "./scenario";
 import { EXTENSION, FOREIGN, LOST_MEMBER, type World } from "./world";
@@ -58,9 +66,9 @@ export class Promises {
       const address = what === "leave" ? node.address : id?.slice("id-".length);
       const { name = "" } = this.#world.cluster.nodes.find((one) => one.address === address) ?? {};
       const stays =
-        nodesOf(this.file).includes(name) && this.#world.servers.get(name) === (this.file.generations[name] ?? 0);
+        listNodeNames(this.file).includes(name) && this.#world.servers.get(name) === (this.file.generations[name] ?? 0);
       const isMember = this.#world.cluster.members.some(([other]) => other === address);
-      if (isMember && stays && this.#world.find(name)?.services["etcd"] === WELL) {
+      if (isMember && stays && this.#world.find(name)?.services["etcd"] === HEALTHY_SERVICE) {
         this.report("ownership", `the member of ${name}, which stays, is removed from etcd`);
       }
     }
@@ -110,7 +118,7 @@ export class Promises {
     const { cluster, missedSince } = this.#world;
     if (!this.#isUp(node)) return;
     this.#needBudget(node, how);
-    const names = nodesOf(this.file);
+    const names = listNodeNames(this.file);
     for (const name of this.#stopped) {
       const other = this.#world.find(name);
       const hasLeft = !names.includes(name) && other?.ready === undefined;
@@ -152,7 +160,7 @@ export class Promises {
 
   /** A bad change must stop at `maxUnavailable` nodes of a pool. */
   #beforeChange(node: FakeNode): void {
-    const harm = harmOf(this.#edits, this.file.talos, configOf(patchOf(this.file, node.name), ""));
+    const harm = findHarm(this.#edits, this.file.talos, renderMachineConfig(renderPatch(this.file, node.name), ""));
     if (harm === undefined || !this.#isUp(node) || this.forced.includes(node.name)) return;
     const harmed = this.#world.cluster.nodes.filter((other) => this.#isHarmed(other));
     if (!this.#isHarmed(node))
@@ -168,7 +176,7 @@ export class Promises {
       .filter((other) => this.#isHarmed(other) && !this.#isUp(other))
       .map(({ name }) => name);
     const others = [...new Set([...away, ...harmed])].filter(
-      (name) => name !== node.name && poolOf(name) === poolOf(node.name),
+      (name) => name !== node.name && getPoolName(name) === getPoolName(node.name),
     );
     if (others.length >= (node.machineType === "worker" ? this.file.maxUnavailable : 1)) {
       this.report("maxUnavailable", `${how} of ${node.name} beside ${others.join(", ")}`);
@@ -179,7 +187,7 @@ export class Promises {
     const { ready, minAvailable } = this.#world.cluster.workloads;
     const lost = ready.filter((pod) => pod.node === node).length;
     // The only node for pods cannot be drained.
-    const hasSecond = nodesOf(this.file).some((name) => typeOf(name) === "worker" && name !== node.name);
+    const hasSecond = listNodeNames(this.file).some((name) => getMachineType(name) === "worker" && name !== node.name);
     if (lost > 0 && ready.length - lost < minAvailable && hasSecond && !this.forced.includes(node.name)) {
       this.report(
         "budget",
@@ -191,7 +199,7 @@ export class Promises {
   #isUp({ isDown, services, ready, agent, isApiBroken, unmounted }: FakeNode): boolean {
     return (
       !isDown &&
-      services["kubelet"] === WELL &&
+      services["kubelet"] === HEALTHY_SERVICE &&
       ready?.[0] === "True" &&
       agent !== "crashes" &&
       !isApiBroken &&
@@ -201,7 +209,7 @@ export class Promises {
 
   /** True if a node has a change that has broken it, or will. */
   #isHarmed(node: FakeNode): boolean {
-    const { breaks } = harmOf(this.#edits, node.release[0], node.config) ?? {};
+    const { breaks } = findHarm(this.#edits, node.release[0], node.config) ?? {};
     if (breaks === "data volume") return "data" in node.unmounted;
     if (breaks === "boot") return EXTENSION in node.services;
     return breaks !== undefined && (breaks !== "API server" || node.machineType === "controlplane");
@@ -211,14 +219,14 @@ export class Promises {
   public findFlaw(): string | undefined {
     const { cluster, servers, failures, authorities } = this.#world;
     const { file } = this;
-    const names = nodesOf(file);
+    const names = listNodeNames(file);
     if (!cluster.servesApi) return "the Kubernetes API does not answer";
     for (const name of names) {
       const node = this.#world.find(name);
       if (node === undefined || servers.get(name) !== (file.generations[name] ?? 0)) return `${name} lacks its server`;
       if (!this.#isUp(node) && !failures.has(name)) return `${name} is not healthy`;
       if (EXTENSION in node.services && !failures.has(name)) return `${name} has not ended its boot`;
-      const config = configOf(patchOf(file, name), authorities);
+      const config = renderMachineConfig(renderPatch(file, name), authorities);
       if (node.config !== config || (node.staged ?? config) !== config)
         return `${name} has, or will boot, another machine config`;
       if (node.release[0] !== file.talos || (node.installed ?? node.release)[0] !== file.talos) {

@@ -25,7 +25,8 @@ const KEYS: Readonly<Record<string, string>> = {
 };
 
 /** Keys of lists that they take as tables. */
-const TABLES = /^(nodes|zones|sans|endpointAddresses|ownAddresses|interfaces|images|registryCredentials|.*(Patches|Manifests))$/;
+const TABLES =
+  /^(nodes|zones|sans|endpointAddresses|ownAddresses|interfaces|images|registryCredentials|.*(Patches|Manifests))$/;
 
 /** A step's input in their form. */
 export function toReleasedInput(value: unknown): unknown {

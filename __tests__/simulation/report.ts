@@ -4,7 +4,7 @@ import { describeScenario } from "./scenario";
 import type { Steps } from "./steps";
 
 /** A broken promise without the names of nodes and other numbers, so that equal ones can be counted. */
-export const kindOf = ({ promise, what }: Breach): string =>
+export const classifyBreach = ({ promise, what }: Breach): string =>
   `${promise}: ${
     what
       .split("\n")[0]
@@ -15,14 +15,16 @@ export const kindOf = ({ promise, what }: Breach): string =>
   }`;
 
 /** Lines of a log that say what was changed, and what went wrong. */
-const TELLING =
+const RELEVANT_LINE =
   /^\S*\s*[\d.]+s (?!apply-\d+ \S+ (kubectl (get|replace|create)|talosctl -n \S* (get|service|read|version|list|kubeconfig|etcd (members|alarm))|tofu|GET))|\]$/;
 
 /** The seed of a broken promise, the shortest scenario that shows it, and the last changes in its run. */
 export async function report(steps: Steps, result: Result, isComplete = false): Promise<string> {
   const { scenario } = await shrink(steps, result);
   const { breach, log } = await simulate(steps, scenario, true);
-  const lines = isComplete ? log : log.filter((line) => TELLING.test(line) && !line.includes("--dry-run")).slice(-8);
+  const lines = isComplete
+    ? log
+    : log.filter((line) => RELEVANT_LINE.test(line) && !line.includes("--dry-run")).slice(-8);
   const head = `seed ${scenario.seed} breaks the promise "${breach?.promise ?? ""}": ${breach?.what ?? ""}`;
   return [
     head,

@@ -1,4 +1,4 @@
-import type { Call, Ended } from "../../runtime/exec";
+import type { Command, ExecResult } from "../../runtime/exec";
 import { refusal } from "../support/refusal";
 import type { Calls } from "./calls";
 import type { StepProcess } from "./process";
@@ -19,7 +19,7 @@ export class Rotation {
 
   public constructor(calls: Calls) {
     this.#calls = calls;
-    calls.write(SECRETS, secretsWith(calls.world.authorities));
+    calls.write(SECRETS, renderSecrets(calls.world.authorities));
   }
 
   public get authoritiesInSecrets(): string {
@@ -29,12 +29,12 @@ export class Rotation {
   /** `talosctl gen secrets --from-controlplane-config` */
   public takeSecrets(args: readonly string[]): string {
     const authorities = /ca: (.*)/.exec(this.#calls.read(args[4] ?? ""))?.[1] ?? "";
-    this.#calls.write(args.at(-1) ?? "", secretsWith(authorities));
+    this.#calls.write(args.at(-1) ?? "", renderSecrets(authorities));
     return "";
   }
 
   /** The refusal of a call with a certificate of an old CA. */
-  public refuse({ program, args }: Call, process: StepProcess): Partial<Ended> | undefined {
+  public refuse({ program, args }: Command, process: StepProcess): Partial<ExecResult> | undefined {
     if (this.#accepted === undefined) return undefined;
     if (program === "kubectl") {
       return process.kubeconfigAt < this.#kubernetesAt
@@ -51,9 +51,9 @@ export class Rotation {
   }
 
   /** It prints the new CA, lets nodes accept it, and then takes the old one away. It goes on when its caller is killed. */
-  public rotate(call: Call, process: StepProcess): Promise<Ended> {
+  public rotate(call: Command, process: StepProcess): Promise<ExecResult> {
     const { scheduler, world, promises, disk, faults } = this.#calls;
-    const { args, log = "" } = call;
+    const { args, logFile = "" } = call;
     const isTalos = args.includes("--kubernetes=false");
     const fault = faults.at(
       `talosctl rotate-ca ${isTalos ? "talos" : "kubernetes"}`,
@@ -64,7 +64,7 @@ export class Rotation {
       () => `${process.session.name} rotate: talosctl rotate-ca ${args[7] ?? ""}${fault ? ` [${fault}]` : ""}`,
     );
     const print = (text: string) => {
-      disk.write(log, disk.read(log) + text);
+      disk.write(logFile, disk.read(logFile) + text);
     };
     return new Promise((resolve) => {
       const end = (status: number) => {
@@ -106,7 +106,7 @@ export class Rotation {
   }
 }
 
-function secretsWith(authorities: string): string {
+function renderSecrets(authorities: string): string {
   const [os, k8s] = authorities.split(" ");
   return `certs: { os: { crt: "${os ?? ""}", key: a2V5 }, k8s: { crt: "${k8s ?? ""}", key: a2V5 } }\n`;
 }

@@ -1,12 +1,12 @@
 import { Calls, SNAPSHOT } from "./calls";
 import { CloudWorld } from "./cloud";
-import { type ClusterFile, edited, fileOf, nodesOf, TALOS, typeOf } from "./cluster-file";
+import { type ClusterFile, applyEdit, createInitialFile, listNodeNames, TALOS, getMachineType } from "./cluster-file";
 import { OpenTofu } from "./opentofu";
 import { Session } from "./process";
 import type { Breach } from "./promises";
 import { Random } from "./random";
 import { SECRETS } from "./rotation";
-import { type Edit, type Scenario, simpler } from "./scenario";
+import { type Edit, type Scenario, simplifyScenario } from "./scenario";
 import type { Steps } from "./steps";
 import { LOST_MEMBER } from "./world";
 
@@ -40,7 +40,7 @@ class Run {
     this.#scenario = scenario;
     this.#random = new Random(scenario.seed ^ 0x5eed);
     this.calls = new Calls(scenario, this.#random, isRecorded);
-    this.#file = fileOf(scenario);
+    this.#file = createInitialFile(scenario);
     this.#edits = scenario.items.filter((item) => "edit" in item);
     this.#tofu = new OpenTofu(steps, this.calls, this.#random, this.#file);
   }
@@ -50,7 +50,7 @@ class Run {
     this.#prepare();
     let errors = "";
     for (let apply = 1; apply <= APPLIES; apply++) {
-      this.#file = this.#edits.reduce(edited, fileOf(this.#scenario));
+      this.#file = this.#edits.reduce(applyEdit, createInitialFile(this.#scenario));
       promises.file = this.#has("destroy") ? { ...this.#file, pools: {} } : this.#file;
       const isJudged = this.#has("rotate") || this.#tofu.plan(this.#file).rollout;
       const [session, hasSucceeded] = await this.#applyOnce(apply);
@@ -98,7 +98,8 @@ class Run {
       if (edit.edit !== "restore") continue;
       const { onQuorumLost } = world.cluster;
       world.cluster.onQuorumLost = () => undefined;
-      for (const name of nodesOf(this.#file)) if (typeOf(name) === "controlplane") world.deleteServer(name);
+      for (const name of listNodeNames(this.#file))
+        if (getMachineType(name) === "controlplane") world.deleteServer(name);
       world.cluster.onQuorumLost = onQuorumLost;
       calls.disk.write((this.#restoreFrom = "etcd.snapshot"), SNAPSHOT);
       this.#tofu.taint("bootstrap", "nodes-ready", "rollout");
@@ -220,7 +221,7 @@ export async function simulate(steps: Steps, scenario: Scenario, isRecorded = fa
 
 /** Takes away whatever a scenario does not need to break the same promise. */
 export async function shrink(steps: Steps, result: Result): Promise<Result> {
-  for (const scenario of simpler(result.scenario)) {
+  for (const scenario of simplifyScenario(result.scenario)) {
     const next = await simulate(steps, scenario);
     if (next.breach?.promise === result.breach?.promise) return await shrink(steps, next);
   }

@@ -64,7 +64,7 @@ export interface Scenario {
 }
 
 /** Names of the nodes of pools. */
-export const namesIn = (pools: Scenario["pools"]): readonly string[] =>
+export const listPoolNodes = (pools: Scenario["pools"]): readonly string[] =>
   Object.entries(pools).flatMap(([pool, count]) => Array.from({ length: count }, (_, index) => `${pool}-${index}`));
 
 /** Draws a scenario. It knows nothing of the steps. */
@@ -103,7 +103,7 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
             after: random.pick([0, 0, 20, 45]),
           },
         };
-  const replaceable = namesIn(pools).filter((name) => !name.startsWith("cp") || pools["cp"] !== 1);
+  const replaceable = listPoolNodes(pools).filter((name) => !name.startsWith("cp") || pools["cp"] !== 1);
   const ofServers: readonly Edit[] = [
     { edit: "count", pool: "cp", count: random.pick([1, 1, 3, 5].filter((count) => count !== pools["cp"])) },
     { edit: "count", pool: "w", count: random.between(1, 4) },
@@ -129,7 +129,7 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
 }
 
 function drawConditions(random: Random, pools: Scenario["pools"]): readonly Condition[] {
-  const names = namesIn(pools);
+  const names = listPoolNodes(pools);
   const workers = names.filter((name) => !name.startsWith("cp"));
   const dead = (node: string): Condition => ({ is: "dead kubelet", node });
   const replicas = random.between(1, 3);
@@ -173,12 +173,12 @@ function drawFault(random: Random, pools: Scenario["pools"]): Fault {
     { fault: "second apply", seconds: random.between(0, 200) },
     { fault: "clock ahead", seconds: random.pick([3, 30, 200]) },
     { fault: "suspended in a drain", nth: random.between(1, 4), seconds: random.pick([30, 120, 400]) },
-    { fault: "node fails in a drain", nth: random.between(1, 4), node: random.pick(namesIn(pools)) },
+    { fault: "node fails in a drain", nth: random.between(1, 4), node: random.pick(listPoolNodes(pools)) },
   ]);
 }
 
 /** Scenarios that are a little simpler than this one. */
-export function simpler(scenario: Scenario): readonly Scenario[] {
+export function simplifyScenario(scenario: Scenario): readonly Scenario[] {
   const { items, pools, maxUnavailable } = scenario;
   const named = JSON.stringify(items);
   const smaller = Object.entries(pools).flatMap(([pool, count]) => {
@@ -198,10 +198,10 @@ export function simpler(scenario: Scenario): readonly Scenario[] {
 /** A scenario as lines. */
 export function describeScenario({ pools, maxUnavailable, items }: Scenario): readonly string[] {
   const sizes = Object.entries(pools).map(([pool, count]) => `${count} ${pool}`);
-  const inWords = (item: Item) => {
+  const describeItem = (item: Item) => {
     const [[key, kind] = ["", ""], ...rest] = Object.entries(item);
     const details = rest.map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);
     return `${key === "is" ? "before" : key}: ${String(kind)}${details.join("")}`;
   };
-  return [`cluster: ${sizes.join(", ")}, maxUnavailable ${maxUnavailable}`, ...items.map(inWords)];
+  return [`cluster: ${sizes.join(", ")}, maxUnavailable ${maxUnavailable}`, ...items.map(describeItem)];
 }

@@ -21,11 +21,11 @@ test(`the first ${SEEDS} seeds of the simulation break no promise`, () => {
 });
 
 test("the tested simulation seeds cover every kind of edit, condition and fault", () => {
-  const kindsIn = (seeds: number) => {
+  const collectKinds = (seeds: number) => {
     const items = Array.from({ length: seeds }, (_, i) => drawScenario(i + 1).items).flat();
     return new Set(items.map((item) => Object.values(item)[0] as string));
   };
-  expect(kindsIn(SEEDS)).toEqual(kindsIn(5000));
+  expect(collectKinds(SEEDS)).toEqual(collectKinds(5000));
 });
 
 test("the simulation finds a planted fault, with the same minimal scenario and calls each time", () => {

@@ -12,16 +12,16 @@ import { RELEASED_ENTRIES, RELEASED_IMPORTS, toReleasedInput } from "./released"
 const ENTRIES = {
   leave: ["steps/leave", "leave"],
   bootstrap: ["steps/bootstrap", "bootstrap"],
-  "nodes-ready": ["steps/nodes-ready", "nodesReady"],
+  "nodes-ready": ["steps/nodes-ready", "awaitNodesReady"],
   rollout: ["steps/rollout/rollout", "rollOut"],
-  rotate: ["bin/lib/rotate/rotate", "rotateAuthorities"],
-  "note-destroying": ["steps/destroying", "noteDestroying"],
+  rotate: ["bin/lib/rotate/rotate", "rotateCas"],
+  "note-destroying": ["steps/destroy-marker", "markDestroying"],
   "made-by-kubernetes": ["steps/made-by-kubernetes/made-by-kubernetes", "removeMadeByKubernetes"],
 } as const;
 
-const IMPORTS = `import { guarded as supervise } from "./runtime/supervisor";
+const IMPORTS = `import { runSupervised as supervise } from "./runtime/supervisor";
   import { programs } from "./runtime/exec";
-  import { removeWork } from "./runtime/files";`;
+  import { removeWorkDir as removeWork } from "./runtime/files";`;
 
 export type StepName = keyof typeof ENTRIES;
 
@@ -94,7 +94,9 @@ export async function loadSteps(commit?: string, mutations: readonly Mutation[] 
         ],
       });
       const code = `(convert) => ({ ${GLOBALS.join(", ")} }) => { let loaded; ${outputFiles[0]?.text ?? ""}; return loaded; }`;
-      const load = runInThisContext(code, { filename: `${name}.js` }) as (convert: typeof toReleasedInput) => Steps[StepName];
+      const load = runInThisContext(code, { filename: `${name}.js` }) as (
+        convert: typeof toReleasedInput,
+      ) => Steps[StepName];
       return [name, load(isReleased ? toReleasedInput : (input) => input)] as const;
     });
     return Object.fromEntries(await Promise.all(compiled)) as Steps;

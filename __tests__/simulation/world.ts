@@ -1,6 +1,24 @@
 import { gzipSync } from "node:zlib";
-import { FakeCluster, type FakeNode, fakeNode, type Host, ILL, UNCONFIGURED, WELL } from "../support/fake-cluster";
-import { type ClusterFile, configOf, fileOf, harmOf, nodesOf, patchOf, poolOf, TALOS, typeOf } from "./cluster-file";
+import {
+  FakeCluster,
+  type FakeNode,
+  createFakeNode,
+  type Host,
+  UNHEALTHY_SERVICE,
+  UNCONFIGURED,
+  HEALTHY_SERVICE,
+} from "../support/fake-cluster";
+import {
+  type ClusterFile,
+  renderMachineConfig,
+  createInitialFile,
+  findHarm,
+  listNodeNames,
+  renderPatch,
+  getPoolName,
+  TALOS,
+  getMachineType,
+} from "./cluster-file";
 import type { Random } from "./random";
 import type { Condition, Edit, Scenario } from "./scenario";
 
@@ -16,7 +34,7 @@ const ADDRESSES = [1, 10, 11, 12, 100, 101, 110, 2, 20, 21, 200, 3, 30].map((las
 
 const PREPARING = ["Preparing", "?", "Running pre state"] as const;
 
-const manifestWith = (value = "") => ({
+const buildManifest = (value = "") => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: "app", namespace: "shop" },
@@ -29,14 +47,14 @@ const RECORD = {
   metadata: { name: "talos-openstack-manifests" },
   data: {
     applied: gzipSync(
-      JSON.stringify({ names: ["app"], objects: { "ConfigMap/shop/app": JSON.stringify(manifestWith("1")) } }),
+      JSON.stringify({ names: ["app"], objects: { "ConfigMap/shop/app": JSON.stringify(buildManifest("1")) } }),
     ).toString("base64"),
   },
 };
 
 /** The hash that a plan shows for a node. */
-export const markOf = (file: ClusterFile, name: string): string =>
-  `${file.talos}-${patchOf(file, name).replace(/\D/g, "")}-${file.generations[name] ?? 0}`;
+export const computeMark = (file: ClusterFile, name: string): string =>
+  `${file.talos}-${renderPatch(file, name).replace(/\D/g, "")}-${file.generations[name] ?? 0}`;
 
 /** Servers in a cloud, and what their nodes do by themselves. How they answer calls is in `FakeCluster`. */
 export class World {
@@ -70,10 +88,10 @@ export class World {
       podStart: () => random.between(1, 12),
     };
     cluster.nodes.length = 0;
-    const file = fileOf(scenario);
-    for (const name of nodesOf(file)) {
+    const file = createInitialFile(scenario);
+    for (const name of listNodeNames(file)) {
       const node = this.#machine(name, file);
-      node.annotations[APPLIED] = markOf(file, name);
+      node.annotations[APPLIED] = computeMark(file, name);
       if (node.machineType === "worker") node.labels[WORKER] = "";
       else node.files["/var/lib/etcd"] = ["member"];
       cluster.nodes.push(node);
@@ -104,8 +122,8 @@ export class World {
   }
 
   #machine(name: string, file: ClusterFile): FakeNode {
-    const node = fakeNode(name, typeOf(name), this.addressOf(name));
-    node.config = configOf(patchOf(file, name), this.authorities);
+    const node = createFakeNode(name, getMachineType(name), this.addressOf(name));
+    node.config = renderMachineConfig(renderPatch(file, name), this.authorities);
     node.release = [file.talos, "old"];
     node.agent = "runs";
     node.machineId = `${name}.${this.cluster.now}`;
@@ -131,7 +149,7 @@ export class World {
         cluster.members = [...cluster.members, [LOST_MEMBER]];
         return;
       case "foreign Node":
-        cluster.nodes.push({ ...fakeNode(FOREIGN, "worker", "10.0.0.19"), isForeign: !condition.hasTalos });
+        cluster.nodes.push({ ...createFakeNode(FOREIGN, "worker", "10.0.0.19"), isForeign: !condition.hasTalos });
         if (condition.hasTalos) cluster.node(FOREIGN).labels[WORKER] = "";
         return;
       case "local volume": {
@@ -160,12 +178,12 @@ export class World {
   public fail(node: FakeNode, is: "dead kubelet" | "shut off", isNoticed = false): void {
     // A node with a dead kubelet that the file replaces will not be repaired.
     const isReplaced = this.#edits.some(
-      (one) => one.edit === "replace" && [node.name, poolOf(node.name)].includes(one.nodes),
+      (one) => one.edit === "replace" && [node.name, getPoolName(node.name)].includes(one.nodes),
     );
     const isRepairable = !isNoticed || is === "shut off" || !isReplaced;
     this.failures.set(node.name, { is, isRepairable });
     if (is === "shut off") Object.assign(node, { isDown: true, isEtcdLingering: false });
-    else node.services["kubelet"] = ILL;
+    else node.services["kubelet"] = UNHEALTHY_SERVICE;
     this.cluster.later(isNoticed ? undefined : this.cluster.delays?.notReady(), () => {
       if (!this.failures.has(node.name) || !this.cluster.nodes.includes(node)) return;
       this.cluster.miss(node);
@@ -220,7 +238,7 @@ export class World {
   /** Starts a new etcd on a node: `Bootstrap` in v1alpha1_server.go of Talos. */
   public bootstrap(node: FakeNode): void {
     this.cluster.members = [[node.address]];
-    node.services["etcd"] = WELL;
+    node.services["etcd"] = HEALTHY_SERVICE;
     node.files["/var/lib/etcd"] = ["member"];
   }
 
@@ -235,7 +253,7 @@ export class World {
     }
     if (hasBooted && node.machineType === "controlplane" && node.services["etcd"]?.[1] !== "OK") this.#join(node);
     if (node.machineType === "controlplane") this.#loadManifest();
-    const harm = () => harmOf(this.#edits, node.release[0], node.config);
+    const harm = () => findHarm(this.#edits, node.release[0], node.config);
     const now = harm();
     if (now?.breaks !== "pod network") node.agent = "runs";
     if (now?.breaks !== "API server") node.isApiBroken = false;
@@ -250,7 +268,8 @@ export class World {
       !node.config.includes('"patch":2');
     if (now?.breaks !== "boot" && !lacksConfig) Reflect.deleteProperty(node.services, EXTENSION);
     else if (hasBooted) node.services[EXTENSION] = UNCONFIGURED;
-    if (now?.breaks !== "kubelet" && (hasBooted || node.services["kubelet"] === ILL)) this.#startKubelet(node);
+    if (now?.breaks !== "kubelet" && (hasBooted || node.services["kubelet"] === UNHEALTHY_SERVICE))
+      this.#startKubelet(node);
     if (now === undefined) return;
     if (now.breaks === "kubelet" && hasBooted) this.#startKubelet(node);
     cluster.later(now.after, () => {
@@ -258,9 +277,9 @@ export class World {
       if (now.breaks === "pod network") node.agent = "crashes";
       if (now.breaks === "API server") node.isApiBroken = node.machineType === "controlplane";
       if (now.breaks !== "kubelet") return;
-      node.services["kubelet"] = ILL;
+      node.services["kubelet"] = UNHEALTHY_SERVICE;
       cluster.later(cluster.delays?.notReady(), () => {
-        if (node.services["kubelet"] === ILL) cluster.miss(node);
+        if (node.services["kubelet"] === UNHEALTHY_SERVICE) cluster.miss(node);
       });
     });
   }
@@ -268,9 +287,9 @@ export class World {
   /** A kubelet registers its Node only when it starts, and tries until the API answers: `registerWithAPIServer` of Kubernetes. */
   #startKubelet(node: FakeNode): void {
     if (this.failures.has(node.name)) return;
-    node.services["kubelet"] = WELL;
+    node.services["kubelet"] = HEALTHY_SERVICE;
     this.#retry(node, () => {
-      if (node.services["kubelet"] !== WELL) return true;
+      if (node.services["kubelet"] !== HEALTHY_SERVICE) return true;
       if (this.cluster.servesApi) node.ready = ["True"];
       return this.cluster.servesApi;
     });
@@ -285,17 +304,17 @@ export class World {
     node.services["etcd"] = PREPARING;
     node.files["/var/lib/etcd"] = [];
     this.#retry(node, () => {
-      if (node.services["etcd"] === WELL) return true;
+      if (node.services["etcd"] === HEALTHY_SERVICE) return true;
       const { members } = cluster;
       if (!cluster.hasQuorum) return false;
       if (members.some(([address, isLearner]) => address === node.address && isLearner === true)) {
         cluster.members = members.map((member) => (member[0] === node.address ? [node.address] : member));
-        node.services["etcd"] = WELL;
+        node.services["etcd"] = HEALTHY_SERVICE;
         node.files["/var/lib/etcd"] = ["member"];
         return true;
       }
       const runs = ([address]: (typeof members)[number]) =>
-        cluster.nodes.some((one) => one.address === address && !one.isDown && one.services["etcd"] === WELL);
+        cluster.nodes.some((one) => one.address === address && !one.isDown && one.services["etcd"] === HEALTHY_SERVICE);
       if (members.every(runs)) cluster.members = [...members, [node.address, true]];
       return false;
     });
@@ -313,6 +332,6 @@ export class World {
   /** Control planes list the manifests of their configs, and never change an object: controllers/k8s/manifest_apply.go of Talos. */
   #loadManifest(): void {
     const value = /"manifest":(\d)/.exec(this.find("cp-0")?.config ?? "")?.[1];
-    this.cluster.manifests["99-app"] = [manifestWith(value)];
+    this.cluster.manifests["99-app"] = [buildManifest(value)];
   }
 }

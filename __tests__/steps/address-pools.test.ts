@@ -1,4 +1,4 @@
-import { addressPools, type AddressPoolsInput } from "../../steps/address-pools";
+import { applyAddressPools, type AddressPoolsInput } from "../../steps/address-pools";
 import { FakeCluster } from "../support/fake-cluster";
 
 let cluster: FakeCluster;
@@ -13,9 +13,9 @@ const A = { name: "demo-service-a", address: "10.0.0.5", floatingIp: "203.0.113.
 const B = { name: "demo-service-b", address: "10.0.0.6", floatingIp: "" };
 
 const run = (...addresses: AddressPoolsInput["addresses"]) =>
-  cluster.operator.run(() => addressPools({ ...cluster.input, addresses, seconds: 60 }));
-const pools = () => cluster.objects.filter(({ kind }) => kind === "CiliumLoadBalancerIPPool");
-const blocks = () => pools().map(({ metadata, spec }) => [metadata.name, (spec as { blocks: unknown }).blocks]);
+  cluster.operator.run(() => applyAddressPools({ ...cluster.input, addresses, timeoutSeconds: 60 }));
+const listPools = () => cluster.objects.filter(({ kind }) => kind === "CiliumLoadBalancerIPPool");
+const blocks = () => listPools().map(({ metadata, spec }) => [metadata.name, (spec as { blocks: unknown }).blocks]);
 
 test("each Service address gets its own Cilium pool, annotated with its floating IP", async () => {
   expect((await run(A, B)).failure).toBeUndefined();
@@ -23,7 +23,7 @@ test("each Service address gets its own Cilium pool, annotated with its floating
     ["demo-service-a", [{ cidr: "10.0.0.5/32" }]],
     ["demo-service-b", [{ cidr: "10.0.0.6/32" }]],
   ]);
-  expect(pools().map(({ metadata }) => metadata.annotations)).toEqual([
+  expect(listPools().map(({ metadata }) => metadata.annotations)).toEqual([
     { "talos-openstack/floating-ip": "203.0.113.5" },
     {},
   ]);
@@ -42,8 +42,8 @@ test("only workers announce Service addresses", async () => {
 
 test("an address removed from the cluster file loses its pool, and the other pools stay", async () => {
   await run(A, B);
-  const { said } = await run(A);
-  expect(said).toBe("Services no longer have the addresses of demo-service-b\n");
+  const { output } = await run(A);
+  expect(output).toBe("Services no longer have the addresses of demo-service-b\n");
   expect(blocks().map(([name]) => name)).toEqual(["demo-service-a"]);
 });
 
@@ -56,11 +56,11 @@ test("removing the last Service address also removes the L2 announcement policy"
 test("address pools are refused while the cloud controller of an earlier apply still runs", async () => {
   cluster.objects.push({ kind: "Deployment", metadata: { name: "cloud-controller", namespace: "cloud-controller" } });
   expect((await run(A)).failure).toMatch(/^the cloud controller of an earlier apply still runs: /);
-  expect(pools()).toEqual([]);
+  expect(listPools()).toEqual([]);
 });
 
-const foreign = (kind: string, name: string, spec: object = {}) => ({ kind, metadata: { name }, spec });
-const service = (name: string, ip: string, annotations = {}) => ({
+const buildForeignObject = (kind: string, name: string, spec: object = {}) => ({ kind, metadata: { name }, spec });
+const buildService = (name: string, ip: string, annotations = {}) => ({
   kind: "Service",
   metadata: { name, namespace: "shop", annotations },
   spec: { type: "LoadBalancer" },
@@ -69,8 +69,8 @@ const service = (name: string, ip: string, annotations = {}) => ({
 
 test("user-created pools and announcement policies stay when the last Service address is removed", async () => {
   const others = [
-    foreign("CiliumLoadBalancerIPPool", "site"),
-    foreign("CiliumL2AnnouncementPolicy", "service-addresses"),
+    buildForeignObject("CiliumLoadBalancerIPPool", "site"),
+    buildForeignObject("CiliumL2AnnouncementPolicy", "service-addresses"),
   ];
   cluster.objects.push(...others);
   expect([(await run()).failure, cluster.objects]).toEqual([undefined, others]);
@@ -80,30 +80,34 @@ test.each([
   ["CiliumLoadBalancerIPPool", A.name],
   ["CiliumL2AnnouncementPolicy", "service-addresses"],
 ])("a user-created %s called %s is not overwritten", async (kind, name) => {
-  cluster.objects.push(foreign(kind, name));
+  cluster.objects.push(buildForeignObject(kind, name));
   expect((await run(A)).failure).toContain(`/${name}, which cloudProvider.loadBalancers would overwrite`);
-  expect(cluster.objects).toEqual([foreign(kind, name)]);
+  expect(cluster.objects).toEqual([buildForeignObject(kind, name)]);
 });
 
 test.each([
   ["MetalLB", {}],
   ["a cloud controller that was removed", { "loadbalancer.openstack.org/load-balancer-id": "lb1" }],
 ])("a Service with an address from %s stops the apply until FORCE_SERVICES names it", async (_, annotations) => {
-  cluster.objects.push(service("web", "192.0.2.70", annotations));
+  cluster.objects.push(buildService("web", "192.0.2.70", annotations));
   expect((await run(A)).failure).toMatch(
     /which Cilium would replace: shop\/web \(192\.0\.2\.70\)\. .* FORCE_SERVICES="shop\/web" tofu apply$/,
   );
-  expect(pools()).toEqual([]);
+  expect(listPools()).toEqual([]);
   cluster.operator.export({ FORCE_SERVICES: "shop/web" });
   expect((await run(A)).failure).toBeUndefined();
 });
 
 test("Services with addresses from Cilium's own pools do not stop the apply", async () => {
   const site = [{ cidr: "192.0.2.64/28" }, { start: "192.0.2.100", stop: "192.0.2.110" }, { cidr: "2001:db8::/120" }];
-  cluster.objects.push(foreign("CiliumLoadBalancerIPPool", "site", { blocks: site }));
-  cluster.objects.push(service("a", "192.0.2.70"), service("b", "192.0.2.105"), service("c", "2001:db8::5"));
+  cluster.objects.push(buildForeignObject("CiliumLoadBalancerIPPool", "site", { blocks: site }));
+  cluster.objects.push(
+    buildService("a", "192.0.2.70"),
+    buildService("b", "192.0.2.105"),
+    buildService("c", "2001:db8::5"),
+  );
   expect((await run(A)).failure).toBeUndefined();
-  cluster.objects.push(service("d", A.address));
+  cluster.objects.push(buildService("d", A.address));
   expect((await run(B)).failure).toBeUndefined();
 });
 
@@ -120,7 +124,7 @@ test("a user-installed cloud controller blocks address pools unless FORCE_SERVIC
 
 test("no address pool is created if Services cannot be listed", async () => {
   cluster.answers.push(["get services", { status: 1, stderr: "EOF" }]);
-  expect([(await run(A)).failure, pools()]).toEqual([expect.stringContaining("cannot be listed: EOF"), []]);
+  expect([(await run(A)).failure, listPools()]).toEqual([expect.stringContaining("cannot be listed: EOF"), []]);
 });
 
 test("the apply fails with the reason if Cilium's address pool CRD is missing", async () => {

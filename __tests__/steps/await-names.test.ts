@@ -10,36 +10,38 @@ let resolver: Record<string, readonly string[]>;
 let servers: Record<string, readonly string[]>;
 /** Name servers by zone, and every query with the server that got it. */
 let zones: Record<string, Readonly<Record<string, string>>>;
-let asked: string[];
+let queries: string[];
 
 beforeEach(() => {
   operator = new Operator();
-  [resolver, servers, zones, asked] = [{ [NAME]: ["192.0.2.10"] }, {}, {}, []];
-  const ofFamily = (family: number, addresses: readonly string[] = []) =>
+  [resolver, servers, zones, queries] = [{ [NAME]: ["192.0.2.10"] }, {}, {}, []];
+  const filterByFamily = (family: number, addresses: readonly string[] = []) =>
     addresses.filter((address) => address.includes(":") === (family === 6));
   jest.spyOn(dns, "resolve").mockImplementation((name, family) => {
-    asked.push(`resolver ${name}`);
-    return Promise.resolve(ofFamily(family, resolver[name]));
+    queries.push(`resolver ${name}`);
+    return Promise.resolve(filterByFamily(family, resolver[name]));
   });
-  jest.spyOn(dns, "ask").mockImplementation((server, name, family) => {
-    asked.push(`${server} ${name}`);
-    return Promise.resolve(ofFamily(family, servers[server]));
+  jest.spyOn(dns, "query").mockImplementation((server, name, family) => {
+    queries.push(`${server} ${name}`);
+    return Promise.resolve(filterByFamily(family, servers[server]));
   });
-  jest.spyOn(dns, "serversOf").mockImplementation((zone) => Promise.resolve(zones[zone] ?? {}));
+  jest.spyOn(dns, "findServers").mockImplementation((zone) => Promise.resolve(zones[zone] ?? {}));
 });
 afterEach(() => {
   operator.leave();
 });
 
 const wait = (changes: Partial<NamesInput> = {}) =>
-  operator.run(() => awaitNames({ names: [NAME], addresses: ["192.0.2.10"], hint: "", seconds: 60, ...changes }));
+  operator.run(() =>
+    awaitNames({ names: [NAME], addresses: ["192.0.2.10"], hint: "", timeoutSeconds: 60, ...changes }),
+  );
 
 test("the DNS wait ends when the name resolves to the expected address", async () => {
   setImmediate(() => (resolver[NAME] = ["192.0.2.10"]));
   resolver[NAME] = [];
   expect(await wait()).toEqual({
     failure: undefined,
-    said: expect.stringMatching(/demo\S+ to resolve to 192\.0\.2\.10: done after \d+s\n$/) as string,
+    output: expect.stringMatching(/demo\S+ to resolve to 192\.0\.2\.10: done after \d+s\n$/) as string,
   });
 });
 
@@ -47,8 +49,8 @@ test.each([
   ["another address", ["192.0.2.99"], "192.0.2.99"],
   ["nothing", [], "no address"],
   ["the address and another one", ["192.0.2.10", "192.0.2.9"], "192.0.2.10,192.0.2.9"],
-])("the DNS wait times out with a one-line error if the name resolves to %s", async (_name, answer, seen) => {
-  resolver[NAME] = answer;
+])("the DNS wait times out with a one-line error if the name resolves to %s", async (_name, result, seen) => {
+  resolver[NAME] = result;
   expect((await wait()).failure).toBe(
     `${NAME} does not resolve to 192.0.2.10 after 60s: this machine's resolver returns ${seen}. Correct the record if it is wrong. If a resolver still caches an older answer, apply again later; timeouts.dns sets the timeout`,
   );
@@ -66,28 +68,28 @@ describe("the zone's authoritative name servers", () => {
     zones["example.org"] = { "ns1.example.org": "192.0.2.53" };
     setImmediate(() => (servers["192.0.2.53"] = ["192.0.2.10"]));
     expect(await wait()).toMatchObject({ failure: undefined });
-    expect(asked.lastIndexOf(`192.0.2.53 ${NAME}`)).toBeLessThan(asked.indexOf(`resolver ${NAME}`));
+    expect(queries.lastIndexOf(`192.0.2.53 ${NAME}`)).toBeLessThan(queries.indexOf(`resolver ${NAME}`));
   });
 
   test("authoritative name servers are queried for at most half the timeout, to allow split-horizon DNS", async () => {
     zones["example.org"] = { "ns1.example.org": "192.0.2.53" };
     servers["192.0.2.53"] = ["192.0.2.99"];
-    const { said, failure } = await wait();
-    expect(said).toContain("the zone's name server ns1.example.org returns 192.0.2.99; from now on only");
+    const { output, failure } = await wait();
+    expect(output).toContain("the zone's name server ns1.example.org returns 192.0.2.99; from now on only");
     expect([failure, operator.seconds]).toEqual([undefined, 30]);
   });
 
   test("the DNS wait reports an authoritative name server that lacks the address, even if another has it", async () => {
     zones["example.org"] = { "ns1.example.org": "192.0.2.53", "ns2.example.org": "192.0.2.54" };
     servers["192.0.2.53"] = ["192.0.2.10"];
-    expect((await wait()).said).toContain(
+    expect((await wait()).output).toContain(
       "the zone's name server ns2.example.org returns no address; from now on only",
     );
   });
 
   test("the DNS wait does not use the name servers of a top-level domain", async () => {
     zones["org"] = { "a0.org": "192.0.2.53" };
-    expect((await wait()).said).toContain("cannot be reached from here; only this machine's resolver is checked");
+    expect((await wait()).output).toContain("cannot be reached from here; only this machine's resolver is checked");
   });
 
   test("each name is checked on the name servers of its closest zone", async () => {
@@ -96,7 +98,7 @@ describe("the zone's authoritative name servers", () => {
     zones["example.net"] = { "ns1.example.net": "192.0.2.54" };
     resolver["k8s.example.net"] = servers["192.0.2.52"] = servers["192.0.2.54"] = ["192.0.2.10"];
     expect(await wait({ names: [NAME, "k8s.example.net"] })).toMatchObject({ failure: undefined });
-    expect(asked.filter((question) => !question.startsWith("resolver"))).toEqual([
+    expect(queries.filter((query) => !query.startsWith("resolver"))).toEqual([
       `192.0.2.52 ${NAME}`,
       "192.0.2.54 k8s.example.net",
     ]);
@@ -119,14 +121,14 @@ test("the DNS wait ignores records of an IP family that it does not expect", asy
 });
 
 test("the DNS wait first prints the records to create by hand", async () => {
-  expect((await wait({ hint: "records must have" })).said).toMatch(/^records must have 192\.0\.2\.10\n/);
+  expect((await wait({ hint: "records must have" })).output).toMatch(/^records must have 192\.0\.2\.10\n/);
 });
 
 test("with manual DNS records, a leftover record of the other IP family causes a warning", async () => {
   resolver[NAME] = ["192.0.2.10", "2001:db8::1"];
-  expect((await wait()).said).not.toContain("warning");
+  expect((await wait()).output).not.toContain("warning");
   expect(await wait({ hint: "create it" })).toEqual({
     failure: undefined,
-    said: expect.stringContaining(`warning: ${NAME} also resolves to 2001:db8::1; remove that record`) as string,
+    output: expect.stringContaining(`warning: ${NAME} also resolves to 2001:db8::1; remove that record`) as string,
   });
 });

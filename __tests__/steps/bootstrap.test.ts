@@ -5,21 +5,21 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { programs } from "../../runtime/exec";
 import { api, bootstrap } from "../../steps/bootstrap";
-import { FakeCluster, fakeNode, ILL, WELL } from "../support/fake-cluster";
+import { FakeCluster, createFakeNode, UNHEALTHY_SERVICE, HEALTHY_SERVICE } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
 import { ROOT } from "../support/root";
-import { snapshotOf } from "../support/snapshot";
+import { createSnapshot } from "../support/snapshot";
 import { TALOSCTL_VERSIONS } from "../support/talosctl";
 
-const pem = (name: string) => readFileSync(join(ROOT, "__tests__/fixtures/cloud", `${name}.pem`));
+const readPem = (name: string) => readFileSync(join(ROOT, "__tests__/fixtures/cloud", `${name}.pem`));
 
 /** What the Kubernetes API answers through its load balancer; a connection is closed while no API server is there. */
-let answer: number | "closed" = 401;
-const server = createServer({ cert: pem("certificate"), key: pem("key") }, (_, response) => {
-  response.writeHead(Number(answer)).end();
+let result: number | "closed" = 401;
+const server = createServer({ cert: readPem("certificate"), key: readPem("key") }, (_, response) => {
+  response.writeHead(Number(result)).end();
 });
 server.prependListener("connection", (socket) => {
-  if (answer === "closed") socket.destroy();
+  if (result === "closed") socket.destroy();
 });
 beforeAll(() => new Promise<void>((listening) => server.listen(0, "127.0.0.1", listening)));
 afterAll(() => server.close());
@@ -29,7 +29,7 @@ const NEW_WORKER = ["kubelet-client.key.tmp", "kubelet.crt", "kubelet.key"];
 
 let cluster: FakeCluster;
 beforeEach(() => {
-  answer = 401;
+  result = 401;
   cluster = new FakeCluster();
   jest.replaceProperty(api, "port", (server.address() as AddressInfo).port);
   for (const node of cluster.nodes) {
@@ -44,17 +44,23 @@ afterEach(() => {
 const run = (changes: Partial<Parameters<typeof bootstrap>[0]> = {}) =>
   cluster.operator.run(() =>
     bootstrap({
-      ...{ ...cluster.input, loadBalancer: "127.0.0.1", talosconfig: "talos/talosconfig", whole: "" },
-      ...{ talosApiSeconds: 60, kubernetesApiSeconds: 1, ...changes },
+      ...cluster.input,
+      loadBalancer: "127.0.0.1",
+      talosconfig: "talos/talosconfig",
+      clusterMarker: "",
+      talosApiSeconds: 60,
+      kubernetesApiSeconds: 1,
+      ...changes,
     }),
   );
 
 /** The bootstrap calls: the node's address and the arguments. */
-const bootstraps = () => cluster.operator.calls.flatMap((call) => / --nodes (\S+ bootstrap\b.*)/.exec(call)?.[1] ?? []);
+const listBootstraps = () =>
+  cluster.operator.calls.flatMap((call) => / --nodes (\S+ bootstrap\b.*)/.exec(call)?.[1] ?? []);
 
 test("only the first control plane is bootstrapped", async () => {
   expect(await run()).toMatchObject({ failure: undefined });
-  expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
+  expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap"]);
 });
 
 // Talos moves the address, and needs etcd for that.
@@ -82,13 +88,13 @@ test("bootstrap succeeds if the node is already bootstrapped", async () => {
 });
 
 test.each([
-  ["runs", WELL],
-  ["runs but is unhealthy", ILL],
+  ["runs", HEALTHY_SERVICE],
+  ["runs but is unhealthy", UNHEALTHY_SERVICE],
 ])("bootstrap is skipped if etcd %s on any control plane, to avoid a second etcd cluster", async (_name, etcd) => {
   cluster.node("cp-1").services.etcd = etcd;
-  const { said, failure } = await run();
-  expect([failure, bootstraps()]).toEqual([undefined, []]);
-  expect(said).toContain("cp-1 is already a member of etcd: nothing to bootstrap");
+  const { output, failure } = await run();
+  expect([failure, listBootstraps()]).toEqual([undefined, []]);
+  expect(output).toContain("cp-1 is already a member of etcd: nothing to bootstrap");
 });
 
 describe.each(TALOSCTL_VERSIONS)("with talosctl $version", (output) => {
@@ -98,27 +104,27 @@ describe.each(TALOSCTL_VERSIONS)("with talosctl $version", (output) => {
 
   test("bootstrap is skipped if a control plane has etcd data, even if etcd is not up yet", async () => {
     cluster.node("cp-2").files["/var/lib/etcd"] = ["member"];
-    expect((await run()).said).toContain("cp-2 is already a member of etcd");
-    expect(bootstraps()).toEqual([]);
+    expect((await run()).output).toContain("cp-2 is already a member of etcd");
+    expect(listBootstraps()).toEqual([]);
   });
 
   test("bootstrap is refused if a control plane's etcd directory cannot be listed", async () => {
     cluster.answers.push(["--nodes 10.0.0.12 list", output.list("10.0.0.12")]);
     expect((await run()).failure).toMatch(/^cp-2 does not report whether it is a member of etcd/);
-    expect(bootstraps()).toEqual([]);
+    expect(listBootstraps()).toEqual([]);
   });
 
   test("bootstrap is refused if etcd has failed and its data volume is not mounted", async () => {
     cluster.node("cp-2").services.etcd = ["Failed", "?", "Failed to pull image"];
     cluster.answers.push(["volumestatus ETCD", '{"metadata": {"id": "ETCD"}, "spec": {"type": "disk"}}\n']);
     expect((await run()).failure).toMatch(/^cp-2 does not report .*: etcd on 10\.0\.0\.12 has failed, and the volume /);
-    expect(bootstraps()).toEqual([]);
+    expect(listBootstraps()).toEqual([]);
   });
 
   test("bootstrap proceeds if etcd has given up waiting to join and has no separate volume", async () => {
     for (const n of [0, 1, 2]) cluster.node(`cp-${n}`).services.etcd = ["Failed", "?", "Failed to join"];
     expect(await run()).toMatchObject({ failure: undefined });
-    expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
+    expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap"]);
   });
 });
 
@@ -127,7 +133,7 @@ test("bootstrap is refused, with the reason, if a control plane's etcd is still 
   expect((await run()).failure).toMatch(
     /^cp-1 does not report whether .*: etcd on 10\.0\.0\.11 is Waiting: Waiting for time sync\. See /,
   );
-  expect(bootstraps()).toEqual([]);
+  expect(listBootstraps()).toEqual([]);
 });
 
 test("bootstrap is refused if a control plane is unreachable, since etcd may run there", async () => {
@@ -135,7 +141,7 @@ test("bootstrap is refused if a control plane is unreachable, since etcd may run
   expect((await run()).failure).toMatch(
     /^the Talos API of cp-2 does not answer through demo\.example\.org:50000 after 60s: .*no route to host"?\. See /,
   );
-  expect(bootstraps()).toEqual([]);
+  expect(listBootstraps()).toEqual([]);
 });
 
 describe("when all control planes are new", () => {
@@ -147,9 +153,9 @@ describe("when all control planes are new", () => {
   };
 
   test("etcd is restored from the snapshot that RESTORE_FROM names", async () => {
-    cluster.operator.write("good.snapshot", snapshotOf());
+    cluster.operator.write("good.snapshot", createSnapshot());
     expect(await restoreFrom("good.snapshot")).toMatchObject({ failure: undefined });
-    expect(bootstraps()).toEqual(["10.0.0.10 bootstrap --recover-from=good.snapshot"]);
+    expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap --recover-from=good.snapshot"]);
   });
 
   test("etcd is restored from a copied database file without the hash check", async () => {
@@ -157,39 +163,39 @@ describe("when all control planes are new", () => {
     database.writeUInt32LE(0xed0cdaed, 16);
     cluster.operator.write("db", database);
     expect(await restoreFrom("db")).toMatchObject({ failure: undefined });
-    expect(bootstraps()).toEqual(["10.0.0.10 bootstrap --recover-from=db --recover-skip-hash-check"]);
+    expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap --recover-from=db --recover-skip-hash-check"]);
   });
 
   test.each([
     ["2000000000", false],
     ["1234", true],
   ])("a restore warns only if the snapshot's revision was not bumped: revision %s", async (revision, isWarned) => {
-    cluster.operator.write("good.snapshot", snapshotOf());
-    const said = `recovering from snapshot "good.snapshot": hash 1f, revision ${revision}, total keys 9, total size 1024\n`;
-    cluster.answers.push([" bootstrap", said]);
-    expect((await restoreFrom("good.snapshot")).said.includes("the revision of this snapshot was not raised")).toBe(
+    cluster.operator.write("good.snapshot", createSnapshot());
+    const output = `recovering from snapshot "good.snapshot": hash 1f, revision ${revision}, total keys 9, total size 1024\n`;
+    cluster.answers.push([" bootstrap", output]);
+    expect((await restoreFrom("good.snapshot")).output.includes("the revision of this snapshot was not raised")).toBe(
       isWarned,
     );
   });
 
   describe("the warning about the snapshot's revision", () => {
-    const prepared = (secondsAgo: number) => `${Math.floor(Date.now() / 1000) - secondsAgo}000000`;
+    const buildPreparedRevision = (secondsAgo: number) => `${Math.floor(Date.now() / 1000) - secondsAgo}000000`;
     const restore = async (revision: string) => {
-      cluster.operator.write("good.snapshot", snapshotOf());
+      cluster.operator.write("good.snapshot", createSnapshot());
       cluster.answers.unshift([
         " bootstrap",
         `recovering from snapshot: hash 1f, revision ${revision}, total keys 9\n`,
       ]);
-      return (await restoreFrom("good.snapshot")).said;
+      return (await restoreFrom("good.snapshot")).output;
     };
 
     test("restoring twice gives no warning if the snapshot is freshly prepared each time", async () => {
-      expect(await restore(prepared(600))).not.toContain("open watch");
-      expect(await restore(prepared(60))).not.toContain("open watch");
+      expect(await restore(buildPreparedRevision(600))).not.toContain("open watch");
+      expect(await restore(buildPreparedRevision(60))).not.toContain("open watch");
     });
 
     test("restoring the same prepared snapshot twice warns that clients may miss changes", async () => {
-      const revision = prepared(60);
+      const revision = buildPreparedRevision(60);
       await restore(revision);
       expect(await restore(revision)).toMatch(
         /warning: this snapshot, .* was restored before .*, so clients with an open/,
@@ -197,7 +203,7 @@ describe("when all control planes are new", () => {
     });
 
     test.each([
-      ["yesterday", prepared(86_400)],
+      ["yesterday", buildPreparedRevision(86_400)],
       ["by a release that ignored the time", "2000000000"],
     ])("restoring a snapshot prepared %s warns about possible earlier restores", async (_name, revision) => {
       expect(await restore(revision)).toMatch(
@@ -210,7 +216,7 @@ describe("when all control planes are new", () => {
     });
 
     test("restoring an unprepared snapshot warns even if the Kubernetes API does not come up", async () => {
-      answer = 503;
+      result = 503;
       expect(await restore("1234")).toContain("the revision of this snapshot was not raised");
     });
   });
@@ -234,14 +240,14 @@ describe("when all control planes are new", () => {
     test("no empty etcd is started if the check of a worker's certificate keeps timing out", async () => {
       cluster.answers.push([W_1, { status: "late" }]);
       expect((await run()).failure).toMatch(/not known whether .*: w-1 does not answer: .*RESTORE_FROM=nothing/);
-      expect(bootstraps()).toEqual([]);
+      expect(listBootstraps()).toEqual([]);
     });
 
     test("no empty etcd is started if the load balancer goes down during the check of the workers", async () => {
       const isGone = () => cluster.operator.calls.some((call) => call.includes("list /var/lib/kubelet"));
       cluster.answers.push([" --nodes ", () => (isGone() ? LOAD_BALANCER : undefined)]);
       expect((await run()).failure).toMatch(/not known whether .*connection refused/);
-      expect(bootstraps()).toEqual([]);
+      expect(listBootstraps()).toEqual([]);
     });
 
     test.each([
@@ -260,21 +266,24 @@ describe("when all control planes are new", () => {
       const other = { nodeId: "old", hostname: "old-0", machineType: "controlplane", addresses: ["10.9.0.5"], ...spec };
       const listed = [own, other].map((one, id) => JSON.stringify({ metadata: { id }, spec: one }));
       cluster.answers.push([`get ${type}`, listed.join("\n")]);
-      cluster.elsewhere.push(fakeNode("old-0", "controlplane", "10.9.0.5"));
+      cluster.elsewhere.push(createFakeNode("old-0", "controlplane", "10.9.0.5"));
     };
 
     test.each([
       ["a first apply", ""],
       ["an empty etcd on request", "nothing"],
       ["a restore", "good.snapshot"],
-    ])("%s is refused if discovery finds a running control plane that is not in the cluster file", async (_name, from) => {
-      cluster.operator.write("good.snapshot", snapshotOf());
-      discover("members");
-      expect((await restoreFrom(from)).failure).toMatch(
-        /^etcd is not started: .*secrets\.yaml: old-0 \(10\.9\.0\.5\)\. /,
-      );
-      expect(bootstraps()).toEqual([]);
-    });
+    ])(
+      "%s is refused if discovery finds a running control plane that is not in the cluster file",
+      async (_name, from) => {
+        cluster.operator.write("good.snapshot", createSnapshot());
+        discover("members");
+        expect((await restoreFrom(from)).failure).toMatch(
+          /^etcd is not started: .*secrets\.yaml: old-0 \(10\.9\.0\.5\)\. /,
+        );
+        expect(listBootstraps()).toEqual([]);
+      },
+    );
 
     test("bootstrap is refused if discovery finds a foreign control plane with the name of one of ours", async () => {
       discover("affiliates", { hostname: "cp-0" });
@@ -300,15 +309,15 @@ describe("when all control planes are new", () => {
     ])("bootstrap neither waits nor warns if discovery lists a node %s", async (_name, spec, reply) => {
       cluster.answers.push([OTHER, reply]);
       discover("members", spec);
-      const { failure, said } = await run();
-      expect([failure, cluster.operator.seconds, said.includes("warning: Talos")]).toEqual([undefined, 0, false]);
+      const { failure, output } = await run();
+      expect([failure, cluster.operator.seconds, output.includes("warning: Talos")]).toEqual([undefined, 0, false]);
     });
 
     test("bootstrap proceeds with a warning if a foreign control plane in discovery times out", async () => {
       cluster.answers.push([OTHER, { status: "late" }]);
       discover("members");
-      expect((await run()).said).toContain("warning: Talos' discovery lists the control plane old-0 (10.9.0.5)");
-      expect(bootstraps()).toHaveLength(1);
+      expect((await run()).output).toContain("warning: Talos' discovery lists the control plane old-0 (10.9.0.5)");
+      expect(listBootstraps()).toHaveLength(1);
     });
 
     test("bootstrap does not wait if discovery is off or lists no nodes", async () => {
@@ -319,12 +328,12 @@ describe("when all control planes are new", () => {
     test("bootstrap is refused if discovery cannot be read", async () => {
       cluster.answers.push(["get members", { status: "late" }]);
       expect((await run()).failure).toMatch(/^etcd is not started, since it is not known whether another cluster/);
-      expect(bootstraps()).toEqual([]);
+      expect(listBootstraps()).toEqual([]);
     });
   });
 
   test("a damaged snapshot is refused before anything is done", async () => {
-    const damaged = snapshotOf();
+    const damaged = createSnapshot();
     damaged.write("x", 100);
     cluster.operator.write("damaged.snapshot", damaged);
     expect((await restoreFrom("damaged.snapshot")).failure).toMatch(
@@ -334,12 +343,12 @@ describe("when all control planes are new", () => {
   });
 
   test("a snapshot is not restored if a control plane already has etcd data", async () => {
-    cluster.operator.write("good.snapshot", snapshotOf());
+    cluster.operator.write("good.snapshot", createSnapshot());
     cluster.node("cp-2").files["/var/lib/etcd"] = ["member"];
     expect((await restoreFrom("good.snapshot")).failure).toMatch(
       /^the snapshot is not restored: cp-2 already has etcd data/,
     );
-    expect(bootstraps()).toEqual([]);
+    expect(listBootstraps()).toEqual([]);
   });
 
   test("if workers have joined a cluster before, an empty etcd starts only with RESTORE_FROM=nothing", async () => {
@@ -347,52 +356,52 @@ describe("when all control planes are new", () => {
     // An unreachable worker must not hide the evidence on the others.
     cluster.node("w-0").isDown = true;
     expect((await run()).failure).toMatch(HAD_ETCD);
-    expect(bootstraps()).toEqual([]);
+    expect(listBootstraps()).toEqual([]);
     expect(await restoreFrom("nothing")).toMatchObject({ failure: undefined });
-    expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
+    expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap"]);
   });
 
   describe("without workers, the state shows whether the cluster is new", () => {
-    const whole = "terraform_data.members_whole_6E43DA66";
+    const clusterMarker = "terraform_data.members_whole_6E43DA66";
     beforeEach(() => {
       cluster.nodes.splice(3);
     });
 
     test("after an interrupted restore, an empty etcd starts only on request", async () => {
-      cluster.operator.install("tofu", () => `null_resource.talos_secrets\n${whole}\n`);
-      expect((await run({ whole })).failure).toMatch(HAD_ETCD);
-      expect(bootstraps()).toEqual([]);
-      expect(await restoreFrom("nothing", { whole })).toMatchObject({ failure: undefined });
-      expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
+      cluster.operator.install("tofu", () => `null_resource.talos_secrets\n${clusterMarker}\n`);
+      expect((await run({ clusterMarker })).failure).toMatch(HAD_ETCD);
+      expect(listBootstraps()).toEqual([]);
+      expect(await restoreFrom("nothing", { clusterMarker })).toMatchObject({ failure: undefined });
+      expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap"]);
     });
 
     test("a snapshot is restored even if the state shows that the cluster existed before", async () => {
-      cluster.operator.install("tofu", () => `${whole}\n`);
-      cluster.operator.write("good.snapshot", snapshotOf());
-      expect(await restoreFrom("good.snapshot", { whole })).toMatchObject({ failure: undefined });
+      cluster.operator.install("tofu", () => `${clusterMarker}\n`);
+      cluster.operator.write("good.snapshot", createSnapshot());
+      expect(await restoreFrom("good.snapshot", { clusterMarker })).toMatchObject({ failure: undefined });
     });
 
     test("a new cluster gets an empty etcd even if the state file is being written at that moment", async () => {
       const answers = [refusal("No state file was found!")];
       cluster.operator.install("tofu", () => answers.pop() ?? "null_resource.talos_secrets\n");
-      expect(await run({ whole })).toMatchObject({ failure: undefined });
-      expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
+      expect(await run({ clusterMarker })).toMatchObject({ failure: undefined });
+      expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap"]);
     });
 
     test("a new cluster gets an empty etcd even if its first state is stored only when the apply ends", async () => {
       cluster.operator.install("tofu", () =>
         refusal("\nError: No state file was found\n\nState management commands …"),
       );
-      expect(await run({ whole })).toMatchObject({ failure: undefined });
-      expect(bootstraps()).toEqual(["10.0.0.10 bootstrap"]);
+      expect(await run({ clusterMarker })).toMatchObject({ failure: undefined });
+      expect(listBootstraps()).toEqual(["10.0.0.10 bootstrap"]);
     });
 
     test("a cluster without workers is not bootstrapped while the state cannot be read", async () => {
       cluster.operator.install("tofu", () => refusal("Error: Failed to load state: timeout"));
-      expect((await run({ whole })).failure).toMatch(
+      expect((await run({ clusterMarker })).failure).toMatch(
         /^no control plane .* not known whether .*: Failed to load state: timeout\. .*: RESTORE_FROM=nothing tofu apply$/,
       );
-      expect(bootstraps()).toEqual([]);
+      expect(listBootstraps()).toEqual([]);
     });
   });
 
@@ -400,10 +409,10 @@ describe("when all control planes are new", () => {
     [60, 600],
     [7200, 7200],
   ])("the restore timeout is timeouts.talosApi (%ds), but at least ten minutes", async (talosApiSeconds, limit) => {
-    cluster.operator.write("good.snapshot", snapshotOf());
+    cluster.operator.write("good.snapshot", createSnapshot());
     await restoreFrom("good.snapshot", { talosApiSeconds });
     const calls = jest.mocked(programs.run).mock.calls.map(([call]) => call);
-    expect(calls.find(({ args }) => args.includes("bootstrap"))?.seconds).toBe(limit);
+    expect(calls.find(({ args }) => args.includes("bootstrap"))?.timeoutSeconds).toBe(limit);
   });
 });
 
@@ -415,37 +424,43 @@ test("bootstrap fails at once on a node that is not a control plane", async () =
 });
 
 describe("the error when the Kubernetes API does not come up", () => {
-  const failure = async (given: typeof answer) => {
+  const failure = async (apiResponse: typeof result) => {
     cluster.members = [["10.0.0.10"]];
-    answer = given;
+    result = apiResponse;
     return (await run()).failure;
   };
 
   test.each([
     ["an unexpected HTTP status", 503, "the API server answered with HTTP 503; "],
     ["a load balancer without a backend", "closed", "the load balancer has no running API server yet; "],
-  ] as const)("the Kubernetes API timeout error reports %s and the state of etcd", async (_name, given, expected) => {
-    expect(await failure(given)).toContain(
-      `https://127.0.0.1:6443 does not answer 200 or 401 after 1s but ${expected}etcd on 10.0.0.10 is Preparing`,
-    );
-  });
+  ] as const)(
+    "the Kubernetes API timeout error reports %s and the state of etcd",
+    async (_name, apiResponse, expected) => {
+      expect(await failure(apiResponse)).toContain(
+        `https://127.0.0.1:6443 does not answer 200 or 401 after 1s but ${expected}etcd on 10.0.0.10 is Preparing`,
+      );
+    },
+  );
 
   test("the Kubernetes API timeout error puts an IPv6 address in brackets", async () => {
-    answer = "closed";
+    result = "closed";
     expect((await run({ loadBalancer: "::ffff:127.0.0.1" })).failure).toContain(
       "https://[::ffff:127.0.0.1]:6443 does not answer",
     );
   });
 
   test("the Kubernetes API timeout error says when etcd is healthy and the API server is starting", async () => {
-    cluster.node("cp-0").services.etcd = WELL;
+    cluster.node("cp-0").services.etcd = HEALTHY_SERVICE;
     expect(await failure("closed")).toContain(
       "; etcd of cp-0 is healthy, its kubelet is starting the API server. See ",
     );
   });
 
   test("the Kubernetes API timeout error names a crashing kubelet if etcd is healthy", async () => {
-    Object.assign(cluster.node("cp-0").services, { etcd: WELL, kubelet: ["Running", "Fail", "Started task kubelet"] });
+    Object.assign(cluster.node("cp-0").services, {
+      etcd: HEALTHY_SERVICE,
+      kubelet: ["Running", "Fail", "Started task kubelet"],
+    });
     expect(await failure("closed")).toContain(
       "; kubelet on 10.0.0.10 is Running, health Fail: Started task kubelet. See ",
     );

@@ -2,13 +2,13 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { CheckContext } from "../../bin/lib/preflight/check";
 import { patchesCheck } from "../../bin/lib/preflight/patches";
-import { samplesOf } from "../../constructs/machine/samples";
+import { buildSamples } from "../../constructs/machine/samples";
 import { programs } from "../../runtime/exec";
 import { checkPatches } from "../../steps/check-patches";
 import { Operator, refusal } from "../support/operator";
-import { configOf, type Patched } from "../support/patch-cases";
+import { loadCase, type Patched } from "../support/patch-cases";
 
-const label = (value: string) => ({ machine: { nodeLabels: { "example.org/a": value } } });
+const buildLabelPatch = (value: string) => ({ machine: { nodeLabels: { "example.org/a": value } } });
 
 let operator: Operator;
 beforeEach(() => {
@@ -27,11 +27,13 @@ afterEach(() => {
   operator.leave();
 });
 
-const run = (patched: Patched) => operator.run(() => checkPatches(samplesOf(configOf(patched))));
+const run = (patched: Patched) => operator.run(() => checkPatches(buildSamples(loadCase(patched))));
 
 test("patches are validated once per group of identical nodes, and the temporary secrets are deleted", async () => {
-  const { said, failure } = await run({ file: { patches: { nodes: { "demo-general-0": [label("good")] } } } });
-  expect([failure, said]).toEqual([
+  const { output, failure } = await run({
+    file: { patches: { nodes: { "demo-general-0": [buildLabelPatch("good")] } } },
+  });
+  expect([failure, output]).toEqual([
     undefined,
     expect.stringContaining("of demo-control-plane-0, demo-general-0, demo-general-1\n"),
   ]);
@@ -39,17 +41,20 @@ test("patches are validated once per group of identical nodes, and the temporary
 });
 
 test("configs left by a killed patch check are removed by the next check", async () => {
-  await run({ global: label("good") });
+  await run({ global: buildLabelPatch("good") });
   const own = dirname(operator.calls[0]?.split(" ").at(-1) ?? ".");
   // The same process ID, with another start time.
   const killed = own.replace(/\.\w+\.\w+$/, ".0.killed");
   mkdirSync(killed);
-  await run({ global: label("good") });
+  await run({ global: buildLabelPatch("good") });
   expect(existsSync(killed)).toBe(false);
 });
 
 test("each patch that talosctl refuses is reported once, with its file and line", async () => {
-  const { failure } = await run({ global: [label("good"), label("bad-one")], worker: label("bad-two") });
+  const { failure } = await run({
+    global: [buildLabelPatch("good"), buildLabelPatch("bad-one")],
+    worker: buildLabelPatch("bad-two"),
+  });
   expect(failure?.split("\n")).toEqual([
     "cluster.yaml:6 (patches.global[1]): talosctl refuses this patch for demo-control-plane-0: bad-one; correct or remove the patch",
     "cluster.yaml:11 (patches.worker[0]): talosctl refuses this patch for demo-general-0: bad-two; correct or remove the patch",
@@ -65,8 +70,8 @@ test("talosctl's reason for refusing a secret patch file is not shown", async ()
 
 test("a missing secret patch file is reported as not validated", async () => {
   const patched = { file: { patches: { secret: ["keys.yaml"] } } };
-  expect((await run(patched)).said).toContain("not validated yet: keys.yaml");
-  await expect(patchesCheck.ask({ config: configOf(patched) } as CheckContext)).rejects.toThrow("need keys.yaml");
+  expect((await run(patched)).output).toContain("not validated yet: keys.yaml");
+  await expect(patchesCheck.run({ config: loadCase(patched) } as CheckContext)).rejects.toThrow("need keys.yaml");
 });
 
 test("a talosctl timeout fails the patch check without blaming a patch", async () => {
@@ -75,15 +80,15 @@ test("a talosctl timeout fails the patch check without blaming a patch", async (
     .mockImplementation(({ args }) =>
       Promise.resolve({ status: args[0] === "validate" ? "late" : 0, stdout: "", stderr: "" }),
     );
-  expect((await run({ global: label("good") })).failure).toBe(
+  expect((await run({ global: buildLabelPatch("good") })).failure).toBe(
     "talosctl gave no answer in 30s, so the patches are not validated; try again",
   );
 });
 
 test("the preflight reports patches that talosctl refuses, and skips the check without patches", async () => {
-  const contextOf = (patched: Patched) => ({ config: configOf(patched) }) as CheckContext;
-  expect(patchesCheck.needed?.(contextOf({}))).toBe(false);
-  expect(await patchesCheck.ask(contextOf({ worker: label("bad-one") }))).toEqual([
+  const buildContext = (patched: Patched) => ({ config: loadCase(patched) }) as CheckContext;
+  expect(patchesCheck.isNeeded?.(buildContext({}))).toBe(false);
+  expect(await patchesCheck.run(buildContext({ worker: buildLabelPatch("bad-one") }))).toEqual([
     {
       text: expect.stringContaining("(patches.worker[0]): talosctl refuses") as unknown,
       remedy: "correct or remove the patch",

@@ -1,5 +1,5 @@
 import type { Json } from "../../runtime/common/json";
-import { cloudProvider } from "../../steps/cloud-provider/cloud-provider";
+import { installCloudProvider } from "../../steps/cloud-provider/cloud-provider";
 import { CloudStub } from "../support/cloud-stub";
 import { FakeCluster, type FakeObject } from "../support/fake-cluster";
 
@@ -26,16 +26,16 @@ beforeEach(async () => {
   });
   // Keystone answers a list below one key, and a new credential below the other.
   cloud.answers.set(PATH, () => {
-    const asked = JSON.parse(cloud.bodies.at(-1) || "{}") as { application_credential?: { name: string } };
+    const request = JSON.parse(cloud.bodies.at(-1) || "{}") as { application_credential?: { name: string } };
     const list = [...credentials].map(([id, name]) => ({ id, name, project_id: "p1" }));
-    if (asked.application_credential === undefined) return { application_credentials: list };
+    if (request.application_credential === undefined) return { application_credentials: list };
     const id = `c${credentials.size + 1}`;
-    credentials.set(id, asked.application_credential.name);
+    credentials.set(id, request.application_credential.name);
     cloud.answers.set(`${PATH}/${id}`, () => {
       credentials.delete(id);
       return {};
     });
-    return { application_credential: { id, name: asked.application_credential.name, secret: `hunter2-${id}` } };
+    return { application_credential: { id, name: request.application_credential.name, secret: `hunter2-${id}` } };
   });
 });
 afterEach(() => {
@@ -45,41 +45,59 @@ afterEach(() => {
 });
 
 const template = { metadata: { labels: { app: "it" } }, spec: { containers: [] } };
-const objectsOf = (namespace: string): readonly Json[] => [
-    { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
-    { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "it", namespace }, spec: { template } },
-  ];
+const buildObjects = (namespace: string): readonly Json[] => [
+  { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
+  { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "it", namespace }, spec: { template } },
+];
 const LABELS = { "app.kubernetes.io/managed-by": "talos-openstack" };
-const storageClass = (name: string, parameters = {}) => ({
-  ...{ kind: "StorageClass", metadata: { name, labels: LABELS } },
-  ...{ reclaimPolicy: "Delete", parameters },
+const buildStorageClass = (name: string, parameters = {}) => ({
+  kind: "StorageClass",
+  metadata: { name, labels: LABELS },
+  reclaimPolicy: "Delete",
+  parameters,
 });
 
 /** It has the name of the default StorageClass. */
 const SNAPSHOTS = { kind: "VolumeSnapshotClass", metadata: { name: "cinder", labels: LABELS } };
 
 const LOAD_BALANCERS = {
-  ...{ objects: objectsOf("cloud-controller"), credentialsFile: "", floatingIpPool: "public", floatingSubnet: "" },
-  ...{ provider: "amphora" as const, flavor: "", zone: "" },
+  objects: buildObjects("cloud-controller"),
+  credentialsFile: "",
+  floatingIpPool: "public",
+  floatingSubnet: "",
+  provider: "amphora" as const,
+  flavor: "",
+  zone: "",
 };
 const volumes = (...classes: readonly object[]) => ({
-  ...{ objects: objectsOf("cinder-csi"), credentialsFile: "", isPaired: false },
-  classes: [...(classes.length === 0 ? [storageClass("cinder")] : classes), SNAPSHOTS] as readonly Json[],
+  objects: buildObjects("cinder-csi"),
+  credentialsFile: "",
+  isPaired: false,
+  classes: [...(classes.length === 0 ? [buildStorageClass("cinder")] : classes), SNAPSHOTS] as readonly Json[],
 });
 
-const run = (changes: Partial<Parameters<typeof cloudProvider>[0]>) =>
+const run = (changes: Partial<Parameters<typeof installCloudProvider>[0]>) =>
   cluster.operator.run(() =>
-    cloudProvider({
-      ...{ ...cluster.input, cloud: "", region: "", endpoints: {}, project: "p1", port: "port" },
-      ...{ trustedCAs: "", rights: 1, renewal: 0, seconds: 60, ...changes },
+    installCloudProvider({
+      ...cluster.input,
+      cloud: "",
+      region: "",
+      endpoints: {},
+      project: "p1",
+      port: "port",
+      trustedCAs: "",
+      rights: 1,
+      renewal: 0,
+      timeoutSeconds: 60,
+      ...changes,
     }),
   );
 
-const conf = (): string => {
+const readCloudConf = (): string => {
   const data = cluster.object("secret", "cloud")?.["data"] as Readonly<Record<string, string>> | undefined;
   return Buffer.from(data?.["cloud.conf"] ?? "", "base64").toString();
 };
-const settings = () => {
+const getSettingsHash = () => {
   const { spec } = cluster.object("deployment", "it") as FakeObject & {
     spec: { template: { metadata: { annotations: Readonly<Record<string, string>> } } };
   };
@@ -88,10 +106,10 @@ const settings = () => {
 
 test("the cloud controller gets a credential of its own, the nodes' subnet and the external network", async () => {
   cloud.answers.set("/network/v2.0/networks", { networks: [{ id: "n1", "router:external": true }] });
-  const { failure, said } = await run({ loadBalancers: LOAD_BALANCERS });
+  const { failure, output } = await run({ loadBalancers: LOAD_BALANCERS });
   expect(failure).toBeUndefined();
-  expect(said).toMatch(/^made the application credential demo\/cloud-controller-north-[0-9a-f]{8}\n$/);
-  expect(conf()).toBe(`[Global]
+  expect(output).toMatch(/^made the application credential demo\/cloud-controller-north-[0-9a-f]{8}\n$/);
+  expect(readCloudConf()).toBe(`[Global]
 auth-url = "${cloud.url}/identity/v3"
 region = "north"
 os-endpoint-type = "public"
@@ -106,26 +124,26 @@ create-monitor = "true"
 });
 
 test("the credential's secret appears in no command line and no output", async () => {
-  const { said } = await run({ volumes: volumes() });
-  expect(conf()).toContain("hunter2");
-  expect([said, ...cluster.operator.calls].join("\n")).not.toContain("hunter2");
+  const { output } = await run({ volumes: volumes() });
+  expect(readCloudConf()).toContain("hunter2");
+  expect([output, ...cluster.operator.calls].join("\n")).not.toContain("hunter2");
 });
 
 test("a second apply keeps a working application credential", async () => {
   await run({ volumes: volumes() });
-  const before = settings();
+  const before = getSettingsHash();
   expect((await run({ volumes: volumes() })).failure).toBeUndefined();
-  expect([conf().includes("hunter2-c1"), [...credentials.keys()]]).toEqual([true, ["c1"]]);
+  expect([readCloudConf().includes("hunter2-c1"), [...credentials.keys()]]).toEqual([true, ["c1"]]);
   expect(before).toMatch(/^[0-9a-f]{16}$/);
 });
 
 test("a renewal creates a new credential, restarts the pods, and then deletes the old one", async () => {
   await run({ volumes: volumes() });
-  const before = settings();
-  const { said } = await run({ volumes: volumes(), renewal: 1 });
-  expect(said).toMatch(/^made the .*\n(.*\n)*deleted the application credential demo\/cinder-csi-north-/);
-  expect(settings()).not.toBe(before);
-  expect(conf()).toContain("hunter2-c2");
+  const before = getSettingsHash();
+  const { output } = await run({ volumes: volumes(), renewal: 1 });
+  expect(output).toMatch(/^made the .*\n(.*\n)*deleted the application credential demo\/cinder-csi-north-/);
+  expect(getSettingsHash()).not.toBe(before);
+  expect(readCloudConf()).toContain("hunter2-c2");
   expect([...credentials.keys()]).toEqual(["c2"]);
 });
 
@@ -161,7 +179,7 @@ test("the credential from a credentialsFile is used unchanged, and none is creat
   cloud.grants.set("given", { roles: [{ id: "r1", name: "member" }] });
   cluster.operator.write("own.yaml", JSON.stringify({ clouds: { openstack: { auth } } }));
   expect((await run({ volumes: { ...volumes(), credentialsFile: "own.yaml" } })).failure).toBeUndefined();
-  expect(conf()).toContain('application-credential-id = "given"\napplication-credential-secret = "a\\"b"\n');
+  expect(readCloudConf()).toContain('application-credential-id = "given"\napplication-credential-secret = "a\\"b"\n');
   expect(credentials.size).toBe(0);
 });
 
@@ -179,17 +197,18 @@ test.each(["kube-system", "cinder-csi"])(
 );
 
 describe("Services of a running cluster", () => {
-  const service = (name: string, ip?: string, changes: object = {}, annotations = {}) => ({
-    ...{ kind: "Service", metadata: { name, namespace: "default", annotations } },
-    ...{ spec: { type: "LoadBalancer", ...changes } },
-    ...{ status: { loadBalancer: ip === undefined ? {} : { ingress: [{ ip }] } } },
+  const buildService = (name: string, ip?: string, changes: object = {}, annotations = {}) => ({
+    kind: "Service",
+    metadata: { name, namespace: "default", annotations },
+    spec: { type: "LoadBalancer", ...changes },
+    status: { loadBalancer: ip === undefined ? {} : { ingress: [{ ip }] } },
   });
   beforeEach(() => {
     cloud.answers.set("/network/v2.0/networks", { networks: [{ id: "n1", "router:external": true }] });
   });
 
   test("a Service with an address from another controller stops the apply until FORCE_SERVICES names it", async () => {
-    cluster.objects.push(service("web", "10.0.0.5"));
+    cluster.objects.push(buildService("web", "10.0.0.5"));
     expect((await run({ loadBalancers: LOAD_BALANCERS })).failure).toBe(
       "another program has given addresses to Services, which the cloud controller would replace: default/web (10.0.0.5). To keep them, remove cloudProvider.loadBalancers from the cluster file; to let them change, remove that program first, which for Cilium is 'addresses: 0', then: FORCE_SERVICES=\"default/web\" tofu apply",
     );
@@ -199,9 +218,9 @@ describe("Services of a running cluster", () => {
   });
 
   test("the apply lists the pending Services that now get load balancers", async () => {
-    cluster.objects.push(service("web"), service("inner", undefined, { type: "ClusterIP" }));
-    const { said, failure } = await run({ loadBalancers: LOAD_BALANCERS });
-    expect([failure, said]).toEqual([
+    cluster.objects.push(buildService("web"), buildService("inner", undefined, { type: "ClusterIP" }));
+    const { output, failure } = await run({ loadBalancers: LOAD_BALANCERS });
+    expect([failure, output]).toEqual([
       undefined,
       expect.stringMatching(/^these Services get load balancers now: default\/web\n/),
     ]);
@@ -210,11 +229,11 @@ describe("Services of a running cluster", () => {
   test("Services with another loadBalancerClass or an OpenStack load balancer do not stop the apply", async () => {
     const served = { "loadbalancer.openstack.org/load-balancer-id": "lb1" };
     cluster.objects.push(
-      service("classed", "10.0.0.5", { loadBalancerClass: "metallb" }),
-      service("old", "10.0.0.6", {}, served),
+      buildService("classed", "10.0.0.5", { loadBalancerClass: "metallb" }),
+      buildService("old", "10.0.0.6", {}, served),
     );
-    const { said, failure } = await run({ loadBalancers: LOAD_BALANCERS });
-    expect([failure, said]).toEqual([undefined, expect.not.stringContaining("these Services")]);
+    const { output, failure } = await run({ loadBalancers: LOAD_BALANCERS });
+    expect([failure, output]).toEqual([undefined, expect.not.stringContaining("these Services")]);
   });
 
   test("existing Services are no longer checked once the cloud controller runs", async () => {
@@ -226,7 +245,7 @@ describe("Services of a running cluster", () => {
       spec: { template: { spec: { containers } } },
     };
     cluster.answers.push(["get deployments,daemonsets --all-namespaces", JSON.stringify({ items: [own] })]);
-    cluster.objects.push(service("web", "10.0.0.5"));
+    cluster.objects.push(buildService("web", "10.0.0.5"));
     expect((await run({ loadBalancers: LOAD_BALANCERS })).failure).toBeUndefined();
   });
 });
@@ -234,8 +253,8 @@ describe("Services of a running cluster", () => {
 test("the apply waits for Cinder CSI pods, except those on nodes that are down", async () => {
   const spec = { template: { spec: { containers: [] } } };
   const status = { desiredNumberScheduled: 6, updatedNumberScheduled: 5, numberAvailable: 5 };
-  const answer = JSON.stringify({ items: [{ metadata: { name: "node" }, spec, status }] });
-  cluster.answers.push(["get deployments,daemonsets --namespace", answer]);
+  const result = JSON.stringify({ items: [{ metadata: { name: "node" }, spec, status }] });
+  cluster.answers.push(["get deployments,daemonsets --namespace", result]);
   expect((await run({ volumes: volumes() })).failure).toMatch(/^cinder-csi does not run after 60s: node is not ready/);
   cluster.node("w-0").ready = ["Unknown"];
   expect((await run({ volumes: volumes() })).failure).toBeUndefined();
@@ -259,7 +278,7 @@ test("pods that do not start fail the apply, with the end of their log", async (
 });
 
 describe("zones", () => {
-  const topology = () =>
+  const getTopology = () =>
     (cluster.object("configmap", "settings")?.["data"] as Readonly<Record<string, string>>)["TOPOLOGY"];
   const servers = (zone: string) => ({ servers: [{ name: "w-0", "OS-EXT-AZ:availability_zone": zone }] });
 
@@ -269,7 +288,7 @@ describe("zones", () => {
   ])("with nodes in zone %s and Cinder in zone nova, volume topology is %s", async (zone, follows) => {
     cloud.answers.set("/compute/servers/detail", servers(zone));
     await run({ volumes: volumes() });
-    expect(topology()).toBe(follows);
+    expect(getTopology()).toBe(follows);
   });
 
   test("with existing zonal volumes, a node in a zone that Cinder lacks requires nodeZones", async () => {
@@ -282,12 +301,12 @@ describe("zones", () => {
       "Cinder lacks a zone of the nodes, gpu, and existing volumes belong to zones: give each class of cloudProvider.volumes its zone and nodeZones, then apply again",
     );
     expect((await run({ volumes: { ...volumes(), isPaired: true } })).failure).toBeUndefined();
-    expect(topology()).toBe("true");
+    expect(getTopology()).toBe("true");
   });
 
   describe("the zone of a StorageClass", () => {
-    const archive = volumes(storageClass("cinder"), storageClass("cold", { availability: "archive" }));
-    const nodesIn = (...zones: readonly string[]) => {
+    const archive = volumes(buildStorageClass("cinder"), buildStorageClass("cold", { availability: "archive" }));
+    const placeNodes = (...zones: readonly string[]) => {
       const availabilityZoneInfo = ["az1", "az2", "archive"].map((zoneName) => ({ zoneName }));
       cloud.answers.set("/volume/os-availability-zone", { availabilityZoneInfo });
       cloud.answers.set("/compute/servers/detail", { servers: zones.flatMap((zone) => servers(zone).servers) });
@@ -297,14 +316,17 @@ describe("zones", () => {
       [["az1"], "true", true],
       [["az1", "archive"], "true", false],
       [["az1", "gpu"], "false", false],
-    ])("with a zonal StorageClass and nodes in %j, topology is %s and ignore-volume-az is %s", async (zones, on, ignored) => {
-      nodesIn(...zones);
-      expect((await run({ volumes: archive })).failure).toBeUndefined();
-      expect([topology(), conf().includes("ignore-volume-az")]).toEqual([on, ignored]);
-    });
+    ])(
+      "with a zonal StorageClass and nodes in %j, topology is %s and ignore-volume-az is %s",
+      async (zones, on, ignored) => {
+        placeNodes(...zones);
+        expect((await run({ volumes: archive })).failure).toBeUndefined();
+        expect([getTopology(), readCloudConf().includes("ignore-volume-az")]).toEqual([on, ignored]);
+      },
+    );
 
     test("a StorageClass in a zone without nodes requires nodeZones if the nodes span several zones", async () => {
-      nodesIn("az1", "az2");
+      placeNodes("az1", "az2");
       expect((await run({ volumes: archive })).failure).toMatch(
         /^no pod could use .* cold, .*nodeZones, such as \[az1, az2\]/,
       );
@@ -322,14 +344,14 @@ describe("zones", () => {
   test("zones paired in the cluster file turn on topology even if Nova and Cinder name them differently", async () => {
     cloud.answers.set("/compute/servers/detail", servers("az1"));
     await run({ volumes: { ...volumes(), isPaired: true } });
-    expect([topology(), conf().includes('ignore-volume-az = "true"')]).toEqual(["true", true]);
+    expect([getTopology(), readCloudConf().includes('ignore-volume-az = "true"')]).toEqual(["true", true]);
   });
 });
 
 describe("StorageClasses", () => {
   test("a changed StorageClass is recreated, and one removed from the cluster file is deleted", async () => {
-    cluster.objects.push(storageClass("same"), storageClass("other"), storageClass("left"));
-    await run({ volumes: volumes(storageClass("same"), storageClass("other", { type: "fast" })) });
+    cluster.objects.push(buildStorageClass("same"), buildStorageClass("other"), buildStorageClass("left"));
+    await run({ volumes: volumes(buildStorageClass("same"), buildStorageClass("other", { type: "fast" })) });
     const deleted = cluster.changes.filter((call) => call.startsWith("delete storageclass"));
     expect(deleted.map((call) => call.split(" ")[2])).toEqual(["other", "left"]);
     expect(cluster.object("storageclass", "other")).toMatchObject({ parameters: { type: "fast" } });
@@ -337,14 +359,14 @@ describe("StorageClasses", () => {
 
   test("a removed StorageClass stays while claims use it, but is no longer the default", async () => {
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
-    const { metadata, ...rest } = storageClass("cinder");
+    const { metadata, ...rest } = buildStorageClass("cinder");
     cluster.objects.push(
       { ...rest, metadata: { ...metadata, annotations } },
       { kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec: { storageClassName: "cinder" } },
     );
-    const { said, failure } = await run({ volumes: volumes(storageClass("fast")) });
+    const { output, failure } = await run({ volumes: volumes(buildStorageClass("fast")) });
     expect(failure).toBeUndefined();
-    expect(said).toContain(
+    expect(output).toContain(
       "the StorageClass cinder has left the cluster file, and stays for the claims that name it\n",
     );
     expect(cluster.object("storageclass", "cinder")?.metadata.annotations).toEqual({
@@ -355,14 +377,14 @@ describe("StorageClasses", () => {
   test("a new default StorageClass is refused if another driver's class is already the default", async () => {
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
     cluster.objects.push({ kind: "StorageClass", metadata: { name: "longhorn", annotations } });
-    const own = storageClass("cinder");
+    const own = buildStorageClass("cinder");
     const asDefault = { ...own, metadata: { ...own.metadata, annotations } };
     expect((await run({ volumes: volumes(asDefault) })).failure).toMatch(
       /^new claims without a class use the StorageClass longhorn, and cinder of cloudProvider\.volumes would take its place: set default: false for cinder, or run /,
     );
     expect(cluster.object("namespace", "cinder-csi")).toBeUndefined();
     expect((await run({ volumes: volumes(own) })).failure).toBeUndefined();
-    cluster.objects.push(storageClass("old"));
+    cluster.objects.push(buildStorageClass("old"));
     Object.assign(cluster.object("storageclass", "cinder")?.metadata ?? {}, { annotations });
     expect((await run({ volumes: volumes(asDefault) })).failure).toBeUndefined();
   });

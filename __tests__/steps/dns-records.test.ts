@@ -17,15 +17,20 @@ afterEach(() => {
 
 describe("DNS records through nsupdate", () => {
   const SERVICE: ServiceInput = {
-    ...{ zone: "example.org", ttl: "60", server: "192.0.2.53:5353", keyFile: "" },
-    ...{ directory: "", program: "", callSeconds: "" },
+    zone: "example.org",
+    ttl: "60",
+    server: "192.0.2.53:5353",
+    keyFile: "",
+    directory: "",
+    program: "",
+    callSeconds: "",
   };
   /** Messages to the name server. */
   let updates: string[];
-  const server = (answer: (message: string) => ReturnType<typeof refusal> | string = () => "") => {
+  const server = (result: (message: string) => ReturnType<typeof refusal> | string = () => "") => {
     operator.install("nsupdate", (_args, { input = "" }) => {
       updates.push(input);
-      return answer(input);
+      return result(input);
     });
   };
   beforeEach(() => {
@@ -38,11 +43,11 @@ describe("DNS records through nsupdate", () => {
   const update = (records = [RECORD], service = {}) =>
     operator.run(() => updateRecords({ records, service: { ...SERVICE, ...service } }));
   const remove = (record = RECORD) => operator.run(() => removeRecord({ record, service: SERVICE }));
-  const lines = (pattern: RegExp) => updates.join("").match(pattern);
+  const matchLines = (pattern: RegExp) => updates.join("").match(pattern);
 
   describe("a new record", () => {
     test("a new DNS record is created in one update, on condition that the name has no record yet", async () => {
-      expect(await create(TWO)).toEqual({ failure: undefined, said: `192.0.2.53:5353 has the record of ${NAME}\n` });
+      expect(await create(TWO)).toEqual({ failure: undefined, output: `192.0.2.53:5353 has the record of ${NAME}\n` });
       expect(updates.map((message) => message.split("\n"))).toEqual([
         [
           "server 192.0.2.53 5353",
@@ -60,8 +65,10 @@ describe("DNS records through nsupdate", () => {
     // The apply that created it may have been killed before it saved the state.
     test("an existing DNS record with the same addresses is adopted", async () => {
       server((message) => (message.includes("nxrrset") ? refusal("update failed: YXRRSET", 2) : ""));
-      expect(await create({ ...WILDCARD, addresses: ["2001:db8::1", "2001:db8::2"] })).toMatchObject({ failure: undefined });
-      expect(lines(/^prereq yx.*/gm)).toEqual([
+      expect(await create({ ...WILDCARD, addresses: ["2001:db8::1", "2001:db8::2"] })).toMatchObject({
+        failure: undefined,
+      });
+      expect(matchLines(/^prereq yx.*/gm)).toEqual([
         `prereq yxrrset *.apps.${NAME}. AAAA 2001:db8::1`,
         `prereq yxrrset *.apps.${NAME}. AAAA 2001:db8::2`,
       ]);
@@ -73,12 +80,12 @@ describe("DNS records through nsupdate", () => {
         /^demo\S+ has a record that this cluster did not make\. It stays unchanged\./,
       );
       operator.install("dig", (args) => {
-        const asked = args.slice(-2).join(" ");
+        const query = args.slice(-2).join(" ");
         const answers: Record<string, string> = {
           [`${NAME} A`]: "203.0.113.9\n",
           [`a-${NAME} TXT`]: '"heritage=external-dns,owner=x"\n',
         };
-        return answers[asked] ?? ";; no servers could be reached\n";
+        return answers[query] ?? ";; no servers could be reached\n";
       });
       expect((await create()).failure).toContain("did not make: 203.0.113.9 (heritage=external-dns,owner=x). It stays");
       expect(operator.calls.find((call) => call.startsWith("dig"))).toContain(`-p 5353 @192.0.2.53 ${NAME} A`);
@@ -87,7 +94,7 @@ describe("DNS records through nsupdate", () => {
 
   test("the cluster's DNS records are replaced in one update, each with all of its addresses", async () => {
     await update([TWO, WILDCARD]);
-    expect(lines(/^(update .*|send)$/gm)).toEqual([
+    expect(matchLines(/^(update .*|send)$/gm)).toEqual([
       `update delete ${NAME}. A`,
       `update add ${NAME}. 60 A 192.0.2.10`,
       `update add ${NAME}. 60 A 192.0.2.11`,
@@ -119,14 +126,14 @@ describe("DNS records through nsupdate", () => {
     for (const change of [create, update]) expect((await change()).failure).toMatch(/^nsupdate is not installed/);
     expect(await remove()).toEqual({
       failure: undefined,
-      said: expect.stringContaining("remove it by hand") as string,
+      output: expect.stringContaining("remove it by hand") as string,
     });
   });
 
   describe("removing a record", () => {
     test("removing a DNS record deletes only the cluster's own addresses", async () => {
-      expect(await remove(TWO)).toEqual({ failure: undefined, said: "" });
-      expect(lines(/^update .*/gm)).toEqual([
+      expect(await remove(TWO)).toEqual({ failure: undefined, output: "" });
+      expect(matchLines(/^update .*/gm)).toEqual([
         `update delete ${NAME}. A 192.0.2.10`,
         `update delete ${NAME}. A 192.0.2.11`,
       ]);
@@ -134,35 +141,40 @@ describe("DNS records through nsupdate", () => {
 
     test("removing a DNS record whose older state has no addresses deletes all A records of the name", async () => {
       await remove({ name: NAME, type: "", addresses: [] });
-      expect(lines(/^update .*/gm)).toEqual([`update delete ${NAME}. A`]);
+      expect(matchLines(/^update .*/gm)).toEqual([`update delete ${NAME}. A`]);
     });
 
     test("an unreachable name server causes a warning, but does not block a destroy", async () => {
       server(() => refusal("; Communication with 192.0.2.53#5353 failed: timed out", 2));
       expect(await remove()).toEqual({
         failure: undefined,
-        said: `warning: the record of ${NAME} is still in zone example.org on 192.0.2.53:5353: ; Communication with 192.0.2.53#5353 failed: timed out; remove it by hand\n`,
+        output: `warning: the record of ${NAME} is still in zone example.org on 192.0.2.53:5353: ; Communication with 192.0.2.53#5353 failed: timed out; remove it by hand\n`,
       });
     });
 
     test("the warning about a leftover AAAA record names its type, since the A record may stay", async () => {
       server(() => refusal("update failed: REFUSED", 2));
-      expect((await remove(WILDCARD)).said).toContain(`warning: the AAAA record of ${WILDCARD.name} is still`);
+      expect((await remove(WILDCARD)).output).toContain(`warning: the AAAA record of ${WILDCARD.name} is still`);
     });
   });
 });
 
 describe("DNS records through your own program", () => {
   const SERVICE: ServiceInput = {
-    ...{ zone: "example.org", ttl: "60", server: "", keyFile: "" },
-    ...{ directory: "clusters", program: "dns/records.sh", callSeconds: "5" },
+    zone: "example.org",
+    ttl: "60",
+    server: "",
+    keyFile: "",
+    directory: "clusters",
+    program: "dns/records.sh",
+    callSeconds: "5",
   };
   const PATH = "clusters/dns/records.sh";
   const program = (body: string, mode = 0o755, path = PATH) => operator.write(path, `#!/bin/sh\n${body}\n`, mode);
   const create = (service = {}) =>
     operator.run(() => createRecord({ record: TWO, service: { ...SERVICE, ...service } }));
   const remove = () => operator.run(() => removeRecord({ record: TWO, service: SERVICE }));
-  const told = () => operator.read("clusters/dns/told").trimEnd().split("\n");
+  const readRecordedLines = () => operator.read("clusters/dns/told").trimEnd().split("\n");
 
   beforeEach(() => {
     operator.write("clusters/cluster.yaml");
@@ -171,8 +183,11 @@ describe("DNS records through your own program", () => {
 
   test("the DNS program gets its input from the environment and runs in its own directory", async () => {
     program(`env | grep ^DNS_ | sort >told; echo "in \${PWD##*/}: done"`);
-    expect(await create()).toEqual({ failure: undefined, said: `dns/records.sh, create A of ${NAME}: in dns: done\n` });
-    expect(told()).toEqual([
+    expect(await create()).toEqual({
+      failure: undefined,
+      output: `dns/records.sh, create A of ${NAME}: in dns: done\n`,
+    });
+    expect(readRecordedLines()).toEqual([
       "DNS_ACTION=create",
       "DNS_ADDRESSES=192.0.2.10 192.0.2.11",
       `DNS_NAME=${NAME}`,
@@ -186,7 +201,7 @@ describe("DNS records through your own program", () => {
     program('echo "$DNS_ACTION $DNS_NAME $DNS_TYPE $DNS_ADDRESSES" >>told');
     await operator.run(() => updateRecords({ records: [RECORD, WILDCARD], service: SERVICE }));
     await remove();
-    expect(told()).toEqual([
+    expect(readRecordedLines()).toEqual([
       `update ${NAME} A 192.0.2.10`,
       `update *.apps.${NAME} AAAA 2001:db8::1`,
       `delete ${NAME} A 192.0.2.10 192.0.2.11`,
@@ -200,7 +215,7 @@ describe("DNS records through your own program", () => {
     program(body);
     expect(await create()).toEqual({
       failure: `dns/records.sh did not create the A record of ${NAME} with 192.0.2.10 192.0.2.11: somebody else has the name. Then apply again`,
-      said: "",
+      output: "",
     });
   });
 
@@ -217,15 +232,15 @@ describe("DNS records through your own program", () => {
 
   describe("a program that cannot or must not be run", () => {
     const LINK = "it is a symbolic link, or behind one that leaves the directory of the cluster file";
-    const TOLD = ": >told";
+    const MARK_AS_RUN = ": >told";
 
     test.each([
       ["does not exist", () => undefined, "it does not exist on this machine"],
-      ["is not executable", () => program(TOLD, 0o644), "it is not an executable file; run chmod +x"],
+      ["is not executable", () => program(MARK_AS_RUN, 0o644), "it is not an executable file; run chmod +x"],
       [
         "is a symlink",
         () => {
-          program(TOLD, 0o755, "elsewhere/records.sh");
+          program(MARK_AS_RUN, 0o755, "elsewhere/records.sh");
           program("", 0o755, "clusters/dns/other.sh");
           symlinkSync(`${operator.directory}/elsewhere/records.sh`, PATH);
         },
@@ -234,7 +249,7 @@ describe("DNS records through your own program", () => {
       [
         "is behind a symlink that leaves the directory",
         () => {
-          program(TOLD, 0o755, "clusters-of-others/records.sh");
+          program(MARK_AS_RUN, 0o755, "clusters-of-others/records.sh");
           symlinkSync(`${operator.directory}/clusters-of-others`, "clusters/dns");
         },
         LINK,
@@ -252,7 +267,7 @@ describe("DNS records through your own program", () => {
     program("echo 'no such host'; exit 1");
     expect(await remove()).toEqual({
       failure: undefined,
-      said: `warning: dns/records.sh did not remove the A record of ${NAME} in zone example.org: no such host; remove it by hand\n`,
+      output: `warning: dns/records.sh did not remove the A record of ${NAME} in zone example.org: no such host; remove it by hand\n`,
     });
   });
 });

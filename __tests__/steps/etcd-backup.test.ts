@@ -1,4 +1,4 @@
-import { etcdBackup } from "../../steps/etcd-backup";
+import { configureEtcdBackup } from "../../steps/etcd-backup";
 import { FakeCluster } from "../support/fake-cluster";
 
 const SPEC = { template: { spec: { serviceAccountName: "etcd-backup" } } };
@@ -15,19 +15,23 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-const run = (changes: Partial<Parameters<typeof etcdBackup>[0]> = {}) =>
+const run = (changes: Partial<Parameters<typeof configureEtcdBackup>[0]> = {}) =>
   cluster.operator.run(() =>
-    etcdBackup({
-      ...{ ...cluster.input, objects: [CRON_JOB] },
-      ...{ credentials: "backup.ini", encryptionKey: "", seconds: 60, ...changes },
+    configureEtcdBackup({
+      ...cluster.input,
+      objects: [CRON_JOB],
+      credentials: "backup.ini",
+      encryptionKey: "",
+      timeoutSeconds: 60,
+      ...changes,
     }),
   );
 
 /** Sets the Job's final condition and its pod's termination messages. */
-function end(type: string, ...said: readonly string[]) {
+function finishJob(type: string, ...output: readonly string[]) {
   const conditions = type === "" ? [] : [{ type: "SuccessCriteriaMet" }, { type }];
   cluster.answers.push(["get job now-", JSON.stringify({ metadata: { name: "now" }, status: { conditions } })]);
-  const containerStatuses = said.map((message) => ({ state: { terminated: { message } } }));
+  const containerStatuses = output.map((message) => ({ state: { terminated: { message } } }));
   cluster.objects.push({
     kind: "Pod",
     metadata: { name: "now" },
@@ -37,9 +41,9 @@ function end(type: string, ...said: readonly string[]) {
 }
 
 test("the etcd backup CronJob is applied, and a first backup runs from its job template", async () => {
-  end("Complete", "", "stored and read back etcd-1.snapshot\n");
-  const { said, failure } = await run();
-  expect([failure, said]).toEqual([undefined, "stored and read back etcd-1.snapshot\n"]);
+  finishJob("Complete", "", "stored and read back etcd-1.snapshot\n");
+  const { output, failure } = await run();
+  expect([failure, output]).toEqual([undefined, "stored and read back etcd-1.snapshot\n"]);
   expect(cluster.object("cronjob", "etcd-backup")).toMatchObject(CRON_JOB);
   const job = cluster.objects.find(({ kind }) => kind === "Job");
   expect(job).toMatchObject({
@@ -49,13 +53,13 @@ test("the etcd backup CronJob is applied, and a first backup runs from its job t
 });
 
 test("the backup's keys go from files into a Secret, and appear in no command line and no output", async () => {
-  end("Complete", "stored");
+  finishJob("Complete", "stored");
   cluster.operator.write("backup.key", "correct horse");
-  const { said } = await run({ encryptionKey: "backup.key" });
+  const { output } = await run({ encryptionKey: "backup.key" });
   const data = cluster.object("secret", "store")?.["data"] as Readonly<Record<string, string>>;
   const keys = Object.values(data).map((text) => Buffer.from(text, "base64").toString());
   expect(keys).toEqual(["[default]\naws_secret_access_key = hunter2\n", "correct horse"]);
-  expect([said, ...cluster.operator.calls].join("\n")).not.toMatch(/hunter2|correct horse/);
+  expect([output, ...cluster.operator.calls].join("\n")).not.toMatch(/hunter2|correct horse/);
 });
 
 test("a missing backup credentials file fails the step before anything is applied, and is named", async () => {
@@ -66,7 +70,7 @@ test("a missing backup credentials file fails the step before anything is applie
 });
 
 test("a first backup that fails also fails the apply, with the last message of its pod", async () => {
-  end("Failed", "PodInitializing", "error: etcd-1.snapshot cannot be stored in backups (above is why)\n");
+  finishJob("Failed", "PodInitializing", "error: etcd-1.snapshot cannot be stored in backups (above is why)\n");
   expect((await run()).failure).toMatch(
     /^the backup of etcd has failed: error: etcd-1\.snapshot cannot be stored in backups/,
   );
@@ -75,7 +79,7 @@ test("a first backup that fails also fails the apply, with the last message of i
 // What a real pod left of rclone's last lines and the script's own.
 test("the last line of a failed backup pod's message is reported as the reason", async () => {
   const lost = "cannot be read back from backups as it was written, so it is no backup; older ones are kept";
-  end(
+  finishJob(
     "Failed",
     `2026/12/22 07:28:18 NOTICE: Failed to cat with 2 errors\ncmp: EOF on -\nerror: etcd-1.snapshot ${lost}\n`,
   );
@@ -83,7 +87,7 @@ test("the last line of a failed backup pod's message is reported as the reason",
 });
 
 test("an etcd backup that times out is reported with the reason", async () => {
-  end("");
+  finishJob("");
   const containerStatuses = [{ state: { waiting: { reason: "ImagePullBackOff" } } }];
   cluster.objects.push({
     kind: "Pod",

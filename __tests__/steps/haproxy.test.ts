@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Call } from "../../runtime/exec";
+import type { Command } from "../../runtime/exec";
 import { configureHaproxy, type HaproxyInput } from "../../steps/haproxy";
 import { Operator, type Program, refusal } from "../support/operator";
 
@@ -10,7 +10,7 @@ let operator: Operator;
 let commands: string[];
 let received: string;
 /** Calls of ssh. */
-let calls: Call[];
+let calls: Command[];
 
 beforeEach(() => {
   operator = new Operator();
@@ -24,14 +24,14 @@ afterEach(() => {
 /** Fakes a ready server; a test can override the response to a command by its prefix. */
 const serve = (
   answers: Readonly<Record<string, ReturnType<Program>>> = {},
-  before: (call: Call) => void = () => undefined,
+  before: (call: Command) => void = () => undefined,
 ) => {
   operator.install("ssh", (args, call) => {
     before(call);
     calls.push(call);
     const command = args.at(-1) ?? "";
-    const answer = Object.entries(answers).find(([beginning]) => command.startsWith(beginning))?.[1];
-    if (answer !== undefined) return answer;
+    const result = Object.entries(answers).find(([prefix]) => command.startsWith(prefix))?.[1];
+    if (result !== undefined) return result;
     if (command.startsWith("cloud-init")) return "status: done\n/usr/sbin/haproxy\n";
     if (command.startsWith("sudo")) {
       received += call.input ?? "";
@@ -43,7 +43,7 @@ const serve = (
 };
 
 /** Words of a command as a shell sees them. */
-const words = (command: string): string[] =>
+const splitShellWords = (command: string): string[] =>
   execFileSync("sh", ["-c", `words() { printf '%s\\0' "$@"; }; words ${command}`], { encoding: "utf8" })
     .split("\0")
     .slice(0, -1);
@@ -55,7 +55,7 @@ interface Hop {
 }
 
 /** The connections that a call of ssh makes, each through the next one: https://man.openbsd.org/ssh_config#ProxyCommand */
-function hops(args: readonly string[]): readonly Hop[] {
+function parseHops(args: readonly string[]): readonly Hop[] {
   const end = args.indexOf("--");
   const options: Record<string, string> = {};
   for (let i = 0; i < end; i += 2) {
@@ -67,48 +67,49 @@ function hops(args: readonly string[]): readonly Hop[] {
   const host = args[end + 1] ?? "";
   const { ProxyCommand: command, ...others } = options;
   const expanded = command?.replace(/%(.)/g, (_, token: string) => ({ h: host, p: "22" })[token] ?? token);
-  return [{ host, options: others }, ...(expanded === undefined ? [] : hops(words(expanded).slice(1)))];
+  return [{ host, options: others }, ...(expanded === undefined ? [] : parseHops(splitShellWords(expanded).slice(1)))];
 }
 
 const INPUT: HaproxyInput = {
-  ...{
-    host: "192.0.2.10",
-    server: "0d7a",
-    resource: "openstack_compute_instance_v2.lb",
-    user: "debian",
-    keyFile: "",
-    entrance: "",
-    knownHosts: "talos",
-    seconds: 120,
-  },
+  host: "192.0.2.10",
+  server: "0d7a",
+  resource: "openstack_compute_instance_v2.lb",
+  user: "debian",
+  keyFile: "",
+  entrance: "",
+  knownHosts: "talos",
+  timeoutSeconds: 120,
   bastion: { host: "", user: "", port: "" },
   haproxy: { configuration: "global\n  user haproxy\n", script: "echo 'it''s \"here\"'\n" },
 };
 const BASTION = { host: "jump.example.org", user: "ops", port: "2222" };
 
 const push = (changes: Partial<HaproxyInput> = {}) => operator.run(() => configureHaproxy({ ...INPUT, ...changes }));
-const route = async (changes: Partial<HaproxyInput> = {}) => {
+const traceRoute = async (changes: Partial<HaproxyInput> = {}) => {
   await push(changes);
-  return hops(calls[0]?.args ?? []);
+  return parseHops(calls[0]?.args ?? []);
 };
 
 test("the HAProxy configuration is sent unchanged over SSH, with the script that installs it", async () => {
-  expect(await push()).toEqual({ failure: undefined, said: "it is served\n" });
+  expect(await push()).toEqual({ failure: undefined, output: "it is served\n" });
   expect(received).toBe("global\n  user haproxy\n");
   // Everything behind the script is the shell's.
-  expect(commands.map(words)).toEqual([["sudo", "timeout", "120", "bash", "-c", "echo 'it''s \"here\"'\n"]]);
+  expect(commands.map(splitShellWords)).toEqual([["sudo", "timeout", "120", "bash", "-c", "echo 'it''s \"here\"'\n"]]);
 });
 
 test("the SSH host key is stored in known_hosts under the server's ID", async () => {
   await push();
   expect(calls).toHaveLength(3);
   for (const { args } of calls) {
-    expect(hops(args)).toEqual([
+    expect(parseHops(args)).toEqual([
       {
         host: "192.0.2.10",
         options: expect.objectContaining({
-          ...{ StrictHostKeyChecking: "accept-new", HostKeyAlias: "0d7a", UserKnownHostsFile: "known_hosts" },
-          ...{ BatchMode: "yes", "-l": "debian" },
+          StrictHostKeyChecking: "accept-new",
+          HostKeyAlias: "0d7a",
+          UserKnownHostsFile: "known_hosts",
+          BatchMode: "yes",
+          "-l": "debian",
         }) as Hop["options"],
       },
     ]);
@@ -122,7 +123,7 @@ test("ssh tries only the private key that the cluster file names", async () => {
   serve({}, ({ directory = "" }) => {
     for (const name of ["key", "key.pub"]) seen.push(readFileSync(join(directory, name), "utf8"));
   });
-  const [hop] = await route({ keyFile: "keys/ops" });
+  const [hop] = await traceRoute({ keyFile: "keys/ops" });
   expect(hop?.options).toMatchObject({ IdentitiesOnly: "yes", "-i": "key" });
   expect(seen.slice(0, 2)).toEqual(["private", "public"]);
 });
@@ -151,23 +152,27 @@ test.each(["a b", "100%d", "%h", 'say "hi"', "it's", "${HOME}", "~", "a\\ b", "-
 );
 
 test("the operator's own SSH configuration is ignored, for the server and for its jump host", async () => {
-  const hosts = await route({ bastion: BASTION, entrance: "192.0.2.10", host: "10.0.0.12" });
+  const hosts = await traceRoute({ bastion: BASTION, entrance: "192.0.2.10", host: "10.0.0.12" });
   expect(hosts).toHaveLength(3);
   for (const { options } of hosts) {
     expect(options).toMatchObject({
-      ...{ "-F": "/dev/null", ForwardAgent: "no", ClearAllForwardings: "yes", ControlPath: "none", BatchMode: "yes" },
+      "-F": "/dev/null",
+      ForwardAgent: "no",
+      ClearAllForwardings: "yes",
+      ControlPath: "none",
+      BatchMode: "yes",
     });
   }
 });
 
 test("ssh never parses a user name or a host as an option", async () => {
   const text = "-oProxyCommand=touch canary";
-  const [hop, ...others] = await route({ user: text, host: text });
+  const [hop, ...others] = await traceRoute({ user: text, host: text });
   expect([hop?.host, hop?.options["-l"], others]).toEqual([text, text, []]);
 });
 
 test("ssh jumps through the bastion with the bastion's user and port", async () => {
-  expect(await route({ bastion: BASTION })).toEqual([
+  expect(await traceRoute({ bastion: BASTION })).toEqual([
     { host: "192.0.2.10", options: expect.objectContaining({ "-l": "debian" }) as Hop["options"] },
     {
       host: "jump.example.org",
@@ -180,7 +185,7 @@ test("ssh jumps through the bastion with the bastion's user and port", async () 
 test.each(["it's", "100%h", "a b", "$(touch canary)", "a;b"])(
   "a bastion user called %s reaches ssh unchanged",
   async (user) => {
-    const hosts = await route({ bastion: { ...BASTION, user }, entrance: "192.0.2.10", host: "10.0.0.12" });
+    const hosts = await traceRoute({ bastion: { ...BASTION, user }, entrance: "192.0.2.10", host: "10.0.0.12" });
     expect([hosts.at(-1)?.options["-l"], operator.exists("canary")]).toEqual([user, false]);
   },
 );
@@ -189,7 +194,7 @@ describe("a load balancer behind a shared address", () => {
   const shared = { host: "10.0.0.12", entrance: "192.0.2.10" };
 
   test("ssh reaches a server through the shared address, and checks only the server's host key", async () => {
-    const [server, entrance] = await route(shared);
+    const [server, entrance] = await traceRoute(shared);
     expect(server).toMatchObject({
       host: "10.0.0.12",
       options: { StrictHostKeyChecking: "accept-new", HostKeyAlias: "0d7a", "-l": "debian" },
@@ -201,7 +206,7 @@ describe("a load balancer behind a shared address", () => {
   });
 
   test("the bastion connects to the shared address, not to the server behind it", async () => {
-    const [, , bastion] = await route({ ...shared, bastion: BASTION });
+    const [, , bastion] = await traceRoute({ ...shared, bastion: BASTION });
     expect(bastion).toMatchObject({
       host: "jump.example.org",
       options: { "-l": "ops", "-p": "2222", "-W": "[192.0.2.10]:22", StrictHostKeyChecking: "accept-new" },
@@ -212,14 +217,14 @@ describe("a load balancer behind a shared address", () => {
     const keepalived = { configuration: "two\n", script: "echo 'a b'", address: "10.0.0.10" };
     const { failure } = await push({ ...shared, haproxy: { configuration: "one\n", script: "true" }, keepalived });
     expect([failure, received]).toEqual([undefined, "one\ntwo\n"]);
-    expect(words(commands[1] ?? "").slice(4)).toEqual(["-c", "echo 'a b'", "keepalived", "10.0.0.10"]);
+    expect(splitShellWords(commands[1] ?? "").slice(4)).toEqual(["-c", "echo 'a b'", "keepalived", "10.0.0.10"]);
   });
 });
 
 test("the SSH connect timeout of a server grows by that of each jump host in front of it", async () => {
   const seconds = async (changes: Partial<HaproxyInput> = {}) => {
     calls = [];
-    return (await route(changes)).map(({ options }) => Number(options["ConnectTimeout"]));
+    return (await traceRoute(changes)).map(({ options }) => Number(options["ConnectTimeout"]));
   };
   const [direct = 0] = await seconds();
   const [behind = 0, atBastion = 0] = await seconds({ bastion: BASTION });
@@ -242,7 +247,7 @@ test("a rejected SSH key is retried while the load balancer boots", async () => 
   });
   expect(await push()).toEqual({
     failure: undefined,
-    said: expect.stringContaining("(Permission denied (publickey).)") as string,
+    output: expect.stringContaining("(Permission denied (publickey).)") as string,
   });
 });
 
@@ -250,7 +255,7 @@ test.each([600, 1])(
   "an SSH key that stays rejected fails within a minute, naming the key pair (timeout: %ss)",
   async (seconds) => {
     serve({ true: REFUSED });
-    expect((await push({ seconds })).failure).toMatch(
+    expect((await push({ timeoutSeconds: seconds })).failure).toMatch(
       /^the load balancer refuses the SSH key of debian: .*loadBalancer\.keyPair/,
     );
     expect(operator.seconds).toBeLessThanOrEqual(60);
@@ -279,17 +284,17 @@ test("a configuration that HAProxy rejects fails the step with HAProxy's reason"
 
 describe("with IPv6", () => {
   const ADDRESS = "2001:db8::10";
-  const has = { ip: `2: ens3    inet6 ${ADDRESS}/64 scope global\n` };
+  const withAddress = { ip: `2: ens3    inet6 ${ADDRESS}/64 scope global\n` };
 
   test("ssh gets an IPv6 host without brackets, and the jump host's -W gets it with brackets", async () => {
-    serve(has);
-    const way = await route({ host: ADDRESS, ipv6Address: ADDRESS, bastion: BASTION });
-    expect(way.map(({ host }) => host)).toEqual([ADDRESS, BASTION.host]);
-    expect(way[1]?.options["-W"]).toBe(`[${ADDRESS}]:22`);
+    serve(withAddress);
+    const chain = await traceRoute({ host: ADDRESS, ipv6Address: ADDRESS, bastion: BASTION });
+    expect(chain.map(({ host }) => host)).toEqual([ADDRESS, BASTION.host]);
+    expect(chain[1]?.options["-W"]).toBe(`[${ADDRESS}]:22`);
   });
 
   test("configuring HAProxy succeeds once the server has its port's IPv6 address", async () => {
-    serve(has);
+    serve(withAddress);
     expect(await push({ ipv6Address: ADDRESS })).toMatchObject({ failure: undefined });
     expect(calls.at(-1)?.args.at(-1)).toBe(`ip -o -6 address show to ${ADDRESS}`);
   });

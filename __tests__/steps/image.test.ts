@@ -20,7 +20,12 @@ const QCOW2 = Buffer.from([0x51, 0x46, 0x49, 0xfb, 0, 0, 0, 3]);
 const check = (changes: Partial<ImageInput>) =>
   operator.run(() =>
     checkImage({
-      ...{ image: "5f1c", format: "raw", source: "https://factory.example.org/image", file: "", cache: "", sha256: "" },
+      image: "5f1c",
+      format: "raw",
+      source: "https://factory.example.org/image",
+      file: "",
+      cache: "",
+      sha256: "",
       ...changes,
     }),
   );
@@ -36,7 +41,7 @@ describe("a downloaded image", () => {
   test("a downloaded image with the expected SHA-256 is accepted, and all cached downloads are removed", async () => {
     expect(await check({ cache, sha256: SHA256 })).toEqual({
       failure: undefined,
-      said: "the image 5f1c has the SHA-256 that image.sha256 names\n",
+      output: "the image 5f1c has the SHA-256 that image.sha256 names\n",
     });
     expect([operator.exists("images/demo"), operator.exists("images")]).toEqual([false, true]);
   });
@@ -56,24 +61,19 @@ describe("a downloaded image", () => {
     const sum = createHash("sha256").update(content).digest("hex");
     expect(await check({ cache, format })).toEqual({
       failure: undefined,
-      said: `the image 5f1c has the SHA-256 ${sum}; image.sha256 pins it\n`,
+      output: `the image 5f1c has the SHA-256 ${sum}; image.sha256 pins it\n`,
     });
   });
 
   test.each([
-    [
-      "an HTML page",
-      "raw",
-      "<!DOCTYPE html>\n<title>Sign in</title>",
-      "<!DOCTYPE html> <title>Sign in</title>",
-    ],
+    ["an HTML page", "raw", "<!DOCTYPE html>\n<title>Sign in</title>", "<!DOCTYPE html> <title>Sign in</title>"],
     ["a compressed disk", "raw", Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0]), " 7zXZ "],
     ["a disk of another format", "raw", QCOW2, "QFI "],
     ["a raw disk instead of qcow2", "qcow2", DISK, " "],
-  ])("a downloaded image is refused if it is %s", async (_name, format, content, begins) => {
+  ])("a downloaded image is refused if it is %s", async (_name, format, content, prefix) => {
     download(content);
     expect((await check({ cache, format })).failure).toBe(
-      `the image 5f1c is not a ${format} disk: the download from https://factory.example.org/image begins with "${begins}". No server uses it. Delete it with "openstack image delete 5f1c"; correct image.factoryUrl or image.format; then apply again`,
+      `the image 5f1c is not a ${format} disk: the download from https://factory.example.org/image begins with "${prefix}". No server uses it. Delete it with "openstack image delete 5f1c"; correct image.factoryUrl or image.format; then apply again`,
     );
     expect(operator.exists("images/demo")).toBe(false);
   });

@@ -1,12 +1,12 @@
 import { toRanges } from "../../constructs/talos/lifecycle/leave";
 import { runningTofu } from "../../runtime/supervisor";
-import { noteDestroying } from "../../steps/destroying";
+import { markDestroying } from "../../steps/destroy-marker";
 import { leave } from "../../steps/leave";
-import { FakeCluster, type FakeNode, fakeNode, ILL } from "../support/fake-cluster";
+import { createFakeNode, FakeCluster, type FakeNode, UNHEALTHY_SERVICE } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
-import { leaveChanged } from "../support/rollout";
+import { recordFailedNodes } from "../support/rollout";
 
-const WHOLE = "terraform_data.whole";
+const CLUSTER_MARKER = "terraform_data.whole";
 
 const WORKER = "node-role.kubernetes.io/worker";
 const ZONE = "topology.kubernetes.io/zone";
@@ -14,7 +14,7 @@ const ZONE = "topology.kubernetes.io/zone";
 let cluster: FakeCluster;
 beforeEach(() => {
   cluster = new FakeCluster();
-  cluster.operator.install("tofu", () => `terraform_data.facts\n${WHOLE}\n`);
+  cluster.operator.install("tofu", () => `terraform_data.facts\n${CLUSTER_MARKER}\n`);
   for (const { machineType, labels } of cluster.nodes) if (machineType === "worker") labels[WORKER] = "";
 });
 afterEach(() => {
@@ -23,37 +23,38 @@ afterEach(() => {
 
 type Changes = Partial<Parameters<typeof leave>[0]>;
 
-function inputOf(name: string, changes: Changes): Parameters<typeof leave>[0] {
+function buildInput(name: string, changes: Changes): Parameters<typeof leave>[0] {
   const { address, machineType } = cluster.node(name);
-  const timeouts = { seconds: 60, drainSeconds: 60, kubernetesApiSeconds: 60 };
+  const timeouts = { timeoutSeconds: 60, drainSeconds: 60, kubernetesApiSeconds: 60 };
   return {
     ...cluster.input,
-    nodes: without(),
+    nodes: listNodesWithout(),
     node: name,
     address,
     machineType,
-    returns: false,
-    besides: 0,
-    whole: WHOLE,
+    isReplaced: false,
+    maxOthersDown: 0,
+    clusterMarker: CLUSTER_MARKER,
     ...timeouts,
     ...changes,
   };
 }
 
 /** Removes a node from the cluster, permanently by default. */
-const run = (name = "w-0", changes: Changes = {}) => cluster.operator.run(() => leave(inputOf(name, changes)));
+const run = (name = "w-0", changes: Changes = {}) => cluster.operator.run(() => leave(buildInput(name, changes)));
 
 /** The nodes of a file that lacks these. */
-const without = (...names: readonly string[]) =>
+const listNodesWithout = (...names: readonly string[]) =>
   toRanges(cluster.input.nodes.filter(({ name }) => !names.includes(name)));
 
 /** A node that has just registered with a new server. */
-function returnedNode(name: string, changes: Partial<FakeNode> = {}): FakeNode {
+function markAsReplaced(name: string, changes: Partial<FakeNode> = {}): FakeNode {
   return Object.assign(cluster.node(name), { labels: {}, ...changes });
 }
 
 /** Nodes that are being changed, as other applies see it; undefined if none ever was. */
-const locked = () => cluster.object("lease", "talos-openstack-turn")?.metadata.annotations?.["talos-openstack/nodes"];
+const getLockedNodes = () =>
+  cluster.object("lease", "talos-openstack-turn")?.metadata.annotations?.["talos-openstack/nodes"];
 
 test("a leaving worker is drained, shut down and deleted from Kubernetes", async () => {
   expect((await run()).failure).toBeUndefined();
@@ -63,7 +64,7 @@ test("a leaving worker is drained, shut down and deleted from Kubernetes", async
     "shutdown --force --wait=false",
     "delete node w-0 --ignore-not-found",
   ]);
-  expect(locked()).toBe("[]");
+  expect(getLockedNodes()).toBe("[]");
 });
 
 test("a control plane leaves etcd before it is shut down", async () => {
@@ -85,7 +86,7 @@ test("a control plane that cannot leave etcd keeps its server", async () => {
 });
 
 test("scaling from three control planes to one keeps etcd's quorum", async () => {
-  const nodes = without("cp-1", "cp-2");
+  const nodes = listNodesWithout("cp-1", "cp-2");
   expect([(await run("cp-2", { nodes })).failure, (await run("cp-1", { nodes })).failure]).toEqual([
     undefined,
     undefined,
@@ -94,7 +95,7 @@ test("scaling from three control planes to one keeps etcd's quorum", async () =>
 });
 
 test("the etcd member to remove is matched by the node's exact address, not by a prefix", async () => {
-  cluster.nodes.push({ ...fakeNode("cp-3", "controlplane", "10.0.0.1"), isDown: true });
+  cluster.nodes.push({ ...createFakeNode("cp-3", "controlplane", "10.0.0.1"), isDown: true });
   cluster.operator.export({ FORCE_NODES: "cp-3" });
   expect((await run("cp-3")).failure).toBeUndefined();
   expect(cluster.members).toEqual([["10.0.0.10"], ["10.0.0.11"], ["10.0.0.12"]]);
@@ -102,23 +103,23 @@ test("the etcd member to remove is matched by the node's exact address, not by a
 
 test("a control plane is not removed if another etcd member fails during its drain", async () => {
   cluster.operator.before = (call) => {
-    if (call.includes(" drain ")) cluster.node("cp-2").services.etcd = ILL;
+    if (call.includes(" drain ")) cluster.node("cp-2").services.etcd = UNHEALTHY_SERVICE;
   };
   expect((await run("cp-1")).failure).toMatch(/^cp-1 keeps its server, .*etcd on 10\.0\.0\.12/);
-  expect([cluster.members.length, cluster.node("cp-1").unschedulable, locked()]).toEqual([3, false, "[]"]);
+  expect([cluster.members.length, cluster.node("cp-1").unschedulable, getLockedNodes()]).toEqual([3, false, "[]"]);
 });
 
 test("after an older release has shut down the second of two members, the error says how to start it", async () => {
   cluster.members = cluster.members.slice(0, 2);
   Object.assign(cluster.node("cp-1"), { isDown: true });
   cluster.nodes.splice(2, 1);
-  const { failure } = await run("cp-1", { nodes: without("cp-1") });
+  const { failure } = await run("cp-1", { nodes: listNodesWithout("cp-1") });
   expect([failure, cluster.changes]).toEqual([expect.stringContaining("openstack server start cp-1"), []]);
 });
 
 test("a Node that is not in the cluster file neither blocks a replacement nor gets labelled", async () => {
-  cluster.nodes.push({ ...fakeNode("virtual", "worker", "10.0.0.90"), isForeign: true });
-  expect((await run("w-0", { returns: true, nodes: without("virtual") })).failure).toBeUndefined();
+  cluster.nodes.push({ ...createFakeNode("virtual", "worker", "10.0.0.90"), isForeign: true });
+  expect((await run("w-0", { isReplaced: true, nodes: listNodesWithout("virtual") })).failure).toBeUndefined();
   expect(cluster.node("virtual").labels).toEqual({});
 });
 
@@ -127,11 +128,11 @@ test.each([true, false])(
   async (returns) => {
     cluster.workloads.deploy(2, [cluster.node("w-0"), cluster.node("w-1")]);
     for (const name of ["w-0", "w-1"])
-      Object.assign(cluster.node(name), { ready: ["Unknown"], services: { kubelet: ILL } });
-    expect([(await run("w-0", { returns })).failure, (await run("w-1", { returns })).failure]).toEqual([
-      undefined,
-      undefined,
-    ]);
+      Object.assign(cluster.node(name), { ready: ["Unknown"], services: { kubelet: UNHEALTHY_SERVICE } });
+    expect([
+      (await run("w-0", { isReplaced: returns })).failure,
+      (await run("w-1", { isReplaced: returns })).failure,
+    ]).toEqual([undefined, undefined]);
     expect([cluster.node("w-0").isDown, cluster.node("w-1").ready]).toEqual([true, undefined]);
   },
 );
@@ -152,7 +153,7 @@ describe("a PersistentVolume", () => {
     ["that is released and retained", { ...ON_ROOT, persistentVolumeReclaimPolicy: "Retain" }, "Released"],
   ])("a PersistentVolume %s blocks node replacement without FORCE_NODES", async (_, source, phase) => {
     add(source, "w-0", phase);
-    const replace = () => run("w-0", { returns: true, volumes: ["data"] });
+    const replace = () => run("w-0", { isReplaced: true, volumes: ["data"] });
     expect([(await replace()).failure, cluster.changes]).toEqual([
       expect.stringMatching(/pvc-1 \(shop\/data-db-0\)\. .*FORCE_NODES=w-0 tofu apply$/),
       [],
@@ -162,9 +163,9 @@ describe("a PersistentVolume", () => {
   });
 
   test.each([
-    ["on a data volume of a node that is replaced", "w-0", { returns: true, volumes: ["data"] }],
+    ["on a data volume of a node that is replaced", "w-0", { isReplaced: true, volumes: ["data"] }],
     ["on a data volume of a node that is removed", "w-0", {}],
-    ["of a node whose name begins like this one's", "w-01", { returns: true, volumes: [] }],
+    ["of a node whose name begins like this one's", "w-01", { isReplaced: true, volumes: [] }],
   ])("a PersistentVolume %s does not block deleting the server", async (_, node, changes) => {
     add({ local: { path: "/var/mnt/data/pvc-1" } }, node);
     expect((await run("w-0", changes)).failure).toBeUndefined();
@@ -173,7 +174,7 @@ describe("a PersistentVolume", () => {
   test("a PersistentVolume in the directory of an unmounted data volume blocks node replacement", async () => {
     add({ local: { path: "/var/mnt/data/pvc-1" } });
     cluster.node("w-0").unmounted["data"] = "no disks matched selector for volume";
-    expect((await run("w-0", { returns: true, volumes: ["data"] })).failure).toContain("pvc-1 (shop/data-db-0)");
+    expect((await run("w-0", { isReplaced: true, volumes: ["data"] })).failure).toContain("pvc-1 (shop/data-db-0)");
   });
 
   test("a node is not removed if PersistentVolumes cannot be listed", async () => {
@@ -183,9 +184,9 @@ describe("a PersistentVolume", () => {
 });
 
 test("a control plane is not removed while another one is unhealthy", async () => {
-  cluster.node("cp-2").services.etcd = ILL;
+  cluster.node("cp-2").services.etcd = UNHEALTHY_SERVICE;
   const { failure } = await run("cp-1");
-  expect([failure, cluster.changes, locked()]).toEqual([
+  expect([failure, cluster.changes, getLockedNodes()]).toEqual([
     "cp-1 keeps its server, since the cluster is not healthy without it: etcd on 10.0.0.12 is Running, health Fail: Started task. Repair that, then apply again",
     [],
     undefined,
@@ -198,7 +199,7 @@ test("the only control plane is not removed without FORCE_NODES", async () => {
     /^cp-1 is the only control plane.*: RESTORE_FROM=nothing FORCE_NODES=cp-1 tofu apply$/,
   );
   cluster.operator.export({ FORCE_NODES: "cp-1" });
-  expect((await run("cp-1", { nodes: without("cp-0", "cp-2") })).failure).toBeUndefined();
+  expect((await run("cp-1", { nodes: listNodesWithout("cp-0", "cp-2") })).failure).toBeUndefined();
   expect(cluster.changes).toEqual([]);
 });
 
@@ -206,7 +207,7 @@ test("FORCE_NODES alone does not delete the last etcd member if the file has thr
   cluster.isApiDown = true;
   cluster.operator.export({ FORCE_NODES: "cp-0 cp-1 cp-2" });
   const failures = [];
-  for (const name of ["cp-0", "cp-1", "cp-2"]) failures.push((await run(name, { returns: true })).failure);
+  for (const name of ["cp-0", "cp-1", "cp-2"]) failures.push((await run(name, { isReplaced: true })).failure);
   expect(failures).toEqual([undefined, undefined, expect.stringMatching(/^cp-2 is the only control plane/)]);
 });
 
@@ -214,7 +215,7 @@ test("a leaving node whose drain fails is kept and uncordoned, and its lock is r
   cluster.answers.push([" drain ", refusal("error: connection refused")]);
   expect((await run()).failure).toMatch(/^w-0 is not touched, its pods have not moved after 60s: /);
   expect(cluster.node("w-0")).toMatchObject({ isDown: false, unschedulable: false, ready: ["True"] });
-  expect(locked()).toBe("[]");
+  expect(getLockedNodes()).toBe("[]");
 });
 
 describe("an unreachable node", () => {
@@ -243,15 +244,15 @@ describe("an unreachable node", () => {
 
   test("an unreachable node is removed if an earlier apply has shut it down", async () => {
     cluster.node("w-0").annotations["talos-openstack/leaving"] = "yes";
-    leaveChanged(cluster, "w-0");
-    expect([(await run()).failure, locked()]).toEqual([undefined, "[]"]);
+    recordFailedNodes(cluster, "w-0");
+    expect([(await run()).failure, getLockedNodes()]).toEqual([undefined, "[]"]);
     expect(cluster.changes).toEqual(["delete node w-0 --ignore-not-found"]);
   });
 
   test("an unreachable node is not replaced if its status cannot be read from Kubernetes", async () => {
     let reads = 0;
     cluster.answers.push(["get nodes", () => (reads++ === 0 ? undefined : refusal("EOF"))]);
-    expect([(await run("cp-1", { returns: true })).failure, cluster.changes]).toEqual([
+    expect([(await run("cp-1", { isReplaced: true })).failure, cluster.changes]).toEqual([
       expect.stringContaining("EOF"),
       [],
     ]);
@@ -265,15 +266,15 @@ describe("an unreachable node", () => {
   });
 
   test("an unreachable node is replaced only once Kubernetes also reports its status as Unknown", async () => {
-    expect((await run("w-0", { returns: true })).failure).toMatch(/^w-0 does not answer/);
+    expect((await run("w-0", { isReplaced: true })).failure).toMatch(/^w-0 does not answer/);
     cluster.node("w-0").ready = ["Unknown"];
-    expect((await run("w-0", { returns: true })).failure).toBeUndefined();
+    expect((await run("w-0", { isReplaced: true })).failure).toBeUndefined();
   });
 });
 
 test("removing a node that has already left the cluster changes nothing", async () => {
   cluster.node("w-0").ready = undefined;
-  expect(await run()).toEqual({ said: "w-0 is not in the cluster\n", failure: undefined });
+  expect(await run()).toEqual({ output: "w-0 is not in the cluster\n", failure: undefined });
   expect(cluster.changes).toEqual([]);
 });
 
@@ -283,46 +284,46 @@ describe("a node that gets a new server", () => {
     ["w-0", "cp-2"],
     ["cp-1", "cp-2"],
   ])("replacing %s waits until %s is back, even if an unmanaged Node exists", async (name, before) => {
-    const nodes = without();
-    cluster.nodes.push(fakeNode("by-hand", "worker", "10.0.0.90"));
-    expect((await run(before, { returns: true, nodes })).failure).toBeUndefined();
-    expect((await run(name, { returns: true, nodes })).failure).toContain(`missing or not Ready: ${before}`);
+    const nodes = listNodesWithout();
+    cluster.nodes.push(createFakeNode("by-hand", "worker", "10.0.0.90"));
+    expect((await run(before, { isReplaced: true, nodes })).failure).toBeUndefined();
+    expect((await run(name, { isReplaced: true, nodes })).failure).toContain(`missing or not Ready: ${before}`);
     expect(cluster.node(name).unschedulable).toBe(false);
   });
 
   test("of two workers that are replaced concurrently, only one shuts down", async () => {
     const ends = await cluster.operator.run(async () => {
-      const leaves = ["w-0", "w-1"].map((name) => leave(inputOf(name, { returns: true })));
+      const leaves = ["w-0", "w-1"].map((name) => leave(buildInput(name, { isReplaced: true })));
       await Promise.allSettled(leaves);
     });
     expect([ends.failure, cluster.nodes.filter(({ isDown }) => isDown).length]).toEqual([undefined, 1]);
   });
 
   test("replaced nodes get their role and zone labels before the next node is drained", async () => {
-    const returned = returnedNode("w-1");
+    const returned = markAsReplaced("w-1");
     cluster.node("w-0").labels[ZONE] = "az2";
-    expect((await run("w-0", { returns: true })).failure).toBeUndefined();
+    expect((await run("w-0", { isReplaced: true })).failure).toBeUndefined();
     expect(returned.labels).toEqual({ [WORKER]: "", [ZONE]: "az1" });
     expect(cluster.changes[2]).toBe("cordon w-0");
   });
 
   test("a replaced node gets no zone label if no other node has one", async () => {
-    const returned = returnedNode("w-1");
-    expect((await run("w-0", { returns: true })).failure).toBeUndefined();
+    const returned = markAsReplaced("w-1");
+    expect((await run("w-0", { isReplaced: true })).failure).toBeUndefined();
     expect(returned.labels).toEqual({ [WORKER]: "" });
   });
 
   test("a replaced node gets no zone label if its machine config sets one", async () => {
     cluster.node("w-2").labels[ZONE] = "az2";
-    const returned = returnedNode("w-1", { configuredLabels: [ZONE] });
-    expect((await run("w-0", { returns: true })).failure).toBeUndefined();
+    const returned = markAsReplaced("w-1", { configuredLabels: [ZONE] });
+    expect((await run("w-0", { isReplaced: true })).failure).toBeUndefined();
     expect(returned.labels).toEqual({ [WORKER]: "" });
   });
 
   // Talos sets the label of a control plane some time after it is Ready; until then, its etcd would be left out.
   test("a replacement waits for the etcd of a replaced control plane that has no role label yet", async () => {
-    returnedNode("cp-2").services.etcd = ILL;
-    const { failure } = await run("cp-1", { returns: true });
+    markAsReplaced("cp-2").services.etcd = UNHEALTHY_SERVICE;
+    const { failure } = await run("cp-1", { isReplaced: true });
     expect(failure).toContain("etcd on 10.0.0.12 is Running, health Fail");
     expect(cluster.changes).toEqual([]);
   });
@@ -330,8 +331,10 @@ describe("a node that gets a new server", () => {
   test("a node is replaced only if no more other nodes are down than the cluster file allows", async () => {
     cluster.node("w-2").ready = ["False"];
     cluster.node("w-1").ready = undefined;
-    expect((await run("w-0", { returns: true, besides: 1 })).failure).toContain("missing or not Ready: w-1, w-2");
-    expect((await run("w-0", { returns: true, besides: 2 })).failure).toBeUndefined();
+    expect((await run("w-0", { isReplaced: true, maxOthersDown: 1 })).failure).toContain(
+      "missing or not Ready: w-1, w-2",
+    );
+    expect((await run("w-0", { isReplaced: true, maxOthersDown: 2 })).failure).toBeUndefined();
   });
 });
 
@@ -341,7 +344,7 @@ test("a node is not removed while another node is unhealthy after a change", asy
     metadata: { name: "talos-openstack-turn", annotations: { "talos-openstack/apply": "another" } },
     spec: { holderIdentity: "cp-0" },
   });
-  cluster.node("cp-0").services.kubelet = ILL;
+  cluster.node("cp-0").services.kubelet = UNHEALTHY_SERVICE;
   const { failure } = await run();
   expect(failure).toMatch(
     /^w-0 is not touched: another apply has left cp-0, which has not been healthy since: kubelet /,
@@ -351,14 +354,14 @@ test("a node is not removed while another node is unhealthy after a change", asy
 
 describe("when the cluster is destroyed", () => {
   test("during a destroy, the leave step does nothing and queries no API", async () => {
-    noteDestroying({ cluster: "demo" });
-    expect(await run()).toEqual({ said: "", failure: undefined });
+    markDestroying({ cluster: "demo" });
+    expect(await run()).toEqual({ output: "", failure: undefined });
     expect(cluster.operator.calls).toEqual([]);
   });
 
   test("in a resumed destroy, the leave step only reads the state", async () => {
     cluster.operator.install("tofu", () => "terraform_data.other\n");
-    expect(await run()).toEqual({ said: "", failure: undefined });
+    expect(await run()).toEqual({ output: "", failure: undefined });
     expect(cluster.operator.calls).toEqual(["tofu state list"]);
   });
 

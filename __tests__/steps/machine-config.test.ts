@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { renderMachineConfig } from "../../steps/machine-config";
-import { incompressible } from "../support/clusters";
+import { generateIncompressible } from "../support/clusters";
 import { LoopbackServer } from "../support/loopback";
 import { Operator, refusal } from "../support/operator";
 
@@ -31,19 +31,38 @@ afterEach(() => {
 const run = (changes: Partial<Parameters<typeof renderMachineConfig>[0]> = {}) =>
   operator.run(() =>
     renderMachineConfig({
-      ...{ node: "demo-general-0", cluster: "demo", secrets: "talos/secrets.yaml", machineType: "worker" },
-      ...{ endpoint: "demo.example.org", endpointAddresses: [], sans: ["192.0.2.10", "demo.example.org"] },
-      ...{ kubernetesVersion: "v1.36.3", contract: "v1.13", secretPatches: [], pinnedManifests: [] },
+      node: "demo-general-0",
+      cluster: "demo",
+      secrets: "talos/secrets.yaml",
+      machineType: "worker",
+      endpoint: "demo.example.org",
+      endpointAddresses: [],
+      sans: ["192.0.2.10", "demo.example.org"],
+      kubernetesVersion: "v1.36.3",
+      contract: "v1.13",
+      secretPatches: [],
+      pinnedManifests: [],
       rolePatches: ['{"machine":{"type":"worker"}}', '{"cluster":{"text":"a\\nb \\"c\\""}}'],
       nodePatches: ['{"machine":{"env":{"A":"$HOME `b`"}}}'],
-      ...{ ownAddresses: [], interfaces: [], volumes: [], images: [], registryCredentials: [] },
-      ...{ encryptsDisks: false, blocksMetadata: false, maxBytes: 65_535, output: OUTPUT, ...changes },
+      ownAddresses: [],
+      interfaces: [],
+      volumes: [],
+      images: [],
+      registryCredentials: [],
+      encryptsDisks: false,
+      blocksMetadata: false,
+      maxBytes: 65_535,
+      output: OUTPUT,
+      ...changes,
     }),
   );
 
 test("the machine config is written with mode 600, and no work files are left", async () => {
-  const { said, failure } = await run();
-  expect([failure, said]).toEqual([undefined, expect.stringMatching(/ of demo-general-0: \d+ bytes of user data\n$/)]);
+  const { output, failure } = await run();
+  expect([failure, output]).toEqual([
+    undefined,
+    expect.stringMatching(/ of demo-general-0: \d+ bytes of user data\n$/),
+  ]);
   expect([operator.read(OUTPUT), operator.mode(OUTPUT)]).toEqual(["version: v1alpha1\n", "600"]);
   expect(readdirSync("talos/.work")).toEqual([]);
 });
@@ -60,8 +79,11 @@ test("each patch is passed to talosctl as a separate file, in order and unchange
 test("built-in patches are applied before the user's patches", async () => {
   await run({ blocksMetadata: true, endpointAddresses: ["10.0.0.10"] });
   expect(patches.map((text) => (JSON.parse(text) as { kind?: string }).kind)).toEqual([
-    ...["StaticHostConfig", "BlackholeRouteConfig"],
-    ...[undefined, undefined, undefined],
+    "StaticHostConfig",
+    "BlackholeRouteConfig",
+    undefined,
+    undefined,
+    undefined,
   ]);
 });
 
@@ -81,7 +103,7 @@ test("talosctl's command line has names, versions and the secrets' path, but no 
 
 test("the content of a rendered machine config is never printed", async () => {
   config = "token: 8rqsnr.i6vqzvx9kuww2dnc\n";
-  expect((await run()).said).not.toContain("8rqsnr");
+  expect((await run()).output).not.toContain("8rqsnr");
 });
 
 describe("a registry with a password", () => {
@@ -89,15 +111,17 @@ describe("a registry with a password", () => {
 
   test("a registry password is read from its file into the machine config, and is never printed", async () => {
     operator.write("keys/of a registry", 'robot$ci:hunter"2\n');
-    const { said, failure } = await run({ registryCredentials });
+    const { output, failure } = await run({ registryCredentials });
     expect([failure, JSON.parse(patches[0] ?? "")]).toEqual([
       undefined,
       {
-        ...{ apiVersion: "v1alpha1", kind: "RegistryAuthConfig", name: "registry.example.org:5000" },
+        apiVersion: "v1alpha1",
+        kind: "RegistryAuthConfig",
+        name: "registry.example.org:5000",
         auth: Buffer.from('robot$ci:hunter"2').toString("base64"),
       },
     ]);
-    expect(said + operator.calls.join("\n")).not.toContain("hunter");
+    expect(output + operator.calls.join("\n")).not.toContain("hunter");
   });
 
   test("a registry password file with Windows line endings gives the same password", async () => {
@@ -126,9 +150,9 @@ describe("a file of patches.secret", () => {
     expect(patches.at(-1)).toBe("password: hunter2\n");
     expect(operator.calls.join("\n")).not.toContain("hunter2");
     config = refusal("cannot unmarshal hunter2");
-    const { said, failure } = await run({ secretPatches });
+    const { output, failure } = await run({ secretPatches });
     expect(failure).toContain("the files of patches.secret");
-    expect(said + (failure ?? "")).not.toContain("hunter2");
+    expect(output + (failure ?? "")).not.toContain("hunter2");
   });
 
   test("a patches.secret file is not quoted when the merged config is invalid", async () => {
@@ -152,10 +176,10 @@ describe("a manifest of manifests.pinned", () => {
 
   class Site extends LoopbackServer {
     public manifest = MANIFEST;
-    public isThere = true;
+    public exists = true;
 
     protected override answer({ url }: IncomingMessage, _body: string, response: ServerResponse): void {
-      response.writeHead(this.isThere && url === "/a.yaml?b=$c" ? 200 : 404).end(this.manifest);
+      response.writeHead(this.exists && url === "/a.yaml?b=$c" ? 200 : 404).end(this.manifest);
     }
   }
   let site: Site;
@@ -183,7 +207,7 @@ describe("a manifest of manifests.pinned", () => {
   });
 
   test("a pinned manifest that cannot be fetched is named in the error, with the reason", async () => {
-    site.isThere = false;
+    site.exists = false;
     expect((await render()).failure).toMatch(
       /^the manifest 127\.0\.0\.1:\d+\/a\.yaml cannot be fetched: HTTP 404; make it reachable/,
     );
@@ -222,7 +246,7 @@ test("a machine config that talosctl refuses fails the step, and the previous fi
 });
 
 test("a machine config too large for user data fails with its size and the limit", async () => {
-  config = incompressible(2_000);
+  config = generateIncompressible(2_000);
   expect((await run({ maxBytes: 1000 })).failure).toMatch(
     /takes \d+ bytes of user data, and the limit is 1000: make its patches smaller/,
   );

@@ -1,9 +1,9 @@
 import { readdirSync, writeFileSync } from "node:fs";
-import { makeSecrets } from "../../steps/make-secrets";
+import { createSecrets } from "../../steps/make-secrets";
 import { Operator, refusal } from "../support/operator";
 
 const FILE = "talos/secrets.yaml";
-const MADE = "certs: made\n";
+const GENERATED = "certs: made\n";
 
 let operator: Operator;
 beforeEach(() => {
@@ -11,8 +11,8 @@ beforeEach(() => {
   operator.export({ CI: "" });
   operator.install("talosctl", (args) => {
     // Treats the secrets as complete unless the file is empty or contains the word half.
-    if (args[1] === "config") return /half|^$/.test(operator.read(FILE)) ? refusal(HALF) : "";
-    writeFileSync(args.at(-1) ?? "", MADE);
+    if (args[1] === "config") return /half|^$/.test(operator.read(FILE)) ? refusal(INCOMPLETE_ERROR) : "";
+    writeFileSync(args.at(-1) ?? "", GENERATED);
     return "";
   });
 });
@@ -20,14 +20,14 @@ afterEach(() => {
   operator.leave();
 });
 
-const HALF = "failed:\n\t* certs.os is required\n\t* cannot unmarshal 8rqsnr.i6vqzvx9";
+const INCOMPLETE_ERROR = "failed:\n\t* certs.os is required\n\t* cannot unmarshal 8rqsnr.i6vqzvx9";
 
-const run = () => operator.run(() => makeSecrets({ cluster: "demo", file: FILE, contract: "v1.13" }));
-const isMade = () => operator.calls.some((call) => call.startsWith("talosctl gen secrets "));
+const run = () => operator.run(() => createSecrets({ cluster: "demo", file: FILE, contract: "v1.13" }));
+const wasGenerated = () => operator.calls.some((call) => call.startsWith("talosctl gen secrets "));
 
 test("new secrets are created with mode 600, with a reminder to keep a copy", async () => {
-  const { said, failure } = await run();
-  expect([failure, said]).toEqual([undefined, expect.stringContaining("keep a copy")]);
+  const { output, failure } = await run();
+  expect([failure, output]).toEqual([undefined, expect.stringContaining("keep a copy")]);
   expect([operator.mode("talos"), operator.mode(FILE)]).toEqual(["700", "600"]);
   expect(operator.calls).toEqual([expect.stringMatching(/^talosctl gen secrets .*--talos-version v1\.13 /)]);
   expect([readdirSync("talos"), readdirSync("talos/.work")]).toEqual([[".gitignore", ".work", "secrets.yaml"], []]);
@@ -36,7 +36,7 @@ test("new secrets are created with mode 600, with a reminder to keep a copy", as
 test("a restored secrets.yaml is used unchanged, and its mode is set to 600", async () => {
   operator.write(FILE, "restored", 0o644);
   expect(await run()).toMatchObject({ failure: undefined });
-  expect([operator.read(FILE), operator.mode(FILE), isMade()]).toEqual(["restored", "600", false]);
+  expect([operator.read(FILE), operator.mode(FILE), wasGenerated()]).toEqual(["restored", "600", false]);
 });
 
 test("a secrets.yaml is refused if the talosconfig next to it belongs to another cluster", async () => {
@@ -56,27 +56,30 @@ test("a secrets.yaml is refused if the talosconfig next to it belongs to another
 
 test.each(["half a fi", ""])("an incomplete secrets.yaml is refused and left unchanged: %j", async (content) => {
   operator.write(FILE, content);
-  const { said, failure } = await run();
+  const { output, failure } = await run();
   expect(failure).toMatch(
     /^talos\/secrets\.yaml is not a complete secrets\.yaml \(certs\.os is required\): restore it from your backup, or recreate it/,
   );
   expect(failure).toContain(
     "talosctl gen secrets --from-controlplane-config CONTROL_PLANE.yaml --output-file talos/secrets.yaml",
   );
-  expect(said + (failure ?? "")).not.toContain("8rqsnr");
+  expect(output + (failure ?? "")).not.toContain("8rqsnr");
   expect(operator.read(FILE)).toBe(content);
 });
 
-test.each(["true", "1", "yes"])("with CI=%s, missing secrets are not created, and the error shows two ways to get them", async (CI) => {
-  operator.export({ CI });
-  const { failure } = await run();
-  expect(failure).toMatch(/^talos\/secrets\.yaml is missing, and this is a pipeline/);
-  expect(failure).toContain("talosctl gen secrets --talos-version v1.13 --output-file talos/secrets.yaml");
-  expect(failure).toContain(
-    "talosctl gen secrets --from-controlplane-config CONTROL_PLANE.yaml --output-file talos/secrets.yaml",
-  );
-  expect(operator.calls).toEqual([]);
-});
+test.each(["true", "1", "yes"])(
+  "with CI=%s, missing secrets are not created, and the error shows two ways to get them",
+  async (CI) => {
+    operator.export({ CI });
+    const { failure } = await run();
+    expect(failure).toMatch(/^talos\/secrets\.yaml is missing, and this is a pipeline/);
+    expect(failure).toContain("talosctl gen secrets --talos-version v1.13 --output-file talos/secrets.yaml");
+    expect(failure).toContain(
+      "talosctl gen secrets --from-controlplane-config CONTROL_PLANE.yaml --output-file talos/secrets.yaml",
+    );
+    expect(operator.calls).toEqual([]);
+  },
+);
 
 test.each(["false", "0"])("CI=%j does not count as a pipeline, so secrets are created", async (CI) => {
   operator.export({ CI });

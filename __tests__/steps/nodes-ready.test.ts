@@ -1,5 +1,5 @@
-import { nodesReady } from "../../steps/nodes-ready";
-import { FakeCluster, ILL } from "../support/fake-cluster";
+import { awaitNodesReady } from "../../steps/nodes-ready";
+import { FakeCluster, UNHEALTHY_SERVICE } from "../support/fake-cluster";
 
 let cluster: FakeCluster;
 beforeEach(() => {
@@ -9,14 +9,14 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-const run = (changes: Partial<Parameters<typeof nodesReady>[0]> = {}) =>
+const run = (changes: Partial<Parameters<typeof awaitNodesReady>[0]> = {}) =>
   cluster.operator.run(() =>
-    nodesReady({
+    awaitNodesReady({
       ...cluster.input,
       cni: "flannel",
       zones: [],
       talosconfig: "talos/talosconfig",
-      seconds: 60,
+      timeoutSeconds: 60,
       ...changes,
     }),
   );
@@ -31,14 +31,14 @@ test("only workers get the worker role label", async () => {
 // A kubectl that was ended after half a minute had labelled one of four.
 test("after kubectl times out, labelling is retried for the remaining workers only", async () => {
   let tries = 0;
-  const late = () => {
+  const timeOut = () => {
     cluster.node("w-0").labels["node-role.kubernetes.io/worker"] = "";
     return { status: "late", stdout: "node/w-0 labeled\n" } as const;
   };
-  cluster.answers.push([LABELLED, () => (++tries === 1 ? late() : undefined)]);
-  const { failure, said } = await run();
+  cluster.answers.push([LABELLED, () => (++tries === 1 ? timeOut() : undefined)]);
+  const { failure, output } = await run();
   expect([failure, cluster.changes]).toEqual([undefined, [LABELLED, LABELLED.replace("w-0 ", "")]]);
-  expect(said).toContain("waiting for the workers to be labelled: 0s of at most 60s (kubectl gave no answer in 30s)");
+  expect(output).toContain("waiting for the workers to be labelled: 0s of at most 60s (kubectl gave no answer in 30s)");
 });
 
 test("workers are labelled in batches of five, and a second run labels none", async () => {
@@ -52,7 +52,14 @@ test("workers are labelled in batches of five, and a second run labels none", as
 });
 
 test("nodes are labelled with their server's zone if its name is a valid label value", async () => {
-  await run({ zones: [{ name: "cp-0", zone: "az1" }, { name: "w-0", zone: "az2" }, { name: "w-1", zone: "az1" }, { name: "w-2", zone: "Rack 7" }] });
+  await run({
+    zones: [
+      { name: "cp-0", zone: "az1" },
+      { name: "w-0", zone: "az2" },
+      { name: "w-1", zone: "az1" },
+      { name: "w-2", zone: "Rack 7" },
+    ],
+  });
   const zones = cluster.nodes.map(({ labels }) => labels["topology.kubernetes.io/zone"]);
   expect(zones).toEqual(["az1", undefined, undefined, "az2", "az1", undefined]);
 });
@@ -75,20 +82,20 @@ test("the error for an unregistered worker mentions an etcd NOSPACE alarm", asyn
 });
 
 describe("the error while a control plane is not yet an etcd voter", () => {
-  const reason = async () => {
+  const getFailure = async () => {
     const { failure } = await run();
     expect(failure).toMatch(/^etcd is not healthy on every control plane after 60s: /);
     return failure;
   };
   beforeEach(() => {
     cluster.node("cp-1").services.etcd = ["Preparing", "?"];
-    cluster.node("cp-2").services.etcd = ILL;
+    cluster.node("cp-2").services.etcd = UNHEALTHY_SERVICE;
     cluster.healthLags = true;
   });
 
   test("the etcd health error names the learner and the control plane that waits for it", async () => {
     cluster.members = [["10.0.0.10"], ["10.0.0.12", true]];
-    expect(await reason()).toContain(
+    expect(await getFailure()).toContain(
       "1 of 3 are healthy voters; cp-1 waits to join, since etcd accepts one learner at a time, " +
         "cp-2 is a learner, which Talos tries to promote every 15 to 45 s",
     );
@@ -96,7 +103,7 @@ describe("the error while a control plane is not yet an etcd voter", () => {
 
   test("the etcd health error names a new voter that Talos has not rechecked, and the next node to join", async () => {
     cluster.members = [["10.0.0.10"], ["10.0.0.12"]];
-    expect(await reason()).toContain(
+    expect(await getFailure()).toContain(
       "cp-1 is about to join, cp-2 has become a voter, and Talos checks its health every 20 s",
     );
   });
@@ -104,14 +111,14 @@ describe("the error while a control plane is not yet an etcd voter", () => {
   test("the etcd health error shows each node's service state if the members cannot be listed", async () => {
     for (const name of ["cp-0", "cp-1", "cp-2"]) cluster.node(name).services.etcd = ["Running", "Fail", "Started task"];
     cluster.answers.push(["etcd members", ""]);
-    expect(await reason()).toContain(
+    expect(await getFailure()).toContain(
       "0 of 3 are healthy voters; cp-0: etcd on 10.0.0.10 is Running, health Fail: Started task, cp-1: ",
     );
   });
 });
 
 describe("control plane pods", () => {
-  const pods = (...ready: readonly string[]) => {
+  const stubPods = (...ready: readonly string[]) => {
     const items = ready.map((status, i) => ({
       metadata: { name: `pod-${i}` },
       spec: { nodeName: "cp-0", containers: [] },
@@ -124,7 +131,7 @@ describe("control plane pods", () => {
     ["is missing", ["True", "True"], "2 of the control plane's pods on cp-0"],
     ["is not Ready", ["True", "True", "True", "False"], "3 of the control plane's pods on cp-0"],
   ])("the nodes-ready step fails if a control plane pod %s", async (_name, ready, expected) => {
-    pods(...ready);
+    stubPods(...ready);
     expect((await run()).failure).toContain(
       `not every control plane serves the Kubernetes API after 60s: ${expected} are Ready`,
     );
@@ -157,7 +164,7 @@ describe("the rights of the Job that installs Cilium", () => {
   const REMOVED = "delete clusterrolebinding cilium-install --ignore-not-found";
 
   /** Adds a Job, with the types of its conditions; returns how to end it. */
-  const job = (name: string, ...types: readonly string[]) => {
+  const addJob = (name: string, ...types: readonly string[]) => {
     const conditions = types.map((type) => ({ type, status: "True" }));
     cluster.objects.push({ kind: "Job", metadata: { name }, status: { conditions } });
     return () => conditions.push({ type: "Complete", status: "True" });
@@ -166,27 +173,27 @@ describe("the rights of the Job that installs Cilium", () => {
 
   test("the Cilium install Job loses its rights when it completes, even if an earlier Job failed", async () => {
     cluster.objects.push(BINDING);
-    job("other");
-    job("cilium-install-0123", "FailureTarget", "Failed");
-    job("cilium-install-abcd", "SuccessCriteriaMet", "Complete");
+    addJob("other");
+    addJob("cilium-install-0123", "FailureTarget", "Failed");
+    addJob("cilium-install-abcd", "SuccessCriteriaMet", "Complete");
     expect(await run({ cni: "cilium" })).toMatchObject({ failure: undefined });
     expect([hasRights(), cluster.changes]).toEqual([false, [LABELLED, REMOVED]]);
   });
 
   test("a Cilium install Job that is still running keeps its rights, and the step succeeds", async () => {
     cluster.objects.push(BINDING);
-    job("cilium-install-abcd");
-    const { said, failure } = await run({ cni: "cilium" });
+    addJob("cilium-install-abcd");
+    const { output, failure } = await run({ cni: "cilium" });
     expect([failure, hasRights()]).toEqual([undefined, true]);
-    expect(said).toContain(
+    expect(output).toContain(
       "cilium-install keeps its cluster-admin rights until the next apply: the Job cilium-install-abcd is still running",
     );
   });
 
   // Talos makes the binding once; a Job of later values finds none.
   test("a later Cilium install Job gets the rights again, and loses them when it completes", async () => {
-    job("cilium-install-0123", "Complete");
-    const end = job("cilium-install-abcd");
+    addJob("cilium-install-0123", "Complete");
+    const end = addJob("cilium-install-abcd");
     const create =
       "create clusterrolebinding cilium-install --clusterrole=cluster-admin --serviceaccount=kube-system:cilium-install";
     cluster.answers.push([
@@ -202,7 +209,7 @@ describe("the rights of the Job that installs Cilium", () => {
 
   test("the cilium-install binding is left alone in a cluster with another pod network", async () => {
     cluster.objects.push(BINDING);
-    job("cilium-install-abcd", "Complete");
+    addJob("cilium-install-abcd", "Complete");
     await run();
     expect(hasRights()).toBe(true);
   });

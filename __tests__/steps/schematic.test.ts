@@ -36,7 +36,7 @@ const register = () =>
 
 test("the schematic is posted to the Image Factory unchanged", async () => {
   factory.body = '{"id":"3765","schematic":"customization: {}\\n"}\n';
-  expect(await register()).toEqual({ failure: undefined, said: "Image Factory knows schematic 3765\n" });
+  expect(await register()).toEqual({ failure: undefined, output: "Image Factory knows schematic 3765\n" });
   expect(factory.posted).toEqual([`POST /schematics ${SCHEMATIC}`]);
 });
 
@@ -90,9 +90,9 @@ test.each([
     "",
     "FACTORY/schematics answered with HTTP 301 instead of 201; correct image.factoryUrl, or set image.registerSchematic: false for a plain file mirror",
   ],
-])("registering a schematic fails if the Image Factory %s", async (_name, status, body, sentence) => {
+])("registering a schematic fails if the Image Factory %s", async (_name, status, body, message) => {
   Object.assign(factory, { status, body });
-  expect((await register()).failure).toBe(sentence.replace("FACTORY", factory.url));
+  expect((await register()).failure).toBe(message.replace("FACTORY", factory.url));
 });
 
 test("registering a schematic is retried after a temporary Image Factory failure", async () => {

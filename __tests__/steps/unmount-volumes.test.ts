@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { noteDestroying } from "../../steps/destroying";
+import { markDestroying } from "../../steps/destroy-marker";
 import { type UnmountInput, unmountVolumes } from "../../steps/unmount-volumes";
 import { CONFIG, FakeCluster } from "../support/fake-cluster";
 import { refusal } from "../support/operator";
@@ -7,19 +7,22 @@ import { refusal } from "../support/operator";
 const [DATA, LOGS] = ["6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11", "0a1b2c3d-5d0c-4a51-9d0e-2b8b6b9a7c22"];
 const ATTACH = "openstack_compute_volume_attach_v2";
 
-const volume = (name: string, id: string) => {
+const buildVolumeConfig = (name: string, id: string) => {
   const provisioning = { diskSelector: { match: `disk.serial.contains('${id.slice(0, 20)}')` } };
   return `---\n${stringify({ apiVersion: "v1alpha1", kind: "UserVolumeConfig", name, provisioning })}`;
 };
-const resource = (type: string, name: string, ...instances: readonly object[]) => ({
-  ...{ mode: "managed", type, name, instances },
+const buildResource = (type: string, name: string, ...instances: readonly object[]) => ({
+  mode: "managed",
+  type,
+  name,
+  instances,
 });
 
 let cluster: FakeCluster;
-let resources: ReturnType<typeof resource>[];
+let resources: ReturnType<typeof buildResource>[];
 beforeEach(() => {
   cluster = new FakeCluster();
-  cluster.node("w-0").config = CONFIG + volume("data", DATA) + volume("logs", LOGS);
+  cluster.node("w-0").config = CONFIG + buildVolumeConfig("data", DATA) + buildVolumeConfig("logs", LOGS);
   const { endpoint, secrets } = cluster.input;
   const members = cluster.nodes.map(({ name, address, machineType }) => ({
     index_key: name,
@@ -27,14 +30,14 @@ beforeEach(() => {
   }));
   // OpenTofu forgets a volume that it keeps before it runs any step.
   resources = [
-    resource("openstack_blockstorage_volume_v3", "logs", { attributes: { id: LOGS } }),
-    resource("terraform_data", "members", ...members),
-    resource("terraform_data", "whole", { attributes: { input: null } }),
-    resource("terraform_data", "counted", { attributes: {}, dependencies: [`${ATTACH}.data`, `${ATTACH}.logs`] }),
-    resource("null_resource", "config", { attributes: { triggers: { replace_node: "1" } } }),
-    resource("openstack_compute_instance_v2", "server", { attributes: { id: "server-0", name: "w-0" } }),
-    resource(ATTACH, "data", { attributes: { instance_id: "server-0", volume_id: DATA } }),
-    resource(ATTACH, "logs", { attributes: { instance_id: "server-0", volume_id: LOGS } }),
+    buildResource("openstack_blockstorage_volume_v3", "logs", { attributes: { id: LOGS } }),
+    buildResource("terraform_data", "members", ...members),
+    buildResource("terraform_data", "whole", { attributes: { input: null } }),
+    buildResource("terraform_data", "counted", { attributes: {}, dependencies: [`${ATTACH}.data`, `${ATTACH}.logs`] }),
+    buildResource("null_resource", "config", { attributes: { triggers: { replace_node: "1" } } }),
+    buildResource("openstack_compute_instance_v2", "server", { attributes: { id: "server-0", name: "w-0" } }),
+    buildResource(ATTACH, "data", { attributes: { instance_id: "server-0", volume_id: DATA } }),
+    buildResource(ATTACH, "logs", { attributes: { instance_id: "server-0", volume_id: LOGS } }),
   ];
   cluster.operator.install("tofu", ([, verb]) =>
     verb === "pull" ? JSON.stringify({ resources }) : resources.map(({ type, name }) => `${type}.${name}\n`).join(""),
@@ -44,27 +47,34 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-const number = (value: string) => [
+const buildReplaceNumbers = (value: string) => [
   { node: "w-0", machineConfig: "null_resource.config", trigger: "replace_node", value },
 ];
 /** An apply that removes the volume `data`. */
 const apply = (changes: Partial<UnmountInput> = {}) =>
   cluster.operator.run(() =>
     unmountVolumes({
-      ...{ cluster: "demo", podNetwork: true, sharedAddress: false, allowReboots: true, seconds: 60, drainSeconds: 60 },
+      cluster: "demo",
+      podNetwork: true,
+      sharedAddress: false,
+      allowReboots: true,
+      timeoutSeconds: 60,
+      drainSeconds: 60,
       pools: Object.fromEntries(cluster.nodes.map(({ name }) => [name, "w"])),
-      ...{ attachments: [`${ATTACH}.logs`], numbers: number("1") },
-      ...{ whole: "terraform_data.whole", carrier: "terraform_data.counted" },
+      attachments: [`${ATTACH}.logs`],
+      numbers: buildReplaceNumbers("1"),
+      clusterMarker: "terraform_data.whole",
+      carrier: "terraform_data.counted",
       ...changes,
     }),
   );
-const talosCalls = () => cluster.operator.calls.filter((call) => call.startsWith("talosctl"));
+const listTalosCalls = () => cluster.operator.calls.filter((call) => call.startsWith("talosctl"));
 
 test("before a volume is detached, its node is drained and rebooted with only that volume removed", async () => {
   expect((await apply()).failure).toBeUndefined();
   const order = cluster.changes.flatMap((call) => /^(drain|apply-config|reboot)/.exec(call)?.[1] ?? []);
   expect(order).toEqual(["drain", "apply-config", "reboot"]);
-  expect(cluster.node("w-0")).toMatchObject({ config: CONFIG + volume("logs", LOGS), unschedulable: false });
+  expect(cluster.node("w-0")).toMatchObject({ config: CONFIG + buildVolumeConfig("logs", LOGS), unschedulable: false });
 });
 
 test("running the unmount step twice reboots the node only once", async () => {
@@ -111,17 +121,17 @@ test("nothing is detached while the state cannot be read", async () => {
 describe("when there is nothing to unmount", () => {
   test.each([
     ["for a node that leaves", { pools: {} }],
-    ["for a node that gets a new server", { numbers: number("2") }],
+    ["for a node that gets a new server", { numbers: buildReplaceNumbers("2") }],
     ["for attachments that are not the cluster's", { carrier: "terraform_data.whole" }],
-    ["in a resumed destroy", { whole: "terraform_data.gone" }],
+    ["in a resumed destroy", { clusterMarker: "terraform_data.gone" }],
   ])("the unmount step does not call talosctl %s", async (_, changes) => {
-    expect([(await apply(changes)).failure, talosCalls()]).toEqual([undefined, []]);
+    expect([(await apply(changes)).failure, listTalosCalls()]).toEqual([undefined, []]);
   });
 
   test("the unmount step does not call talosctl if the destroy marker appears a moment later", async () => {
     cluster.operator.before = () => {
-      if (cluster.operator.seconds >= 4) noteDestroying({ cluster: "demo" });
+      if (cluster.operator.seconds >= 4) markDestroying({ cluster: "demo" });
     };
-    expect([(await apply()).failure, talosCalls()]).toEqual([undefined, []]);
+    expect([(await apply()).failure, listTalosCalls()]).toEqual([undefined, []]);
   });
 });

@@ -6,7 +6,7 @@ const PROJECT = { id: "p1", name: "prod" };
 const unlimited = { limit: -1, used: 0, reserved: 0 };
 
 /** What the stub answers to a GET, by path: a cloud in which an apply of `FILE` can work. */
-const WELL: Readonly<Record<string, unknown>> = {
+const DEFAULT_RESPONSES: Readonly<Record<string, unknown>> = {
   "/compute/limits": {
     limits: {
       absolute: {
@@ -83,7 +83,7 @@ const CATALOGUE = {
   dns: "dns",
 };
 
-interface StoreManners {
+interface StoreBehavior {
   locks: boolean;
   versions: boolean;
   deletes: boolean;
@@ -105,7 +105,7 @@ interface WithCredential {
   readonly application_credential?: { readonly id?: string; readonly roles?: readonly { readonly id: string }[] };
 }
 
-type Answerer = (url: string, method: string, headers: IncomingHttpHeaders) => unknown;
+type Responder = (url: string, method: string, headers: IncomingHttpHeaders) => unknown;
 
 const reply = (status: number, text = "", headers: StubResponse["headers"] = {}): StubResponse => ({
   status,
@@ -113,8 +113,8 @@ const reply = (status: number, text = "", headers: StubResponse["headers"] = {})
   text,
 });
 
-const external = (answer: unknown) => ({
-  networks: (answer as { networks: Record<string, unknown>[] }).networks.filter((one) => one["router:external"]),
+const filterExternal = (result: unknown) => ({
+  networks: (result as { networks: Record<string, unknown>[] }).networks.filter((one) => one["router:external"]),
 });
 
 /** A cloud, an S3 store and an Image Factory: on one port of loopback once it is started, and through `respond` at any time. */
@@ -130,7 +130,7 @@ export class CloudStub extends LoopbackServer {
   /** The bodies of logins. */
   public readonly logins: unknown[] = [];
   /** How the store is: whether it looks at conditions, keeps versions, lets anybody delete, and what its policy refuses. */
-  public readonly store: StoreManners = { locks: true, versions: true, deletes: true, refuses: () => false };
+  public readonly store: StoreBehavior = { locks: true, versions: true, deletes: true, refuses: () => false };
   /** Objects of the store, by path. */
   public readonly objects = new Map<string, string>();
   /** Headers of answers that are a status alone. */
@@ -170,13 +170,14 @@ export class CloudStub extends LoopbackServer {
     this.requests.push(`${method} ${target}`);
     this.bodies.push(body);
     const [path = ""] = target.split("?");
-    const answer = this.answers.get(path);
-    const given: unknown = typeof answer === "function" ? (answer as Answerer)(target, method, headers) : answer;
+    const result = this.answers.get(path);
+    const given: unknown = typeof result === "function" ? (result as Responder)(target, method, headers) : result;
     if (typeof given === "number") return reply(given, '{"error": {"message": "as the test wants it"}}', this.headers);
     if (path === "/identity/v3/auth/tokens") return this.login(body);
     if (path.startsWith("/s3/")) return this.keep(method, target, headers, body);
-    const all = given ?? WELL[path];
-    const found = typeof answer !== "function" && /router(:|%3A)external=true/i.test(target) ? external(all) : all;
+    const all = given ?? DEFAULT_RESPONSES[path];
+    const found =
+      typeof result !== "function" && /router(:|%3A)external=true/i.test(target) ? filterExternal(all) : all;
     if (method === "POST" && path.endsWith("/application_credentials")) this.grant(body, found);
     return reply(found === undefined ? 404 : 200, JSON.stringify(found ?? { message: "nothing is here" }));
   }

@@ -1,6 +1,6 @@
 import type { ClusterFile, ResolvedFile } from "../../constructs/config/cluster";
 import { good } from "../config/good";
-import { fileAt, fileWith } from "./synth";
+import { loadFileAt, buildFile } from "./synth";
 
 type Pool = NonNullable<ClusterFile["workers"]>[string];
 
@@ -167,16 +167,16 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
 
 /** Clusters that use every branch of the constructs at least once, by what is special about them. */
 export const CLUSTERS: readonly (readonly [string, () => ResolvedFile])[] = [
-  ["the shipped file", () => fileAt("cluster.yaml")],
-  ["the minimal file", () => fileAt("__tests__/fixtures/minimal.yaml")],
-  ["the file with every key", () => fileAt("__tests__/fixtures/full.yaml")],
+  ["the shipped file", () => loadFileAt("cluster.yaml")],
+  ["the minimal file", () => loadFileAt("__tests__/fixtures/minimal.yaml")],
+  ["the file with every key", () => loadFileAt("__tests__/fixtures/full.yaml")],
   ...Object.entries(CHANGES).map(
-    ([name, changes]) => [name, () => fileWith({ workers: { general: pool() }, ...changes })] as const,
+    ([name, changes]) => [name, () => buildFile({ workers: { general: pool() }, ...changes })] as const,
   ),
 ];
 
 /** Text of letters and digits that hardly compresses, the same each time. */
-export function incompressible(length: number): string {
+export function generateIncompressible(length: number): string {
   let [text, state] = ["", 1];
   while (text.length < length) {
     state = (state * 48271) % 2147483647;

@@ -1,13 +1,13 @@
-import type { Ended } from "../../runtime/exec";
-import { kindOf, kubectl } from "./fake-kubectl";
+import type { ExecResult } from "../../runtime/exec";
+import { normalizeKind, kubectl } from "./fake-kubectl";
 import { talosctl } from "./fake-talosctl";
 import { Workloads } from "./fake-workloads";
 import { Operator, type Program } from "./operator";
 import { refusal } from "./refusal";
 import { type FakeService, TALOSCTL_1_13 } from "./talosctl";
 
-export const WELL: FakeService = ["Running", "OK", "Health check successful"];
-export const ILL: FakeService = ["Running", "Fail", "Started task"];
+export const HEALTHY_SERVICE: FakeService = ["Running", "OK", "Health check successful"];
+export const UNHEALTHY_SERVICE: FakeService = ["Running", "Fail", "Started task"];
 /** The service of an extension that lacks its `ExtensionServiceConfig`, and so holds up the boot. */
 export const UNCONFIGURED: FakeService = ["Waiting", "?", "Waiting for extension service config"];
 
@@ -94,7 +94,7 @@ export interface FakeObject {
 }
 
 /** Answers a call, or leaves it to the cluster. */
-type Answering = (args: readonly string[]) => string | Partial<Ended> | undefined;
+type Responder = (args: readonly string[]) => string | Partial<ExecResult> | undefined;
 
 /**
  * A cluster behind `talosctl` and `kubectl`, which answer as 1.13.9 and 1.36.3 do: three control planes, three workers. Tests change its
@@ -103,8 +103,8 @@ type Answering = (args: readonly string[]) => string | Partial<Ended> | undefine
 export class FakeCluster<Machine extends Host = Operator> {
   public readonly operator: Machine;
   public readonly nodes: FakeNode[] = [
-    ...[0, 1, 2].map((n) => fakeNode(`cp-${n}`, "controlplane", `10.0.0.1${n}`)),
-    ...[0, 1, 2].map((n) => fakeNode(`w-${n}`, "worker", `10.0.0.2${n}`)),
+    ...[0, 1, 2].map((n) => createFakeNode(`cp-${n}`, "controlplane", `10.0.0.1${n}`)),
+    ...[0, 1, 2].map((n) => createFakeNode(`w-${n}`, "worker", `10.0.0.2${n}`)),
   ];
   /** Machines with the same keys that are not part of the cluster. */
   public readonly elsewhere: FakeNode[] = [];
@@ -138,7 +138,7 @@ export class FakeCluster<Machine extends Host = Operator> {
   /** Called after a node has booted, or has got another config. */
   public after: (node: FakeNode) => void = () => undefined;
   /** Answers that take the place of all others: the first whose words are in the call. */
-  public readonly answers: [words: string, answer: string | Partial<Ended> | Answering][] = [];
+  public readonly answers: [words: string, answer: string | Partial<ExecResult> | Responder][] = [];
   /** Called when a call, or what it has set off, takes the majority of etcd away. In a test, that call fails. */
   public onQuorumLost: () => void = () => {
     throw new Error("this call has ended the majority of etcd");
@@ -269,7 +269,12 @@ export class FakeCluster<Machine extends Host = Operator> {
       cluster: "demo",
       endpoint: "demo.example.org",
       secrets: "talos/secrets.yaml",
-      nodes: this.nodes.map(({ name, machineType, address }) => ({ name, machineType, pool: machineType === "worker" ? "w" : "control-plane", address })),
+      nodes: this.nodes.map(({ name, machineType, address }) => ({
+        name,
+        machineType,
+        pool: machineType === "worker" ? "w" : "control-plane",
+        address,
+      })),
       podNetwork: true,
       sharedAddress: false,
     };
@@ -282,7 +287,9 @@ export class FakeCluster<Machine extends Host = Operator> {
   }
 
   public object(kind: string, name: string): FakeObject | undefined {
-    return this.objects.find((object) => kindOf(object.kind) === kindOf(kind) && object.metadata.name === name);
+    return this.objects.find(
+      (object) => normalizeKind(object.kind) === normalizeKind(kind) && object.metadata.name === name,
+    );
   }
 
   /** Calls that change something, without options that all of them have. */
@@ -299,8 +306,8 @@ export class FakeCluster<Machine extends Host = Operator> {
     this.catchUp();
     if (this.answers.length === 0) return undefined;
     const call = [program, ...args].join(" ");
-    const answer = this.answers.find(([words]) => call.includes(words))?.[1];
-    return typeof answer === "function" ? answer(args) : answer;
+    const result = this.answers.find(([words]) => call.includes(words))?.[1];
+    return typeof result === "function" ? result(args) : result;
   }
 }
 
@@ -311,7 +318,7 @@ export type AnyCluster = FakeCluster<Host>;
 export const CONFIG = "version: v1alpha1\nmachine:\n  type: worker\n";
 
 /** A healthy node. */
-export const fakeNode = (name: string, machineType: FakeNode["machineType"], address: string): FakeNode => ({
+export const createFakeNode = (name: string, machineType: FakeNode["machineType"], address: string): FakeNode => ({
   name,
   machineType,
   address,
@@ -322,7 +329,7 @@ export const fakeNode = (name: string, machineType: FakeNode["machineType"], add
   settings: 1,
   started: 1,
   isBusy: false,
-  services: { kubelet: WELL, ...(machineType === "controlplane" ? { etcd: WELL } : {}) },
+  services: { kubelet: HEALTHY_SERVICE, ...(machineType === "controlplane" ? { etcd: HEALTHY_SERVICE } : {}) },
   kubelet: "v1.35.9",
   apiServer: "v1.35.9",
   release: ["v1.13.9", "old"],

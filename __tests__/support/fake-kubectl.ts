@@ -1,4 +1,4 @@
-import type { Ended } from "../../runtime/exec";
+import type { ExecResult } from "../../runtime/exec";
 import type { AnyCluster, FakeNode, FakeObject } from "./fake-cluster";
 import { refusal } from "./refusal";
 
@@ -8,7 +8,7 @@ export const json = (value: unknown): string => `${JSON.stringify(value)}\n`;
 const remembered = new Map<string, string>();
 
 /** Computes a text once for each key. The simulation asks for the same ones millions of times. */
-export function once(key: string, compute: () => string): string {
+export function memoizeText(key: string, compute: () => string): string {
   let text = remembered.get(key);
   if (text === undefined) {
     if (remembered.size > 20_000) remembered.clear();
@@ -18,11 +18,11 @@ export function once(key: string, compute: () => string): string {
 }
 
 /** Names of kinds as they are typed, in singular. */
-export const kindOf = (typed: string): string =>
-  once(typed, () => (typed.split(".")[0] ?? "").toLowerCase().replace(/s$/, ""));
+export const normalizeKind = (typed: string): string =>
+  memoizeText(typed, () => (typed.split(".")[0] ?? "").toLowerCase().replace(/s$/, ""));
 
 /** Answers a call of kubectl, as 1.36.3 does. */
-export function kubectl(cluster: AnyCluster, args: readonly string[], input = ""): string | Partial<Ended> {
+export function kubectl(cluster: AnyCluster, args: readonly string[], input = ""): string | Partial<ExecResult> {
   const [verb = "", kind = "", name = "", ...more] = args.slice(3);
   const named = ["drain", "cordon", "uncordon"].includes(verb) ? kind : kind === "node" ? name : "";
   const node = cluster.nodes.find((one) => one.name === named);
@@ -97,7 +97,11 @@ export function kubectl(cluster: AnyCluster, args: readonly string[], input = ""
   }
 }
 
-function put(cluster: AnyCluster, object: FakeObject, how: "create" | "replace" | "apply"): string | Partial<Ended> {
+function put(
+  cluster: AnyCluster,
+  object: FakeObject,
+  how: "create" | "replace" | "apply",
+): string | Partial<ExecResult> {
   const present = cluster.object(object.kind, object.metadata.name);
   if (how === "create" && present !== undefined) return refusal("Error from server (AlreadyExists)");
   const { resourceVersion } = object.metadata;
@@ -113,7 +117,7 @@ function put(cluster: AnyCluster, object: FakeObject, how: "create" | "replace" 
  * Cordons a node, evicts its pods as far as budgets allow, and waits for its kubelet to confirm their end, also with --force:
  * `DeleteOrEvictPods` and `waitForDelete` of k8s.io/kubectl/pkg/drain/drain.go.
  */
-function drain(cluster: AnyCluster, node: FakeNode, args: readonly string[]): string | Partial<Ended> {
+function drain(cluster: AnyCluster, node: FakeNode, args: readonly string[]): string | Partial<ExecResult> {
   node.unschedulable = true;
   const { workloads } = cluster;
   const errors = workloads.podsOn(node).flatMap((pod) => {
@@ -130,42 +134,43 @@ function drain(cluster: AnyCluster, node: FakeNode, args: readonly string[]): st
 
 function get(cluster: AnyCluster, args: readonly string[], kind: string, name: string): string {
   const isList = name === "" || name.startsWith("-");
-  const wanted = kindOf(kind);
+  const desired = normalizeKind(kind);
   const value = (prefix: string) => args.find((word) => word.startsWith(prefix))?.slice(prefix.length);
-  if (wanted === "node") {
+  if (desired === "node") {
     const only = isList ? (value("metadata.name=") ?? value("kubernetes.io/hostname in (")?.slice(0, -1)) : name;
     const names = only?.split(",");
     const found = cluster.nodes
       .filter((node) => node.ready !== undefined && (names?.includes(node.name) ?? true))
-      .map(kubernetesNode);
+      .map(buildKubernetesNode);
     cluster.nodesRead += found.length;
     return isList ? json({ items: found }) : found[0] === undefined ? "" : json(found[0]);
   }
   if (args.some((word) => word.startsWith("k8s-app in (flannel,"))) {
     const hosts = cluster.nodes.filter(({ agent, ready }) => agent !== undefined && ready !== undefined);
-    return json({ items: hosts.map(agentPod) });
+    return json({ items: hosts.map(buildAgentPod) });
   }
-  if (wanted === "pod" && args[args.indexOf("--namespace") + 1] === "kube-system") {
+  if (desired === "pod" && args[args.indexOf("--namespace") + 1] === "kube-system") {
     const hosts = cluster.nodes.filter(({ machineType }) => machineType === "controlplane");
     const isServer = args.includes("k8s-app=kube-apiserver");
-    const states = hosts.map((node) => `${node.name} ${node.apiServer} ${node.started} ${runsPods(node)}`);
-    return once(`pods ${isServer} ${states.join()}`, () => {
-      const items = hosts.flatMap(controlPlanePods);
+    const states = hosts.map((node) => `${node.name} ${node.apiServer} ${node.started} ${canRunPods(node)}`);
+    return memoizeText(`pods ${isServer} ${states.join()}`, () => {
+      const items = hosts.flatMap(buildControlPlanePods);
       return json({ items: items.filter(({ metadata }) => !isServer || metadata.name.startsWith("kube-apiserver")) });
     });
   }
-  const reason = /reason=(\w+)/.exec(wanted === "event" ? args.join(" ") : "")?.[1];
+  const reason = /reason=(\w+)/.exec(desired === "event" ? args.join(" ") : "")?.[1];
   const objects = cluster.objects.filter(
-    (object) => kindOf(object.kind) === wanted && (reason === undefined || (object["reason"] ?? reason) === reason),
+    (object) =>
+      normalizeKind(object.kind) === desired && (reason === undefined || (object["reason"] ?? reason) === reason),
   );
-  const host = wanted === "pod" ? cluster.nodes.find((node) => node.name === value("spec.nodeName=")) : undefined;
-  if (isList) return json({ items: host?.agent === undefined ? objects : [...objects, agentPod(host)] });
+  const host = desired === "pod" ? cluster.nodes.find((node) => node.name === value("spec.nodeName=")) : undefined;
+  if (isList) return json({ items: host?.agent === undefined ? objects : [...objects, buildAgentPod(host)] });
   const object = objects.find(({ metadata }) => metadata.name === name);
   return object === undefined ? "" : json(object);
 }
 
 /** Applies a JSON patch with operations on members of `metadata`. */
-function patchJson({ metadata }: FakeObject, patch: string): string | Partial<Ended> {
+function patchJson({ metadata }: FakeObject, patch: string): string | Partial<ExecResult> {
   type Change = { readonly op: string; readonly path: string; readonly value?: unknown };
   for (const { op, path, value } of JSON.parse(patch) as readonly Change[]) {
     const [, , ...names] = path.split("/").map((name) => name.replaceAll("~1", "/"));
@@ -178,7 +183,7 @@ function patchJson({ metadata }: FakeObject, patch: string): string | Partial<En
   return "";
 }
 
-const kubernetesNode = (node: FakeNode) => {
+const buildKubernetesNode = (node: FakeNode) => {
   const [status, message] = node.ready ?? ["Unknown"];
   const key = node.machineType === "controlplane" ? "node-role.kubernetes.io/control-plane" : "example.org/dedicated";
   return {
@@ -198,7 +203,7 @@ const kubernetesNode = (node: FakeNode) => {
 };
 
 /** The pod of the pod network, with the priority that Talos gives Flannel. */
-const agentPod = ({ name, agent, ready }: FakeNode) => ({
+const buildAgentPod = ({ name, agent, ready }: FakeNode) => ({
   metadata: {
     name: `kube-flannel-${name}`,
     namespace: "kube-system",
@@ -209,10 +214,11 @@ const agentPod = ({ name, agent, ready }: FakeNode) => ({
 });
 
 /** An API server needs the member of etcd on its own node. */
-const runsPods = ({ isApiBroken, services }: FakeNode): boolean => !isApiBroken && services["etcd"]?.[0] !== "Finished";
+const canRunPods = ({ isApiBroken, services }: FakeNode): boolean =>
+  !isApiBroken && services["etcd"]?.[0] !== "Finished";
 
 /** The static pods of a control plane. */
-export const controlPlanePods = (node: FakeNode) =>
+export const buildControlPlanePods = (node: FakeNode) =>
   ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map((component) => ({
     metadata: {
       name: `${component}-${node.name}`,
@@ -224,6 +230,6 @@ export const controlPlanePods = (node: FakeNode) =>
       containers: [{ name: component, image: `registry.k8s.io/${component}:${node.apiServer}@sha256:ab` }],
     },
     status: {
-      conditions: [{ type: "Ready", status: runsPods(node) ? "True" : "False" }],
+      conditions: [{ type: "Ready", status: canRunPods(node) ? "True" : "False" }],
     },
   }));

@@ -1,15 +1,15 @@
-import type { Ended } from "../../runtime/exec";
+import type { ExecResult } from "../../runtime/exec";
 import type { AnyCluster, FakeNode } from "./fake-cluster";
-import { controlPlanePods, once } from "./fake-kubectl";
+import { buildControlPlanePods, memoizeText } from "./fake-kubectl";
 import { refusal } from "./refusal";
 import type { FakeService } from "./talosctl";
 
 const MISSING = "rpc error: code = NotFound desc = resource doesn't exist";
-const SILENT = 'rpc error: code = Unavailable desc = "no route to host"';
+const UNREACHABLE = 'rpc error: code = Unavailable desc = "no route to host"';
 const NO_LEADER = "rpc error: code = Unavailable desc = etcdserver: no leader";
 
 /** Answers a call of talosctl, as 1.13.9 does. Paths in comments are below internal/ of Talos v1.13.9. */
-export function talosctl(cluster: AnyCluster, args: readonly string[]): string | Partial<Ended> {
+export function talosctl(cluster: AnyCluster, args: readonly string[]): string | Partial<ExecResult> {
   const { operator } = cluster;
   const of = (option: string) => args[args.indexOf(option) + 1] ?? "";
   if (args[0] === "gen") {
@@ -25,26 +25,26 @@ export function talosctl(cluster: AnyCluster, args: readonly string[]): string |
   // The load balancer takes control planes in turn. Each answers for itself at 127.0.0.1, and passes other calls on (app/apid).
   const endpoints = cluster.nodes.filter(({ machineType, isDown }) => machineType === "controlplane" && !isDown);
   const endpoint = endpoints[args[5] === "127.0.0.1" ? cluster.connections++ % endpoints.length : 0];
-  const isAsked = ({ address }: FakeNode) => address === args[5];
-  const node = args[5] === "127.0.0.1" ? endpoint : (cluster.nodes.find(isAsked) ?? cluster.elsewhere.find(isAsked));
-  if (endpoint === undefined || node === undefined || node.isDown || node.isForeign) return refusal(SILENT);
-  return askNode(cluster, node, args.slice(6), of);
+  const isTarget = ({ address }: FakeNode) => address === args[5];
+  const node = args[5] === "127.0.0.1" ? endpoint : (cluster.nodes.find(isTarget) ?? cluster.elsewhere.find(isTarget));
+  if (endpoint === undefined || node === undefined || node.isDown || node.isForeign) return refusal(UNREACHABLE);
+  return runOnNode(cluster, node, args.slice(6), of);
 }
 
-function askNode(
+function runOnNode(
   cluster: AnyCluster,
   node: FakeNode,
   args: readonly string[],
   of: (option: string) => string,
-): string | Partial<Ended> {
+): string | Partial<ExecResult> {
   const [verb, what = "", more = ""] = args;
   switch (verb) {
     case "get":
-      return resource(cluster, node, what, more);
+      return getResource(cluster, node, what, more);
     case "service": {
       if (what === "") return cluster.output.services(node.address, node.services);
-      const service = serviceOn(cluster, node, what);
-      return once(`service ${cluster.output.version} ${node.address} ${what} ${service.join()}`, () =>
+      const service = getService(cluster, node, what);
+      return memoizeText(`service ${cluster.output.version} ${node.address} ${what} ${service.join()}`, () =>
         cluster.output.service(node.address, what, service),
       );
     }
@@ -104,7 +104,7 @@ function askNode(
 }
 
 /** The health check of etcd needs a majority: `HealthFunc` of app/machined/pkg/system/services/etcd.go. */
-function serviceOn(cluster: AnyCluster, node: FakeNode, name: string): FakeService {
+function getService(cluster: AnyCluster, node: FakeNode, name: string): FakeService {
   const service = node.services[name] ?? ["Preparing", "?", "Creating service runner"];
   const isCutOff = name === "etcd" && service[1] === "OK" && cluster.members.length > 0 && !cluster.hasQuorum;
   return isCutOff ? ["Running", "Fail", "Health check failed", "context deadline exceeded"] : service;
@@ -118,22 +118,26 @@ export const isBooting = ({ services }: FakeNode): boolean =>
   Object.values(services).some(([state]) => state === "Waiting" || state === "Preparing");
 
 /** Lists and changes of members need a leader: `WithRequireLeader` in app/machined/internal/server/v1alpha1/v1alpha1_server.go. */
-function etcd(cluster: AnyCluster, node: FakeNode, what: string, more: string): string | Partial<Ended> {
-  const { address: asked } = node;
+function etcd(cluster: AnyCluster, node: FakeNode, what: string, more: string): string | Partial<ExecResult> {
+  const { address: nodeAddress } = node;
   if (what === "leave" || what === "remove-member") {
     if (!cluster.hasQuorum) return refusal(NO_LEADER);
-    const id = what === "leave" ? `id-${asked}` : more;
+    const id = what === "leave" ? `id-${nodeAddress}` : more;
     if (!cluster.members.some(([address]) => `id-${address}` === id)) return refusal("etcdserver: member not found");
     cluster.removeMember(id.slice("id-".length));
     return "";
   }
-  const database = (cluster.databases[asked] ??= { size: "20 MB", inUse: "19 MB" });
+  const database = (cluster.databases[nodeAddress] ??= { size: "20 MB", inUse: "19 MB" });
   if (what === "status") {
-    return cluster.output.status(asked, { member: `id-${asked}`, leader: `id-${cluster.leader}`, ...database });
+    return cluster.output.status(nodeAddress, {
+      member: `id-${nodeAddress}`,
+      leader: `id-${cluster.leader}`,
+      ...database,
+    });
   }
   if (what === "defrag") database.size = database.inUse;
   if (more === "disarm") cluster.alarm = "";
-  if (what === "alarm") return cluster.output.alarms(asked, ...cluster.alarm.split(" ").filter(Boolean));
+  if (what === "alarm") return cluster.output.alarms(nodeAddress, ...cluster.alarm.split(" ").filter(Boolean));
   if (what !== "members") return "";
   if (cluster.members.length > 0 && !cluster.hasQuorum) return refusal(NO_LEADER);
   // talosctl asks the node's own member.
@@ -143,21 +147,23 @@ function etcd(cluster: AnyCluster, node: FakeNode, what: string, more: string): 
     return { id: `id-${address}`, name, peerUrls: [`https://${address}:2380`], isLearner };
   });
   const key = members.map(({ id, name, isLearner }) => `${id} ${name} ${isLearner}`).join();
-  return once(`members ${cluster.output.version} ${asked} ${key}`, () => cluster.output.members(asked, ...members));
+  return memoizeText(`members ${cluster.output.version} ${nodeAddress} ${key}`, () =>
+    cluster.output.members(nodeAddress, ...members),
+  );
 }
 
 /** Names of the manifests that machine configs add, fetched or not. */
-function addedManifests({ manifests, urls }: AnyCluster): readonly string[] {
+function listAddedManifests({ manifests, urls }: AnyCluster): readonly string[] {
   const fetched = Object.keys(manifests).flatMap((id) => (id.startsWith("99-") ? [id.slice(3)] : []));
   return [...new Set([...fetched, ...urls])];
 }
 
-const volumeStatus = ({ unmounted }: FakeNode, volume: string) =>
+const buildVolumeStatus = ({ unmounted }: FakeNode, volume: string) =>
   volume in unmounted
     ? { phase: "failed", errorMessage: unmounted[volume] }
     : { phase: "ready", location: "/dev/vdb1", parentLocation: "/dev/vdb" };
 
-function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string): string | Partial<Ended> {
+function getResource(cluster: AnyCluster, node: FakeNode, type: string, id: string): string | Partial<ExecResult> {
   const one = (spec: unknown, name = id) =>
     `{"metadata":{"id":"${name}"},"node":"${node.address}","spec":${JSON.stringify(spec)}}\n`;
   const volume = id.replace(/^u-/, "");
@@ -185,7 +191,7 @@ function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string)
         ? refusal(`1 error occurred:\n\t* ${MISSING}\n\n`)
         : one({ target: `/var/mnt/${volume}` });
     case "volumestatus":
-      return id === "ETCD" ? one({ type: "directory" }) : one(volumeStatus(node, volume));
+      return id === "ETCD" ? one({ type: "directory" }) : one(buildVolumeStatus(node, volume));
     case "staticpodstatus": {
       const conditions = [{ type: "Ready", status: cluster.isApiDown || node.isApiBroken ? "False" : "True" }];
       return one({ conditions }, `kube-system/kube-apiserver-${node.name}`);
@@ -197,8 +203,8 @@ function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string)
         .map(([name, objects]) => one(objects, name))
         .join("");
     case "staticpods":
-      return once(`staticpods ${node.address} ${node.settings}`, () =>
-        controlPlanePods(node)
+      return memoizeText(`staticpods ${node.address} ${node.settings}`, () =>
+        buildControlPlanePods(node)
           .map(({ metadata: { labels } }) => {
             const name = labels["k8s-app"];
             const annotations = { "talos.dev/config-version": String(node.settings) };
@@ -207,7 +213,7 @@ function resource(cluster: AnyCluster, node: FakeNode, type: string, id: string)
           .join(""),
       );
     case "extramanifestsconfig":
-      return one({ extraManifests: addedManifests(cluster).map((name) => ({ name, priority: "99" })) });
+      return one({ extraManifests: listAddedManifests(cluster).map((name) => ({ name, priority: "99" })) });
     default:
       return refusal(MISSING);
   }

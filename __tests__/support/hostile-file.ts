@@ -17,7 +17,7 @@ export interface Form {
 }
 
 /** Data as a file: JSON, which is YAML, with a line for each value. */
-export function formOf(data: unknown, schema: JsonSchema = {}): Form {
+export function createForm(data: unknown, schema: JsonSchema = {}): Form {
   const found: Omit<Place, "line">[] = [];
   const marked = (
     value: unknown,
@@ -34,7 +34,7 @@ export function formOf(data: unknown, schema: JsonSchema = {}): Form {
         const known = properties?.[key];
         return known === undefined
           ? [mark(key, true), marked(item, others, `${name}.*`)]
-          : [key, marked(item, schemaOf(known, item), name === "" ? key : `${name}.${key}`)];
+          : [key, marked(item, selectKindSchema(known, item), name === "" ? key : `${name}.${key}`)];
       }),
     );
   };
@@ -50,24 +50,24 @@ export function formOf(data: unknown, schema: JsonSchema = {}): Form {
 }
 
 /** The schema of the kind that a section has; the schema itself where there are no kinds. */
-function schemaOf(schema: JsonSchema, section: unknown): JsonSchema {
+function selectKindSchema(schema: JsonSchema, section: unknown): JsonSchema {
   const kinds = schema.oneOf?.map((one) => [one, one.properties?.["kind"]] as const);
   const written = (section as { readonly kind?: unknown }).kind;
   return kinds?.find(([, kind]) => (written ?? kind?.default) === kind?.const)?.[0] ?? schema;
 }
 
 /** Keys of the schema that none of these files has; what several kinds have is one key. */
-export function keysWithout(schema: JsonSchema, files: readonly unknown[], name = "the file"): readonly string[] {
+export function findUncoveredKeys(schema: JsonSchema, files: readonly unknown[], name = "the file"): readonly string[] {
   const given = files.filter((value) => value !== undefined);
   if (given.length === 0) return [name];
   const properties = new Map((schema.oneOf ?? [schema]).flatMap((kind) => Object.entries(kind.properties ?? {})));
   const inner = schema.items ?? schema.additionalProperties;
   if (properties.size === 0 && typeof inner === "object") {
     const values = given.flatMap((value) => Object.values(value as Readonly<Record<string, unknown>>));
-    return keysWithout(inner, values, `${name}[]`);
+    return findUncoveredKeys(inner, values, `${name}[]`);
   }
   return [...properties].flatMap(([key, child]) =>
-    keysWithout(
+    findUncoveredKeys(
       child,
       given.map((value) => (value as Readonly<Record<string, unknown>>)[key]),
       key,
@@ -87,7 +87,7 @@ export function loadAccepted<T>(form: Form, texts: ReadonlyMap<Place, string>, l
       return { accepted, loaded: load(form.write(accepted)) };
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      const refused = refusedIn(accepted, new Set(error.problems.map(({ line }) => line)));
+      const refused = findRefusedPlaces(accepted, new Set(error.problems.map(({ line }) => line)));
       if (refused.length === 0) throw error;
       for (const place of refused) accepted.delete(place);
     }
@@ -95,7 +95,10 @@ export function loadAccepted<T>(form: Form, texts: ReadonlyMap<Place, string>, l
 }
 
 /** Places of the texts that are wrong in these lines. */
-function refusedIn(texts: ReadonlyMap<Place, string>, lines: ReadonlySet<number | undefined>): readonly Place[] {
+function findRefusedPlaces(
+  texts: ReadonlyMap<Place, string>,
+  lines: ReadonlySet<number | undefined>,
+): readonly Place[] {
   const there = [...texts.keys()].filter(({ line }) => lines.has(line));
   // A key stands in the line of its value, which may be right.
   const keys = new Set(there.flatMap(({ isKey, line }) => (isKey ? [line] : [])));

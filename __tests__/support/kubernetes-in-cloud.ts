@@ -38,8 +38,8 @@ export class KubernetesInCloud {
     for (const [list, [path, key]] of Object.entries(LISTS) as [List, (typeof LISTS)[List]][]) {
       stub.answers.set(path, (url: string) => {
         const network = /[?&]network_id=([^&]*)/.exec(url)?.[1];
-        const isAsked = ({ network_id: own = network }: Row) => network === undefined || own === network;
-        return { [key]: this.rows[list].filter(isAsked) };
+        const isInNetwork = ({ network_id: own = network }: Row) => network === undefined || own === network;
+        return { [key]: this.rows[list].filter(isInNetwork) };
       });
     }
   }

@@ -1,26 +1,29 @@
 import { parseAllDocuments } from "yaml";
 import type { ResolvedClusterConfig } from "../../constructs/config/cluster";
 import type { ResolvedPool } from "../../constructs/config/nodes";
-import { nodePatches } from "../../constructs/machine/node-patches";
-import { rolePatches } from "../../constructs/machine/role-patches";
+import { buildNodePatches } from "../../constructs/machine/node-patches";
+import { buildRolePatches } from "../../constructs/machine/role-patches";
 import type { Json } from "../../runtime/common/json";
 
 type Mapping = Readonly<Record<string, Json>>;
 
 /** The patches that a pool's first node gets, the role's and its own, in order. */
-export function patchesOf(config: ResolvedClusterConfig, pool: ResolvedPool): Json[] {
+export function collectPatches(config: ResolvedClusterConfig, pool: ResolvedPool): Json[] {
   const [node] = pool.nodes;
-  return [...rolePatches(config, pool.machineType), ...(node === undefined ? [] : nodePatches(config, pool, node))];
+  return [
+    ...buildRolePatches(config, pool.machineType),
+    ...(node === undefined ? [] : buildNodePatches(config, pool, node)),
+  ];
 }
 
 /** Where keys stand in patches, as dotted paths, without the lists' contents. */
-export const keysOf = (value: unknown, path = ""): string[] =>
+export const listKeyPaths = (value: unknown, path = ""): string[] =>
   isMapping(value)
-    ? Object.entries(value).flatMap(([key, inner]) => [`${path}${key}`, ...keysOf(inner, `${path}${key}.`)])
+    ? Object.entries(value).flatMap(([key, inner]) => [`${path}${key}`, ...listKeyPaths(inner, `${path}${key}.`)])
     : [];
 
 /** Every value at a path, from all patches that have it. */
-export const valuesAt = (patches: readonly Json[], path: string): Json[] =>
+export const getValuesAt = (patches: readonly Json[], path: string): Json[] =>
   patches.flatMap((patch) => {
     let value: Json | undefined = patch;
     for (const key of path.split(".")) value = isMapping(value) ? value[key] : undefined;
@@ -28,9 +31,9 @@ export const valuesAt = (patches: readonly Json[], path: string): Json[] =>
   });
 
 /** The manifests that control planes apply by themselves, by name, as text. */
-export const manifestsOf = (patches: readonly Json[]): ReadonlyMap<string, string> =>
+export const getInlineManifests = (patches: readonly Json[]): ReadonlyMap<string, string> =>
   new Map(
-    (valuesAt(patches, "cluster.inlineManifests").flat() as { name: string; contents: string }[]).map(
+    (getValuesAt(patches, "cluster.inlineManifests").flat() as { name: string; contents: string }[]).map(
       ({ name, contents }) => [name, contents],
     ),
   );
@@ -43,7 +46,7 @@ export interface Manifest {
 }
 
 /** The objects of a manifest. */
-export const objectsOf = (text: string): Manifest[] =>
+export const parseObjects = (text: string): Manifest[] =>
   parseAllDocuments(text).map((document) => document.toJS() as Manifest);
 
 const isMapping = (value: unknown): value is Mapping =>

@@ -13,7 +13,7 @@ export interface Document {
 }
 
 /** Every Markdown file that git tracks or would add. */
-export function documents(): Document[] {
+export function readDocuments(): Document[] {
   const listed = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "*.md"], {
     cwd: ROOT,
     encoding: "utf8",
@@ -28,11 +28,11 @@ export function documents(): Document[] {
 }
 
 /** Targets of the links in a text, as written. */
-export const linksOf = (prose: string): string[] =>
+export const extractLinks = (prose: string): string[] =>
   [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = ""]) => target);
 
 /** The anchors that a page's headings make, as forges and editors do. */
-export const anchorsOf = (prose: string): string[] =>
+export const extractAnchors = (prose: string): string[] =>
   [...prose.matchAll(/^#+ (.*)$/gm)].map(([, title = ""]) =>
     title
       .toLowerCase()

@@ -10,9 +10,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { type Call, type Ended, programs } from "../../runtime/exec";
-import { removeWork } from "../../runtime/files";
-import { messageOf } from "../../runtime/result";
+import { type Command, type ExecResult, programs } from "../../runtime/exec";
+import { removeWorkDir } from "../../runtime/files";
+import { getMessage } from "../../runtime/result";
 import { clock } from "../../runtime/wait";
 
 export { refusal } from "./refusal";
@@ -20,13 +20,13 @@ export { refusal } from "./refusal";
 /** What a program does: its output, or how it ends. */
 export type Program = (
   args: readonly string[],
-  call: Call,
-) => string | Partial<Ended> | Promise<string | Partial<Ended>>;
+  call: Command,
+) => string | Partial<ExecResult> | Promise<string | Partial<ExecResult>>;
 
 /** How a step ended. */
 export interface StepRun {
   /** Everything that it said. */
-  readonly said: string;
+  readonly output: string;
   /** The message of its failure; undefined if it has none. */
   readonly failure: string | undefined;
 }
@@ -48,7 +48,7 @@ export class Operator {
     readonly task: () => Promise<unknown>;
   }>();
   private now = 0;
-  private said = "";
+  private output = "";
 
   public constructor() {
     process.chdir(this.directory);
@@ -64,7 +64,7 @@ export class Operator {
     });
     for (const output of [process.stdout, process.stderr]) {
       jest.spyOn(output, "write").mockImplementation((text) => {
-        this.said += String(text);
+        this.output += String(text);
         return true;
       });
     }
@@ -115,35 +115,35 @@ export class Operator {
 
   /** Runs a step to its end. */
   public async run(step: () => void | Promise<void>): Promise<StepRun> {
-    this.said = "";
+    this.output = "";
     let failure: string | undefined;
     try {
       await step();
     } catch (error) {
-      failure = messageOf(error);
+      failure = getMessage(error);
     }
     this.repeated.clear();
-    removeWork();
-    return { said: this.said, failure };
+    removeWorkDir();
+    return { output: this.output, failure };
   }
 
   /** Ends the test: everything is as it was. */
   public leave(): void {
-    removeWork();
+    removeWorkDir();
     jest.restoreAllMocks();
     process.chdir(this.home);
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  private async call(call: Call): Promise<Ended> {
+  private async call(call: Command): Promise<ExecResult> {
     this.calls.push([call.program, ...call.args].join(" "));
     await this.before(this.calls.at(-1) ?? "");
     const program = this.programs.get(call.program);
     if (program === undefined) return { status: "missing", stdout: "", stderr: "" };
-    const answer = await program(call.args, call);
-    const ended = { status: 0, stdout: "", stderr: "", ...(typeof answer === "string" ? { stdout: answer } : answer) };
-    if (call.log !== undefined) {
-      appendFileSync(call.log, ended.stdout + ended.stderr);
+    const result = await program(call.args, call);
+    const ended = { status: 0, stdout: "", stderr: "", ...(typeof result === "string" ? { stdout: result } : result) };
+    if (call.logFile !== undefined) {
+      appendFileSync(call.logFile, ended.stdout + ended.stderr);
       return { ...ended, stdout: "", stderr: "" };
     }
     if (call.onLine !== undefined) ended.stdout.trimEnd().split("\n").forEach(call.onLine);

@@ -52,23 +52,27 @@ const CLUSTER = {
   access: { kubernetesApi: ["192.0.2.0/24"], talosApi: ["192.0.2.0/24"] },
 };
 
-const listOf = (documents: Documents = []) =>
+const toDocumentList = (documents: Documents = []) =>
   [documents].flat().map((one) => ("kind" in one ? { apiVersion: "v1alpha1", ...one } : one));
 
 /** Text of a case's cluster file. */
-export function textOf({ file, global, controlPlane, worker }: Patched): string {
-  const patches = { global: listOf(global), controlPlane: listOf(controlPlane), worker: listOf(worker) };
+export function renderCase({ file, global, controlPlane, worker }: Patched): string {
+  const patches = {
+    global: toDocumentList(global),
+    controlPlane: toDocumentList(controlPlane),
+    worker: toDocumentList(worker),
+  };
   return stringify({ patches, ...CLUSTER, ...file }, { aliasDuplicateObjects: false });
 }
 
 /** Config of a case, as if its file were in a directory. */
-export const configOf = (patched: Patched, directory = ".") =>
-  loadText(textOf(patched), join(directory, "cluster.yaml")).config;
+export const loadCase = (patched: Patched, directory = ".") =>
+  loadText(renderCase(patched), join(directory, "cluster.yaml")).config;
 
 /** Messages of the synth about a case. */
-export function problemsOf(patched: Patched): readonly string[] {
+export function findCaseProblems(patched: Patched): readonly string[] {
   try {
-    configOf(patched);
+    loadCase(patched);
   } catch (error) {
     if (error instanceof ConfigError) return error.message.split("\n").slice(1);
     throw error;

@@ -1,9 +1,9 @@
 import type { ResolvedFile } from "../../constructs/config/cluster";
 import type { Plan, ResourceChange, Values } from "../../constructs/review/plan";
-import { type Body, type StackJson, synthCluster, triggersOf } from "./synth";
+import { type Body, type StackJson, synthCluster, getTriggers } from "./synth";
 
 /** Changes outside the cluster file, keyed by a part of the resource's address. */
-export interface Besides {
+export interface OutsideChanges {
   /** OpenTofu's word for why it is replaced, for example by -replace. */
   readonly replaced?: Readonly<Record<string, string>>;
   /** Attributes that differ from the file, as they are in the cloud. */
@@ -33,9 +33,13 @@ const FIXED = ["null_resource", "openstack_networking_secgroup_rule_v2"];
  * What `tofu show -json` prints of a plan, made from the JSON of the stack: the cluster was applied as `before`, and the file
  * is `after`. Its shape is that of real plans: docs/tested.md.
  */
-export function planOf(before: ResolvedFile | undefined, after: ResolvedFile | undefined, besides: Besides = {}): Plan {
-  const [was, is] = [stackOf(before), stackOf(after)];
-  const [old, now] = [instancesOf(was), instancesOf(is)];
+export function buildPlan(
+  before: ResolvedFile | undefined,
+  after: ResolvedFile | undefined,
+  outside: OutsideChanges = {},
+): Plan {
+  const [was, is] = [synthCached(before), synthCached(after)];
+  const [old, now] = [listInstances(was), listInstances(is)];
   const fresh = new Set<string>();
   const differs = (reference: string) => {
     const [type, name, attribute = "", key = ""] = reference.split(/\.|\["|"\]/);
@@ -47,7 +51,7 @@ export function planOf(before: ResolvedFile | undefined, after: ResolvedFile | u
   for (let size = -1; size !== fresh.size;) {
     size = fresh.size;
     changes = [...new Set([...old.keys(), ...now.keys()])].map((address) =>
-      changeOf(old.get(address), now.get(address), fresh, besides, differs),
+      planChange(old.get(address), now.get(address), fresh, outside, differs),
     );
     for (const { address, change } of changes)
       if (change.actions.includes("create")) fresh.add(address.replace(/\[.*/, ""));
@@ -56,7 +60,7 @@ export function planOf(before: ResolvedFile | undefined, after: ResolvedFile | u
     const [old, now] = [was, is].map((json) => json.output?.[name]?.["value"]);
     return { [name]: { actions: ["update"], before: old, after: now } };
   };
-  const drift = changes.filter(({ address }) => besides.gone !== undefined && address.includes(besides.gone));
+  const drift = changes.filter(({ address }) => outside.gone !== undefined && address.includes(outside.gone));
   return {
     format_version: "1.2",
     errored: false,
@@ -68,7 +72,7 @@ export function planOf(before: ResolvedFile | undefined, after: ResolvedFile | u
         variables: is.variable ?? {},
         resources: [...now.values()].map(({ block, values }) => ({
           address: block,
-          expressions: expressionsOf(values),
+          expressions: buildExpressions(values),
         })),
       },
     },
@@ -78,7 +82,7 @@ export function planOf(before: ResolvedFile | undefined, after: ResolvedFile | u
 const stacks = new Map<string, StackJson>();
 
 /** The stack of a file, synthesized once for all tests of a suite. */
-function stackOf(file: ResolvedFile | undefined): StackJson {
+function synthCached(file: ResolvedFile | undefined): StackJson {
   if (file === undefined) return {};
   const key = JSON.stringify(file);
   const known = stacks.get(key) ?? synthCluster(file);
@@ -86,18 +90,18 @@ function stackOf(file: ResolvedFile | undefined): StackJson {
   return known;
 }
 
-function instancesOf(json: StackJson): Map<string, Instance> {
+function listInstances(json: StackJson): Map<string, Instance> {
   const { resource = {} } = json;
   const all = Object.entries(resource).flatMap(([type, bodies]) =>
     Object.entries(bodies).flatMap(([name, body]) => {
       const block = `${type}.${name}`;
       const lifecycle = (body["lifecycle"] ?? {}) as Values;
-      const triggers = "triggers" in body ? { triggers: triggersOf(json, body) } : {};
+      const triggers = "triggers" in body ? { triggers: getTriggers(json, body) } : {};
       const attributes = Object.fromEntries(
         Object.entries({ ...body, ...triggers }).filter(([key]) => !META.includes(key)),
       );
       const one = (address: string, values: Values): Instance => ({ address, type, block, values, lifecycle });
-      const each = eachOf(body);
+      const each = expandForEach(body);
       if (each === undefined) return [one(block, attributes)];
       return Object.entries(each).map(([key, value]) =>
         one(`${block}[${JSON.stringify(key)}]`, "input" in attributes ? { ...attributes, input: value } : attributes),
@@ -107,24 +111,24 @@ function instancesOf(json: StackJson): Map<string, Instance> {
   return new Map(all.map((instance) => [instance.address, instance]));
 }
 
-function eachOf({ for_each: each }: Body): Readonly<Record<string, unknown>> | undefined {
+function expandForEach({ for_each: each }: Body): Readonly<Record<string, unknown>> | undefined {
   if (typeof each !== "string") return each as Readonly<Record<string, unknown>> | undefined;
   const keys = JSON.parse(each.replace(/^\$\{toset\(([^]*)\)\}$/, "$1")) as string[];
   return Object.fromEntries(keys.map((key) => [key, key]));
 }
 
-function changeOf(
+function planChange(
   old: Instance | undefined,
   now: Instance | undefined,
   fresh: ReadonlySet<string>,
-  besides: Besides,
+  outside: OutsideChanges,
   differs: (reference: string) => boolean,
 ) {
   const { address, type, lifecycle } = (now ?? old) as Instance;
   const isIn = (part: string | undefined) => part !== undefined && address.includes(part);
-  const found = Object.entries(besides.found ?? {}).find(([part]) => isIn(part))?.[1] ?? {};
+  const found = Object.entries(outside.found ?? {}).find(([part]) => isIn(part))?.[1] ?? {};
   const before =
-    old && !isIn(besides.gone) ? { ...known(old, new Set()).values, id: idOf(old.address), ...found } : null;
+    old && !isIn(outside.gone) ? { ...known(old, new Set()).values, id: createId(old.address), ...found } : null;
   const resource = { address, mode: "managed", type };
   const kept = lifecycle["destroy"] === false ? "forget" : "delete";
   if (now === undefined) {
@@ -144,10 +148,10 @@ function changeOf(
   const triggered = ((lifecycle["replace_triggered_by"] ?? []) as readonly string[]).some((by) =>
     by.split(".").length > 2 ? differs(by) : fresh.has(by),
   );
-  const asked = Object.entries(besides.replaced ?? {}).find(([part]) => isIn(part))?.[1];
+  const requestedReason = Object.entries(outside.replaced ?? {}).find(([part]) => isIn(part))?.[1];
   const isFixed = FIXED.includes(type) || changed.includes("triggers_replace");
   const action_reason =
-    asked ??
+    requestedReason ??
     (changed.length > 0 && isFixed ? "replace_because_cannot_update" : triggered ? "replace_by_triggers" : undefined);
   if (action_reason !== undefined) {
     const change = {
@@ -165,17 +169,17 @@ function changeOf(
 }
 
 const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
-const idOf = (address: string) => `id of ${address}`;
+const createId = (address: string) => `id of ${address}`;
 
 /** Attributes as they will be; those that name something new are not known yet. */
 function known({ values }: Pick<Instance, "values">, fresh: ReadonlySet<string>) {
   const unknown: Record<string, unknown> = {};
   const look = (value: unknown): { readonly value?: unknown; readonly unknown?: unknown } => {
     if (typeof value === "string") {
-      const names = referencesIn(value);
+      const names = findReferences(value);
       if (names.some((name) => fresh.has(name))) return { unknown: true };
       const [name] = names;
-      return { value: name !== undefined && value === `\${${name}.id}` ? idOf(name) : value };
+      return { value: name !== undefined && value === `\${${name}.id}` ? createId(name) : value };
     }
     if (Array.isArray(value) && value.every((one) => typeof one === "string")) {
       const all = value.map(look);
@@ -200,13 +204,13 @@ function known({ values }: Pick<Instance, "values">, fresh: ReadonlySet<string>)
   return { values: Object.fromEntries(entries) as Values, unknown };
 }
 
-const referencesIn = (text: string): string[] =>
+const findReferences = (text: string): string[] =>
   text.includes("${") ? (text.match(/\b(?:openstack_\w+|null_resource|terraform_data)\.[\w-]+/g) ?? []) : [];
 
-const expressionsOf = (values: Values) =>
+const buildExpressions = (values: Values) =>
   Object.fromEntries(
     Object.entries(values).map(([key, value]) => [
       key,
-      { references: typeof value === "string" ? referencesIn(value).flatMap((name) => [`${name}.id`, name]) : [] },
+      { references: typeof value === "string" ? findReferences(value).flatMap((name) => [`${name}.id`, name]) : [] },
     ]),
   );

@@ -28,12 +28,12 @@ export function runProgram(
       stdio: ["ignore", "pipe", "pipe"],
       env: { PATH: shell.path("bin"), TMPDIR: shell.path("tmp"), ...environment },
     });
-    const [said, complained]: [Buffer[], Buffer[]] = [[], []];
-    child.stdout.on("data", (part: Buffer) => said.push(part));
-    child.stderr.on("data", (part: Buffer) => complained.push(part));
+    const [output, stderrChunks]: [Buffer[], Buffer[]] = [[], []];
+    child.stdout.on("data", (part: Buffer) => output.push(part));
+    child.stderr.on("data", (part: Buffer) => stderrChunks.push(part));
     child.on("error", reject);
     child.on("close", (status) => {
-      resolve({ status, stdout: Buffer.concat(said).toString(), stderr: Buffer.concat(complained).toString() });
+      resolve({ status, stdout: Buffer.concat(output).toString(), stderr: Buffer.concat(stderrChunks).toString() });
     });
   });
 }
@@ -46,7 +46,7 @@ const calls = new Map<string, Call>();
 let latest: Call | undefined;
 
 /** Loads a program, once, without running it. */
-function callOf(program: string): Call {
+function loadCommandCall(program: string): Call {
   if (!calls.has(program)) {
     jest.doMock(COMMAND, () => ({ command: (...call: Call) => (latest = call) }));
     jest.requireActual(join(ROOT, program));
@@ -67,13 +67,13 @@ export async function runCommand(
   args: readonly string[] = [],
   environment: Readonly<Record<string, string>> = {},
 ): Promise<Ended> {
-  const call = callOf(program);
+  const call = loadCommandCall(program);
   const { command } = jest.requireActual<{ readonly command: typeof Command }>(COMMAND);
   const output = { log: "", error: "" };
   const spies = [
     ...(["log", "error"] as const).map((channel) =>
-      jest.spyOn(console, channel).mockImplementation((...said) => {
-        output[channel] += `${format(...said)}\n`;
+      jest.spyOn(console, channel).mockImplementation((...printed) => {
+        output[channel] += `${format(...printed)}\n`;
       }),
     ),
     // A process has one command, which listens once.

@@ -1,4 +1,4 @@
-import type { Ended } from "../../runtime/exec";
+import type { ExecResult } from "../../runtime/exec";
 
 /** A refusal of a program. */
-export const refusal = (text: string, status = 1): Partial<Ended> => ({ status, stderr: `${text}\n` });
+export const refusal = (text: string, status = 1): Partial<ExecResult> => ({ status, stderr: `${text}\n` });

@@ -1,12 +1,12 @@
-import type { WantedNode } from "../../runtime/node/spec";
+import type { NodeSpec } from "../../runtime/node/spec";
 import { rollOut, type RolloutInput } from "../../steps/rollout/rollout";
-import { type FakeCluster, type FakeNode, ILL, WELL } from "./fake-cluster";
+import { DESIRED_NODE } from "./desired-node";
+import { type FakeCluster, type FakeNode, HEALTHY_SERVICE, UNHEALTHY_SERVICE } from "./fake-cluster";
 import type { StepRun } from "./operator";
-import { WANTED } from "./wanted";
 
 export interface RolloutChanges extends Partial<RolloutInput> {
   /** What these nodes are to have besides. */
-  readonly wanted?: Partial<WantedNode>;
+  readonly desired?: Partial<NodeSpec>;
   /** Names of the nodes that get it; by default all. */
   readonly only?: readonly string[];
 }
@@ -16,30 +16,38 @@ export const MARK = "88aa";
 
 /** Runs the rollout of an apply. */
 export const runRollout = (cluster: FakeCluster, changes?: RolloutChanges): Promise<StepRun> =>
-  cluster.operator.run(() => rollOut(rolloutInput(cluster, changes)));
+  cluster.operator.run(() => rollOut(buildRolloutInput(cluster, changes)));
 
-export function rolloutInput(cluster: FakeCluster, { wanted, only, ...input }: RolloutChanges = {}): RolloutInput {
-  const common = { ...WANTED, ...wanted };
+export function buildRolloutInput(
+  cluster: FakeCluster,
+  { desired, only, ...input }: RolloutChanges = {},
+): RolloutInput {
+  const common = { ...DESIRED_NODE, ...desired };
   return {
     ...cluster.input,
     roles: { controlplane: common, worker: common },
     changes: cluster.nodes
       .filter(({ name }) => only?.includes(name) ?? true)
       .map(({ name, machineType }) => ({ node: name, machineType, mark: MARK })),
-    ...{ maxUnavailable: {}, allowReboots: false, seconds: 60, drainSeconds: 60, kubernetes: "", kubernetesImages: [] },
+    maxUnavailable: {},
+    allowReboots: false,
+    timeoutSeconds: 60,
+    drainSeconds: 60,
+    kubernetes: "",
+    kubernetesImages: [],
     ...input,
   };
 }
 
 /** Names of the nodes that the Lease lists as changed or unhealthy, and whether their change has failed. */
-export function changedNodes(cluster: FakeCluster): readonly (readonly [name: string, hasFailed: boolean])[] {
+export function readChangedNodes(cluster: FakeCluster): readonly (readonly [name: string, hasFailed: boolean])[] {
   const text = cluster.object("lease", "talos-openstack-turn")?.metadata.annotations?.["talos-openstack/nodes"] ?? "[]";
   const nodes = JSON.parse(text) as readonly { readonly node: string; readonly hasFailed: boolean }[];
   return nodes.map(({ node, hasFailed }) => [node, hasFailed]);
 }
 
 /** Records nodes in the Lease as failed by another apply. */
-export function leaveChanged(cluster: FakeCluster, ...names: readonly string[]): void {
+export function recordFailedNodes(cluster: FakeCluster, ...names: readonly string[]): void {
   const nodes = names.map((node) => ({ node, apply: "another-apply", hasFailed: true }));
   putLease(cluster, { "talos-openstack/nodes": JSON.stringify(nodes) }, names.join(","));
 }
@@ -58,7 +66,10 @@ export function putLease(
 }
 
 /** Notes the nodes that get another config or boot, in order. */
-export function noteTouched(cluster: FakeCluster, then: (node: FakeNode) => void = () => undefined): readonly string[] {
+export function trackTouchedNodes(
+  cluster: FakeCluster,
+  then: (node: FakeNode) => void = () => undefined,
+): readonly string[] {
   const touched: string[] = [];
   cluster.after = (node) => {
     if (touched.at(-1) !== node.name) touched.push(node.name);
@@ -68,21 +79,23 @@ export function noteTouched(cluster: FakeCluster, then: (node: FakeNode) => void
 }
 
 /** Makes a node unhealthy for this many seconds. */
-export function illFor({ operator }: FakeCluster, { services }: FakeNode, seconds: number): void {
+export function makeUnhealthyFor({ operator }: FakeCluster, { services }: FakeNode, seconds: number): void {
   const end = operator.seconds + seconds;
   Object.defineProperty(services, "kubelet", {
     configurable: true,
     enumerable: true,
-    get: () => (operator.seconds < end ? ILL : WELL),
+    get: () => (operator.seconds < end ? UNHEALTHY_SERVICE : HEALTHY_SERVICE),
   });
 }
 
 /** Names of the nodes that pods cannot run on. */
-export const unavailable = ({ nodes }: FakeCluster): readonly string[] =>
-  nodes.filter(({ services, unschedulable }) => services.kubelet === ILL || unschedulable).map(({ name }) => name);
+export const listUnavailableNodes = ({ nodes }: FakeCluster): readonly string[] =>
+  nodes
+    .filter(({ services, unschedulable }) => services.kubelet === UNHEALTHY_SERVICE || unschedulable)
+    .map(({ name }) => name);
 
 /** Has the cluster back itself up, at once. */
-export function withBackup({ objects, answers }: FakeCluster): void {
+export function enableBackup({ objects, answers }: FakeCluster): void {
   objects.push({ kind: "CronJob", metadata: { name: "etcd-backup" }, spec: { jobTemplate: { spec: {} } } });
   const conditions = [{ type: "Complete", status: "True" }];
   answers.push(["get job now-", JSON.stringify({ metadata: { name: "now-1" }, status: { conditions } })]);

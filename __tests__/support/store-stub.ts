@@ -17,7 +17,7 @@ interface StubBucket {
 export class StoreStub extends LoopbackServer {
   public readonly buckets = new Map<string, StubBucket>();
   /** How the store is: whether it looks at conditions where it keeps versions, and lets anybody make buckets. */
-  public readonly manners = { locksVersions: true, makesBuckets: true };
+  public readonly behavior = { locksVersions: true, makesBuckets: true };
   private written = 0;
 
   /** Adds an existing bucket. */
@@ -45,11 +45,11 @@ export class StoreStub extends LoopbackServer {
     response.writeHead(status, version === undefined ? {} : { "x-amz-version-id": version }).end(text);
   }
 
-  private answerTo({ method, name, key, query, body, isConditional }: Asked): Answered {
+  private answerTo({ method, name, key, query, body, isConditional }: StoreRequest): StoreResponse {
     const bucket = this.buckets.get(name);
     if (bucket === undefined) {
       if (method !== "PUT" || key !== "" || query.size > 0) return refusal(404, "NoSuchBucket");
-      if (!this.manners.makesBuckets) return refusal(403, "AccessDenied");
+      if (!this.behavior.makesBuckets) return refusal(403, "AccessDenied");
       this.make(name);
       return { status: 200 };
     }
@@ -72,8 +72,8 @@ export class StoreStub extends LoopbackServer {
 
   private object(
     { versions, objects }: StubBucket,
-    { method, key, query, body, isConditional }: ObjectAsked,
-  ): Answered {
+    { method, key, query, body, isConditional }: ObjectRequest,
+  ): StoreResponse {
     const present = objects.get(key) ?? [];
     const newest = present.at(-1);
     if (method === "GET" || method === "HEAD")
@@ -84,15 +84,15 @@ export class StoreStub extends LoopbackServer {
       else objects.delete(key);
       return { status: 204 };
     }
-    const looks = this.manners.locksVersions || !versions;
-    if (isConditional && looks && present.length > 0) return refusal(412, "PreconditionFailed");
+    const checksConditions = this.behavior.locksVersions || !versions;
+    if (isConditional && checksConditions && present.length > 0) return refusal(412, "PreconditionFailed");
     const version = { id: `v${this.written++}`, text: body };
     objects.set(key, versions ? [...present, version] : [version]);
     return versions ? { status: 200, version: version.id } : { status: 200 };
   }
 }
 
-interface ObjectAsked {
+interface ObjectRequest {
   readonly method: string;
   readonly key: string;
   readonly query: URLSearchParams;
@@ -100,14 +100,17 @@ interface ObjectAsked {
   readonly isConditional: boolean;
 }
 
-interface Asked extends ObjectAsked {
+interface StoreRequest extends ObjectRequest {
   readonly name: string;
 }
 
-interface Answered {
+interface StoreResponse {
   readonly status: number;
   readonly text?: string;
   readonly version?: string;
 }
 
-const refusal = (status: number, code: string): Answered => ({ status, text: `<Error><Code>${code}</Code></Error>` });
+const refusal = (status: number, code: string): StoreResponse => ({
+  status,
+  text: `<Error><Code>${code}</Code></Error>`,
+});

@@ -34,14 +34,14 @@ export function newApp(): App {
 }
 
 /** What a stack becomes; twice in a row if asked, since real synths resolve twice as well. */
-export const jsonOf = (stack: TerraformStack, runValidations = false): StackJson =>
+export const synthJson = (stack: TerraformStack, runValidations = false): StackJson =>
   JSON.parse(Testing.synth(stack, runValidations)) as StackJson;
 
 /** A stack called `test` with what is put into it; without provider, so validations are off. */
 export function synth(build: (stack: TerraformStack) => void): StackJson {
   const stack = new TerraformStack(newApp(), "test");
   build(stack);
-  return jsonOf(stack);
+  return synthJson(stack);
 }
 
 /** The repository as a program that runs in it sees it, so that paths stay relative. */
@@ -52,23 +52,24 @@ export const resolve = (scope: TerraformStack, value: unknown): unknown =>
   Tokenization.resolve(value, { scope, resolver: new DefaultTokenResolver(new StringConcat()), preparing: false });
 
 /** A cluster file that is shipped or a fixture, by path from the repository. */
-export const fileAt = (path: string): ResolvedFile => loadConfig(join(HERE, path));
+export const loadFileAt = (path: string): ResolvedFile => loadConfig(join(HERE, path));
 
 /** The cluster of such a file. */
-export const fileConfig = (path: string): ResolvedClusterConfig => fileAt(path).config;
+export const loadConfigAt = (path: string): ResolvedClusterConfig => loadFileAt(path).config;
 
 /** The minimal cluster file, with these keys changed. */
-export const fileWith = (changes: Partial<ClusterFile> = {}): ResolvedFile =>
+export const buildFile = (changes: Partial<ClusterFile> = {}): ResolvedFile =>
   parseFile({ ...good, ...changes }, { directory: HERE });
 
 /** The minimal cluster, with these keys of the file changed. */
-export const config = (changes: Partial<ClusterFile> = {}): ResolvedClusterConfig => fileWith(changes).config;
+export const config = (changes: Partial<ClusterFile> = {}): ResolvedClusterConfig => buildFile(changes).config;
 
 /** The stack of a cluster file, not synthesized yet. */
-export const clusterStack = (file: ResolvedFile): ClusterStack => new ClusterStack(newApp(), file.config.name, file);
+export const createClusterStack = (file: ResolvedFile): ClusterStack =>
+  new ClusterStack(newApp(), file.config.name, file);
 
 /** The stack of a cluster file, synthesized, validations passed. */
-export const synthCluster = (file: ResolvedFile): StackJson => jsonOf(clusterStack(file), true);
+export const synthCluster = (file: ResolvedFile): StackJson => synthJson(createClusterStack(file), true);
 
 /** Everything of a type, by name: `all(json, "data.openstack_dns_zone_v2")` or `all(json, "null_resource")`. */
 export function all(json: StackJson, type: string): Bodies {
@@ -87,7 +88,7 @@ export function only(json: StackJson, type: string, name = ""): Body {
 }
 
 /** Name of the only one of a type whose name contains a text. */
-export const nameOf = (json: StackJson, type: string, name = ""): string => {
+export const getBlockName = (json: StackJson, type: string, name = ""): string => {
   const body = only(json, type, name);
   return Object.entries(all(json, type)).find(([, other]) => other === body)?.[0] ?? "";
 };
@@ -101,31 +102,31 @@ export interface LocalExec {
 }
 
 /** The provisioners of a resource, in order. */
-const localExecsOf = (body: Body): readonly LocalExec[] =>
+const getLocalExecs = (body: Body): readonly LocalExec[] =>
   ((body["provisioner"] ?? []) as readonly { readonly "local-exec": LocalExec }[]).map((one) => one["local-exec"]);
 
 /** The only provisioner of a resource. */
-export function localExecOf(body: Body): LocalExec {
-  const [only, ...others] = localExecsOf(body);
-  if (only === undefined || others.length > 0) throw new Error(`${localExecsOf(body).length} provisioners`);
+export function getLocalExec(body: Body): LocalExec {
+  const [only, ...others] = getLocalExecs(body);
+  if (only === undefined || others.length > 0) throw new Error(`${getLocalExecs(body).length} provisioners`);
   return only;
 }
 
 /** Data that a text of the stack has for a step of the apply; undefined if it has none. */
-export function toldBy(text: string): unknown {
+export function decodeStepInput(text: string): unknown {
   const [, value] = /^\$\{base64gzip\(jsonencode\(([^]*)\)\)\}$/.exec(text) ?? [];
   return value === undefined ? undefined : readNative(value);
 }
 
 /** The input that a resource passes to a step. Apply-time values are expressions, as text. Long inputs are in a local. */
-export function inputOf<Name extends StepName>(
+export function getStepInput<Name extends StepName>(
   body: Body,
   name: Name,
   { locals = {} }: StackJson = {},
 ): StepInput<Name> {
-  const steps = localExecsOf(body);
+  const steps = getLocalExecs(body);
   const text = steps.find(({ command }) => command === name)?.environment["STEP_INPUT"] ?? "";
-  const input = toldBy(locals[/^\$\{substr\(local\.([\w-]+)/.exec(text)?.[1] ?? ""] ?? text);
+  const input = decodeStepInput(locals[/^\$\{substr\(local\.([\w-]+)/.exec(text)?.[1] ?? ""] ?? text);
   if (input === undefined) throw new Error(`no ${name} among ${steps.map(({ command }) => command).join(", ")}`);
   return input as StepInput<Name>;
 }
@@ -135,14 +136,14 @@ export const readLocal = <T>({ locals = {} }: StackJson, reference: T): T =>
   locals[/^\$\{local\.([\w-]+)\}$/.exec(String(reference))?.[1] ?? ""] as T;
 
 /** Triggers of a resource, with what locals stand for. Those of a rollout are locals: in place of a node's hash stands what it is made of. */
-export function triggersOf({ locals = {} }: StackJson, { triggers = {} }: Body): Readonly<Record<string, string>> {
+export function getTriggers({ locals = {} }: StackJson, { triggers = {} }: Body): Readonly<Record<string, string>> {
   const [, marks = "", others = ""] = /^\$\{merge\(local\.([\w-]+), (.*)\)\}$/.exec(String(triggers)) ?? [];
   const [, states = ""] = /\blocal\.([\w-]+)/.exec(locals[marks] ?? "") ?? [];
   if (states === "") {
-    const meant = (text: string) =>
+    const expandLocal = (text: string) =>
       text.replace(/^\$\{local\.([\w-]+)\}$/, (local, name) => locals[String(name)] ?? local);
     const texts = Object.entries(triggers as Readonly<Record<string, string>>);
-    return Object.fromEntries(texts.map(([name, text]) => [name, meant(text)]));
+    return Object.fromEntries(texts.map(([name, text]) => [name, expandLocal(text)]));
   }
   const parts = Object.entries(locals[states] as unknown as Readonly<Record<string, readonly string[]>>);
   return {

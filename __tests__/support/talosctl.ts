@@ -1,5 +1,5 @@
 /** Prints a table as Go's tabwriter does, with three blanks between columns. */
-function table(rows: readonly (readonly string[])[]): string {
+function formatTable(rows: readonly (readonly string[])[]): string {
   const width = (column: number) => Math.max(...rows.map((row) => row[column]?.length ?? 0)) + 3;
   const cell = (text: string, column: number, row: readonly string[]) =>
     column === row.length - 1 ? text : text.padEnd(width(column));
@@ -53,7 +53,7 @@ const STATUS =
     ",",
   );
 
-const memberRow = (node: string, { id, name, peerUrls, isLearner }: FakeMember): readonly string[] => {
+const buildMemberRow = (node: string, { id, name, peerUrls, isLearner }: FakeMember): readonly string[] => {
   const clientUrls = peerUrls.map((url) => url.replace(":2380", ":2379"));
   return [node, id, name, peerUrls.join(","), clientUrls.join(","), String(isLearner)];
 };
@@ -61,9 +61,9 @@ const memberRow = (node: string, { id, name, peerUrls, isLearner }: FakeMember):
 /** 1.12 prints the same. */
 export const TALOSCTL_1_13: Talosctl = {
   version: "v1.13",
-  list: (node, ...names) => table([["NODE", "NAME"], ...names.map((name) => [node, name])]),
+  list: (node, ...names) => formatTable([["NODE", "NAME"], ...names.map((name) => [node, name])]),
   service: (node, name, [state, health, event = "Starting service", lastMessage = ""]) =>
-    table([
+    formatTable([
       ["NODE", node],
       ["ID", name],
       ["STATE", state],
@@ -73,7 +73,7 @@ export const TALOSCTL_1_13: Talosctl = {
       ["", "[Starting]: Starting service (1m3s ago)"],
     ]),
   services: (node, services) =>
-    table([
+    formatTable([
       ["NODE", "SERVICE", "STATE", "HEALTH", "LAST CHANGE", "LAST EVENT"],
       ...Object.entries(services).map(([name, [state, health, event = ""]]) => [
         node,
@@ -85,13 +85,13 @@ export const TALOSCTL_1_13: Talosctl = {
       ]),
     ]),
   members: (node, ...members) =>
-    members.length === 0 ? "" : table([MEMBERS, ...members.map((member) => memberRow(node, member))]),
+    members.length === 0 ? "" : formatTable([MEMBERS, ...members.map((member) => buildMemberRow(node, member))]),
   alarms: (node, ...alarms) =>
     alarms.length === 0
       ? ""
-      : table([["NODE", "MEMBER", "ALARM"], ...alarms.map((alarm) => [node, "d1e3e8b7f6c2a9f0", alarm])]),
+      : formatTable([["NODE", "MEMBER", "ALARM"], ...alarms.map((alarm) => [node, "d1e3e8b7f6c2a9f0", alarm])]),
   status: (node, { member, leader, size, inUse }) =>
-    table([
+    formatTable([
       STATUS,
       [node, member, size, `${inUse} (49.62%)`, leader, "5471", "2", "5471", "false", "3.6.12", "3.6.0", ""],
     ]),
@@ -101,7 +101,7 @@ export const TALOSCTL_1_14: Talosctl = {
   ...TALOSCTL_1_13,
   version: "v1.14",
   list: (_node, ...names) => names.map((name) => `${name}\n`).join(""),
-  members: (node, ...members) => table([MEMBERS, ...members.map((member) => memberRow(node, member))]),
+  members: (node, ...members) => formatTable([MEMBERS, ...members.map((member) => buildMemberRow(node, member))]),
 };
 
 export const TALOSCTL_VERSIONS: readonly Talosctl[] = [TALOSCTL_1_13, TALOSCTL_1_14];

@@ -1,11 +1,11 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { Access } from "../../constructs/talos/access";
-import { clusterApi, node } from "../support/api";
-import { inputOf, only, synth } from "../support/synth";
+import { createClusterApi, createTestNode } from "../support/api";
+import { getStepInput, only, synth } from "../support/synth";
 
 const json = synth((stack) => {
   const { done } = new Access(stack, "access", {
-    api: clusterApi(stack, [node("control-plane")]),
+    api: createClusterApi(stack, [createTestNode("control-plane")]),
     files: {
       talosconfigPath: "talosconfig/talosconfig",
       kubeconfigPath: "kubeconfigs/kubeconfig-demo.example.org",
@@ -17,7 +17,7 @@ const json = synth((stack) => {
 const body = only(json, "terraform_data", "access");
 
 test("talosconfig and kubeconfig are written to the given paths, and again after a new bootstrap", () => {
-  expect(inputOf(body, "restore-access")).toMatchObject({
+  expect(getStepInput(body, "restore-access")).toMatchObject({
     talosconfig: "talosconfig/talosconfig",
     kubeconfig: "kubeconfigs/kubeconfig-demo.example.org",
   });
@@ -45,14 +45,17 @@ test("a plan warns before talosconfig and kubeconfig expire, and suggests -repla
 test.each([
   [8, /\\"6h\\".*the kubeconfig expires after 8 hours/],
   [8760, /\\"1440h\\".*the talosconfig expires after 90 days/],
-])("with a kubeconfig valid for %i hours, the expiry warning names the file that expires first", (kubeconfigHours, warning) => {
-  const made = synth((stack) => {
-    new Access(stack, "access", {
-      api: clusterApi(stack, [node("control-plane")]),
-      files: { talosconfigPath: "talosconfig", kubeconfigPath: "kubeconfig" },
-      bootstrap: new Resource(stack, "bootstrap"),
-      kubeconfigHours,
+])(
+  "with a kubeconfig valid for %i hours, the expiry warning names the file that expires first",
+  (kubeconfigHours, warning) => {
+    const made = synth((stack) => {
+      new Access(stack, "access", {
+        api: createClusterApi(stack, [createTestNode("control-plane")]),
+        files: { talosconfigPath: "talosconfig", kubeconfigPath: "kubeconfig" },
+        bootstrap: new Resource(stack, "bootstrap"),
+        kubeconfigHours,
+      });
     });
-  });
-  expect(JSON.stringify(made)).toMatch(warning);
-});
+    expect(JSON.stringify(made)).toMatch(warning);
+  },
+);

@@ -1,19 +1,21 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CloudProvider } from "../../constructs/talos/cloud-provider";
-import { type Json, valueAt } from "../../runtime/common/json";
-import { clusterApi, node } from "../support/api";
-import { addresses, fileWith, inputOf, only, synth, synthCluster } from "../support/synth";
+import { getValueAt, type Json } from "../../runtime/common/json";
+import { createClusterApi, createTestNode } from "../support/api";
+import { addresses, buildFile, getStepInput, only, synth, synthCluster } from "../support/synth";
 
 const CLIENTS = { access: { kubernetesApi: ["10.0.0.0/8"], talosApi: ["10.0.0.0/8"], nodePorts: ["10.0.0.0/24"] } };
-const fileOf = (cloudProvider: ClusterFile["cloudProvider"], changes: Partial<ClusterFile> = {}) =>
-  fileWith({ ...CLIENTS, cloudProvider, ...changes });
-const programs = (cloudProvider: ClusterFile["cloudProvider"], changes?: Partial<ClusterFile>) =>
+const buildProviderFile = (cloudProvider: ClusterFile["cloudProvider"], changes: Partial<ClusterFile> = {}) =>
+  buildFile({ ...CLIENTS, cloudProvider, ...changes });
+const synthProvider = (cloudProvider: ClusterFile["cloudProvider"], changes?: Partial<ClusterFile>) =>
   only(
     synth((stack) => {
-      const nodes = [node("control-plane")];
+      const nodes = [createTestNode("control-plane")];
       new CloudProvider(stack, "provider", {
-        ...{ api: clusterApi(stack, nodes), config: fileOf(cloudProvider, changes).config, node: { portId: "port" } },
+        api: createClusterApi(stack, nodes),
+        config: buildProviderFile(cloudProvider, changes).config,
+        node: { portId: "port" },
         cloud: { projectId: "p1", region: "north" },
         provider: () => ({ cloud: "prod", endpoints: {} }),
         bootstrap: new Resource(stack, "bootstrap"),
@@ -26,15 +28,15 @@ const programs = (cloudProvider: ClusterFile["cloudProvider"], changes?: Partial
 
 test("the cloud provider resource exists only when a component is enabled", () => {
   const changed = (cloudProvider: ClusterFile["cloudProvider"]) =>
-    addresses(synthCluster(fileOf(cloudProvider))).filter((address) => /cloud.provider/.test(address));
+    addresses(synthCluster(buildProviderFile(cloudProvider))).filter((address) => /cloud.provider/.test(address));
   expect(changed(undefined)).toEqual([]);
   expect(changed({ renewal: 3 })).toEqual([]);
   expect(changed({ volumes: {} })).toContain("null_resource.cloud_provider");
 });
 
 test("the cloud-provider step runs again when its section changes, and gets credentials only as a path", () => {
-  const wanted = (cloudProvider: ClusterFile["cloudProvider"]) =>
-    (programs(cloudProvider)["triggers"] as { wanted: string }).wanted;
+  const getTrigger = (cloudProvider: ClusterFile["cloudProvider"]) =>
+    (synthProvider(cloudProvider)["triggers"] as { wanted: string }).wanted;
   const all = [
     { volumes: {} },
     { volumes: {}, renewal: 1 },
@@ -44,33 +46,35 @@ test("the cloud-provider step runs again when its section changes, and gets cred
     { loadBalancers: {} },
     { loadBalancers: { floatingIpPool: "other" } },
   ];
-  expect(new Set(all.map(wanted)).size).toBe(all.length);
-  expect(inputOf(programs(all[3]), "cloud-provider")).toMatchObject({
+  expect(new Set(all.map(getTrigger)).size).toBe(all.length);
+  expect(getStepInput(synthProvider(all[3]), "cloud-provider")).toMatchObject({
     volumes: { credentialsFile: "../../../keys/cinder.yaml" },
   });
 });
 
 test("the cloud-provider step runs again when a pool's zone changes, but not when the pool grows", () => {
-  const wanted = (count: number, zone: string) =>
-    programs({ volumes: {} }, { workers: { general: { count, flavor: "m1.large", zones: [zone] } } })["triggers"];
-  expect(wanted(1, "az1")).toEqual(wanted(2, "az1"));
-  expect(wanted(1, "az1")).not.toEqual(wanted(1, "az2"));
+  const getTrigger = (count: number, zone: string) =>
+    synthProvider({ volumes: {} }, { workers: { general: { count, flavor: "m1.large", zones: [zone] } } })["triggers"];
+  expect(getTrigger(1, "az1")).toEqual(getTrigger(2, "az1"));
+  expect(getTrigger(1, "az1")).not.toEqual(getTrigger(1, "az2"));
 });
 
 test("the cloud-provider step gets the zones of empty pools, and an empty zone where Nova chooses", () => {
   const workers = { spare: { count: 0, flavor: "m1.large", zones: ["az3"] } };
-  expect(inputOf(programs({ volumes: {} }, { workers }), "cloud-provider")).toMatchObject({ poolZones: ["", "az3"] });
+  expect(getStepInput(synthProvider({ volumes: {} }, { workers }), "cloud-provider")).toMatchObject({
+    poolZones: ["", "az3"],
+  });
 });
 
 test("the cloud-provider step runs again after a restore", () => {
-  expect(programs({ volumes: {} })["lifecycle"]).toEqual({ replace_triggered_by: ["null_resource.bootstrap"] });
+  expect(synthProvider({ volumes: {} })["lifecycle"]).toEqual({ replace_triggered_by: ["null_resource.bootstrap"] });
 });
 
 test("the cloud-provider step gets the provider's cloud and the objects of enabled components only", () => {
-  const input = inputOf(programs({ volumes: {} }), "cloud-provider");
+  const input = getStepInput(synthProvider({ volumes: {} }), "cloud-provider");
   expect(input).toMatchObject({ cloud: "prod", region: "north", project: "p1", port: "port" });
   expect(input).not.toHaveProperty("loadBalancers");
-  const kinds = (objects: readonly Json[] = []) => objects.map((object) => valueAt(object, ["kind"]));
+  const kinds = (objects: readonly Json[] = []) => objects.map((object) => getValueAt(object, ["kind"]));
   expect(kinds(input.volumes?.objects)[0]).toBe("Namespace");
   expect(kinds(input.volumes?.classes)).toEqual(["StorageClass", "VolumeSnapshotClass"]);
 });

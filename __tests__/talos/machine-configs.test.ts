@@ -1,9 +1,9 @@
 import { MachineConfigs } from "../../constructs/talos/machine-configs";
 import { TalosSecrets } from "../../constructs/talos/talos-secrets";
 import { pool } from "../support/clusters";
-import { all, config, inputOf, only, readLocal, type StackJson, synth } from "../support/synth";
+import { all, config, getStepInput, only, readLocal, type StackJson, synth } from "../support/synth";
 
-function machineConfigs(node?: string) {
+function synthMachineConfigs(node?: string) {
   const cluster = config({ workers: { controlplane: pool(), general: pool({ labels: { "example.org/a": "b" } }) } });
   return synth((stack) => {
     const directory = "talosconfig";
@@ -14,43 +14,43 @@ function machineConfigs(node?: string) {
       endpointHost: "demo.k8s.example.org",
       endpointAddresses: [],
       certificateNames: ["192.0.2.10", "demo.k8s.example.org"],
-      nodes: () => [],
+      listNodes: () => [],
       directory,
     });
-    if (node !== undefined) made.of(node);
+    if (node !== undefined) made.getConfig(node);
   });
 }
 
 /** The input of the step that renders a node's config. */
-const told = (json: StackJson, node: string) =>
-  inputOf(only(json, "null_resource", `configs_${node}`), "render-machine-config");
+const getRenderInput = (json: StackJson, node: string) =>
+  getStepInput(only(json, "null_resource", `configs_${node}`), "render-machine-config");
 
 test("each node gets a machine config, even in a pool named controlplane", () => {
-  const names = Object.keys(all(machineConfigs(), "null_resource")).filter((name) => name.startsWith("configs_"));
+  const names = Object.keys(all(synthMachineConfigs(), "null_resource")).filter((name) => name.startsWith("configs_"));
   expect(names).toHaveLength(7);
 });
 
 test("certificateNames become the SANs of a machine config", () => {
-  const json = machineConfigs();
-  expect(readLocal(json, told(json, "general_0").sans)).toEqual(["192.0.2.10", "demo.k8s.example.org"]);
+  const json = synthMachineConfigs();
+  expect(readLocal(json, getRenderInput(json, "general_0").sans)).toEqual(["192.0.2.10", "demo.k8s.example.org"]);
 });
 
 test("the patches of a role appear in the JSON once, as a local that its nodes share", () => {
-  const json = machineConfigs();
+  const json = synthMachineConfigs();
   const shared = Object.keys(json.locals ?? {}).filter((name) => name.includes("role-patches"));
   expect(shared).toHaveLength(2);
   for (const node of ["general_0", "general_1", "controlplane_0"]) {
     const worker = shared.find((name) => name.includes("worker")) ?? "";
-    expect(told(json, node).rolePatches).toBe(`\${local.${worker}}`);
+    expect(getRenderInput(json, node).rolePatches).toBe(`\${local.${worker}}`);
   }
 });
 
 test("a pool's labels appear only in the patches of its own nodes", () => {
-  const json = machineConfigs();
-  expect(told(json, "general_1").nodePatches.join()).toContain('"nodeLabels":{"example.org/a":"b"}');
-  expect(told(json, "controlplane_1").nodePatches.join()).not.toContain("nodeLabels");
+  const json = synthMachineConfigs();
+  expect(getRenderInput(json, "general_1").nodePatches.join()).toContain('"nodeLabels":{"example.org/a":"b"}');
+  expect(getRenderInput(json, "controlplane_1").nodePatches.join()).not.toContain("nodeLabels");
 });
 
 test("MachineConfigs.of throws for an unknown node", () => {
-  expect(() => machineConfigs("demo-general-2")).toThrow("the cluster has no node demo-general-2");
+  expect(() => synthMachineConfigs("demo-general-2")).toThrow("the cluster has no node demo-general-2");
 });

@@ -1,17 +1,17 @@
-import { all, fileWith, nameOf, only, synthCluster } from "../support/synth";
+import { all, buildFile, getBlockName, only, synthCluster } from "../support/synth";
 
-const stackWith = (value: string) =>
+const synthWithPatch = (value: string) =>
   synthCluster(
-    fileWith({
+    buildFile({
       patches: { worker: [{ machine: { sysctls: { a: value } } }] },
       workers: { general: { count: 1, flavor: "m1.large" } },
     }),
   );
-const json = stackWith("1");
+const json = synthWithPatch("1");
 
 test("a cluster without patches has no patch check", () => {
   expect(
-    Object.keys(all(synthCluster(fileWith()), "null_resource")).filter((name) => name.includes("_patches_")),
+    Object.keys(all(synthCluster(buildFile()), "null_resource")).filter((name) => name.includes("_patches_")),
   ).toEqual([]);
 });
 
@@ -28,8 +28,10 @@ test("all OpenStack resources and machine configs wait for the secrets, which ru
 });
 
 test("nothing depends on the repeated patch check, which OpenTofu would order after deletions", () => {
-  expect(JSON.stringify(json)).not.toContain(`null_resource.${nameOf(json, "null_resource", "_patches_")}`);
-  expect(only(stackWith("2"), "null_resource", "talos_secrets")).toEqual(only(json, "null_resource", "talos_secrets"));
+  expect(JSON.stringify(json)).not.toContain(`null_resource.${getBlockName(json, "null_resource", "_patches_")}`);
+  expect(only(synthWithPatch("2"), "null_resource", "talos_secrets")).toEqual(
+    only(json, "null_resource", "talos_secrets"),
+  );
 });
 
 test("the patch check depends only on the secrets and runs again when a patch changes", () => {
@@ -38,5 +40,5 @@ test("the patch check depends only on the secrets and runs again when a patch ch
   expect(json.locals?.[Object.keys(json.locals).find((name) => name.includes("_patches_input")) ?? ""]).not.toMatch(
     /openstack_\w+_v\d/,
   );
-  expect(only(stackWith("2"), "null_resource", "_patches_")["triggers"]).not.toEqual(check["triggers"]);
+  expect(only(synthWithPatch("2"), "null_resource", "_patches_")["triggers"]).not.toEqual(check["triggers"]);
 });

@@ -1,31 +1,31 @@
 import { pool } from "../support/clusters";
-import { all, fileWith, inputOf, localExecOf, nameOf, only, synthCluster } from "../support/synth";
+import { all, buildFile, getStepInput, getLocalExec, getBlockName, only, synthCluster } from "../support/synth";
 
-function guardOf(...names: readonly string[]) {
+function synthGuard(...names: readonly string[]) {
   const volumes = names.map((name) => ({ name, sizeGiB: 1, filesystem: "xfs" as const }));
-  const json = synthCluster(fileWith({ workers: { db: pool({ count: 1, volumes, replace: { all: 2 } }) } }));
+  const json = synthCluster(buildFile({ workers: { db: pool({ count: 1, volumes, replace: { all: 2 } }) } }));
   const carrier = only(json, "terraform_data", "counted");
   const { replace_triggered_by: references } = carrier["lifecycle"] as { replace_triggered_by: readonly string[] };
   const stored = Object.keys(only(json, "terraform_data", "unmount_names")["input"] as object);
   return { json, carrier, references, stored };
 }
 
-const [mounted, none] = [guardOf("data"), guardOf()];
+const [mounted, none] = [synthGuard("data"), synthGuard()];
 
 test("the unmount-volumes step runs at destroy time, and its input contains no expression", () => {
-  expect(localExecOf(none.carrier)).toMatchObject({ command: "unmount-volumes", when: "destroy" });
-  expect(JSON.stringify(inputOf(mounted.carrier, "unmount-volumes"))).not.toContain("${");
+  expect(getLocalExec(none.carrier)).toMatchObject({ command: "unmount-volumes", when: "destroy" });
+  expect(JSON.stringify(getStepInput(mounted.carrier, "unmount-volumes"))).not.toContain("${");
 });
 
 test("the unmount-volumes step gets the remaining attachments, the replace numbers and its own address", () => {
   const { json, carrier } = mounted;
   const type = "openstack_compute_volume_attach_v2";
-  const machineConfig = `null_resource.${nameOf(json, "null_resource", "configs_db_0")}`;
+  const machineConfig = `null_resource.${getBlockName(json, "null_resource", "configs_db_0")}`;
   expect(only(json, "null_resource", "configs_db_0")["triggers"]).toMatchObject({ replace_pool: "2" });
-  expect(inputOf(carrier, "unmount-volumes")).toMatchObject({
+  expect(getStepInput(carrier, "unmount-volumes")).toMatchObject({
     attachments: Object.keys(all(json, type)).map((name) => `${type}.${name}`),
     numbers: [{ node: "demo-db-0", machineConfig, trigger: "replace_pool", value: "2" }],
-    carrier: `terraform_data.${nameOf(json, "terraform_data", "counted")}`,
+    carrier: `terraform_data.${getBlockName(json, "terraform_data", "counted")}`,
   });
 });
 
@@ -35,6 +35,6 @@ test("changed volume names trigger the unmount step, but names recorded for the 
 });
 
 test("volumes in an older release's state trigger the unmount step, even if the file has none left", () => {
-  const machineConfig = nameOf(none.json, "null_resource", "configs_db_0");
+  const machineConfig = getBlockName(none.json, "null_resource", "configs_db_0");
   expect(none.references).toContain(`null_resource.${machineConfig}.triggers["volumes"]`);
 });

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { PICTURES, pictures } from "../../tools/docs/pictures";
+import { PICTURES, renderPictures } from "../../tools/docs/pictures";
 
 test("docs/pictures has exactly the diagrams that npm run pictures writes", () => {
   const kept = readdirSync(PICTURES).map((name) => [name, readFileSync(join(PICTURES, name), "utf8")] as const);
-  expect(new Map(kept)).toEqual(pictures());
+  expect(new Map(kept)).toEqual(renderPictures());
 });
 
 test("examples/README.md shows every picture", () => {
   const page = readFileSync("examples/README.md", "utf8");
-  expect([...pictures().keys()].filter((name) => !page.includes(`="../docs/pictures/${name}"`))).toEqual([]);
+  expect([...renderPictures().keys()].filter((name) => !page.includes(`="../docs/pictures/${name}"`))).toEqual([]);
 });

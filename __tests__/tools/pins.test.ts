@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { follow, type Files, pinned, PINS, repin } from "../../tools/pins";
+import { syncPins, type Files, readPinnedVersion, PINS, repin } from "../../tools/pins";
 import { ROOT } from "../support/root";
 
 /** The files of the repository; what is written stays here. */
-function copy(): Files & { readonly written: Map<string, string> } {
+function createOverlay(): Files & { readonly written: Map<string, string> } {
   const written = new Map<string, string>();
   return {
     written,
@@ -25,23 +25,26 @@ const OTHER = {
   rclone: "1.70.0",
 };
 
-test.each(Object.entries(OTHER))("npm run shipped --%s updates every file that pins that version", (option, version) => {
-  const files = copy();
-  const pin = PINS[option];
-  if (pin === undefined) throw new Error(`no pin ${option}`);
-  const before = pinned(pin, files);
-  repin(option, version, files);
-  expect(pinned(pin, files)).toBe(version);
-  for (const { file, text, maybe } of pin.places) {
-    const now = files.read(file);
-    expect(now).not.toContain(text(before));
-    if (maybe !== true) expect(now).toContain(text(version));
-  }
-  expect(files.written.size).toBeGreaterThan(0);
-});
+test.each(Object.entries(OTHER))(
+  "npm run shipped --%s updates every file that pins that version",
+  (option, version) => {
+    const files = createOverlay();
+    const pin = PINS[option];
+    if (pin === undefined) throw new Error(`no pin ${option}`);
+    const before = readPinnedVersion(pin, files);
+    repin(option, version, files);
+    expect(readPinnedVersion(pin, files)).toBe(version);
+    for (const { file, text, optional } of pin.places) {
+      const now = files.read(file);
+      expect(now).not.toContain(text(before));
+      if (optional !== true) expect(now).toContain(text(version));
+    }
+    expect(files.written.size).toBeGreaterThan(0);
+  },
+);
 
 test("a version change in releases.ts is propagated to all other files that pin it", () => {
-  const files = copy();
+  const files = createOverlay();
   const releases = "constructs/config/releases.ts";
   files.write(
     releases,
@@ -49,14 +52,14 @@ test("a version change in releases.ts is propagated to all other files that pin 
       .read(releases)
       .replace(/NEW_CLUSTERS = .+/, 'NEW_CLUSTERS = { talos: "v1.14.70", kubernetes: "v1.37.70" } as const;'),
   );
-  expect(follow(files)).toEqual(["talos", "kubernetes"]);
+  expect(syncPins(files)).toEqual(["talos", "kubernetes"]);
   expect(files.read("lab/lib/settings.sh")).toContain("TALOS_VERSION=v1.14.70 KUBERNETES_VERSION=v1.37.70\n");
   expect(files.read("docs/start.md")).toContain("Talos v1.14.70");
-  expect(follow(files)).toEqual([]);
+  expect(syncPins(files)).toEqual([]);
 });
 
 test("the Helm image must be pinned by digest", () => {
-  const files = copy();
+  const files = createOverlay();
   const version = `4.99.0@sha256:${"0".repeat(64)}`;
   repin("helm", version, files);
   expect(files.read("manifests/cilium-install.yaml")).toContain(`image: docker.io/alpine/helm:${version}\n`);
@@ -66,7 +69,7 @@ test("the Helm image must be pinned by digest", () => {
 });
 
 test("repinning fails with the file's name, and writes nothing, if a file lacks the old version", () => {
-  const files = copy();
+  const files = createOverlay();
   files.write("lab/lib/settings.sh", "TALOS_VERSION=v1.0.0 ");
   const before = files.written.size;
   expect(() => {

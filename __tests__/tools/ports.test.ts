@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { portsTable } from "../../tools/docs/ports";
+import { renderPortsTable } from "../../tools/docs/ports";
 
 test("docs/network.md has the table of open ports that npm run ports writes", () => {
-  expect(readFileSync("docs/network.md", "utf8")).toContain(`<!-- ports -->\n\n${portsTable()}\n<!-- /ports -->`);
+  expect(readFileSync("docs/network.md", "utf8")).toContain(`<!-- ports -->\n\n${renderPortsTable()}\n<!-- /ports -->`);
 });

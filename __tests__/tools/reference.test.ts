@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pageOf } from "../../tools/api/reference";
+import { findPage } from "../../tools/api/reference";
 import { ROOT } from "../support/root";
 
 const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
@@ -29,5 +29,5 @@ test("every deprecated export says what to use instead", () => {
 });
 
 test("the API reference generator fails on a module that is assigned to no page", () => {
-  expect(() => pageOf("./moon/moon")).toThrow("./moon/moon is on no page");
+  expect(() => findPage("./moon/moon")).toThrow("./moon/moon is on no page");
 });

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import renovate from "../../renovate.json";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import { BOUND_PROVIDER } from "../../tools/bindings/resources";
-import { pinned, PINS } from "../../tools/pins";
+import { readPinnedVersion, PINS } from "../../tools/pins";
 import { ROOT } from "../support/root";
 
 const BINDINGS = "tools/bindings/resources.ts";
 const pins = [
-  ...Object.entries(PINS).map(([name, pin]) => [name, pin.source[0], pinned(pin)] as const),
+  ...Object.entries(PINS).map(([name, pin]) => [name, pin.source[0], readPinnedVersion(pin)] as const),
   ["openstack", BINDINGS, BOUND_PROVIDER.version] as const,
 ];
 const files = [
@@ -19,7 +19,7 @@ const files = [
 ];
 
 /** Versions that the custom managers find in a file, as Renovate searches, by what they are of. */
-const findIn = (file: string, text: string): (readonly [name: string | undefined, version: string])[] =>
+const findVersions = (file: string, text: string): (readonly [name: string | undefined, version: string])[] =>
   renovate.customManagers
     .filter(({ managerFilePatterns }) =>
       managerFilePatterns.some((pattern) => new RegExp(pattern.slice(1, -1)).test(file)),
@@ -35,7 +35,7 @@ const findIn = (file: string, text: string): (readonly [name: string | undefined
 
 /** What a file holds twice, Renovate changes in both places. */
 const found = files.flatMap((file) => {
-  const versions = findIn(file, readFileSync(join(ROOT, file), "utf8")).map(([, version]) => version);
+  const versions = findVersions(file, readFileSync(join(ROOT, file), "utf8")).map(([, version]) => version);
   return [...new Set(versions)].map((version) => [file, version] as const);
 });
 
@@ -48,7 +48,7 @@ test("Renovate finds no versions other than the known pins", () => {
 });
 
 test("Renovate finds the Talos and Kubernetes versions in the shipped cluster.yaml", () => {
-  expect(findIn("cluster.yaml", readFileSync(join(ROOT, "cluster.yaml"), "utf8"))).toEqual([
+  expect(findVersions("cluster.yaml", readFileSync(join(ROOT, "cluster.yaml"), "utf8"))).toEqual([
     ["siderolabs/talos", NEW_CLUSTERS.talos],
     ["kubernetes/kubernetes", NEW_CLUSTERS.kubernetes],
   ]);
@@ -69,11 +69,11 @@ cni:
 image:
   version: v9.9.9
 `;
-  expect(findIn("clusters/prod.yaml", text)).toEqual([
+  expect(findVersions("clusters/prod.yaml", text)).toEqual([
     ["siderolabs/talos", "v1.13.9"],
     ["quay.io/cilium/charts/cilium", "1.20.2"],
   ]);
-  expect(findIn("cluster.yaml", readFileSync(join(ROOT, "__tests__/fixtures/full.yaml"), "utf8"))).toEqual([
+  expect(findVersions("cluster.yaml", readFileSync(join(ROOT, "__tests__/fixtures/full.yaml"), "utf8"))).toEqual([
     ["siderolabs/talos", "1.14.0"],
     ["kubernetes/kubernetes", "1.35.4"],
   ]);

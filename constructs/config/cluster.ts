@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { Immutable, KeyPath } from "../../runtime/common/json";
 import type { ClusterFile } from "./cluster-file";
-import { fqdnOf } from "./names";
+import { formatFqdn } from "./names";
 import type { Context, Section } from "./section";
 import { access } from "./sections/access";
 import { backup } from "./sections/backup";
@@ -17,7 +17,7 @@ import { kubernetes } from "./sections/kubernetes";
 import { loadBalancer } from "./sections/load-balancer";
 import { manifests } from "./sections/manifests";
 import { network } from "./sections/network";
-import { cloudOf, openstack } from "./sections/openstack";
+import { openstack, resolveCloudAccess } from "./sections/openstack";
 import { patches } from "./sections/patches";
 import type { PoolContext } from "./sections/pool";
 import { protect } from "./sections/protect";
@@ -105,29 +105,29 @@ export type ClusterConfig = Omit<ClusterFile, "$schema" | "network" | "openstack
 };
 
 /** File access for resolving sections. */
-export type Surroundings = Pick<Context, "path" | "patches" | "text">;
+export type FileAccess = Pick<Context, "path" | "patches" | "text">;
 
-const contextOf = (file: WrittenFile, surroundings: Surroundings): Context => ({
-  ...surroundings,
+const createContext = (file: WrittenFile, fileAccess: FileAccess): Context => ({
+  ...fileAccess,
   name: file.name,
   domain: file.domain ?? "",
-  fqdn: fqdnOf(file),
+  fqdn: formatFqdn(file),
 });
 
 /** Resolves a cluster: applies defaults, reads patches and names nodes. Checks nothing. */
-export function resolveCluster(file: WrittenFile, surroundings: Surroundings) {
-  const context = contextOf(file, surroundings);
+export function resolveCluster(file: WrittenFile, fileAccess: FileAccess) {
+  const context = createContext(file, fileAccess);
   // Other sections depend on these.
   const talos = SECTIONS.talos.resolve(file.talos, context);
   const network = SECTIONS.network.resolve(file.network, context);
   const loadBalancer = SECTIONS.loadBalancer.resolve(file.loadBalancer, { ...context, network });
   const openstack = SECTIONS.openstack.resolve(file.openstack, context);
   const patches = SECTIONS.patches.resolve(file.patches, context);
-  const ofPools: PoolContext = {
+  const poolContext: PoolContext = {
     ...context,
     openstack,
     patchesOfNodes: patches.nodes,
-    imageOf: (own, pool) => resolvePoolImage(file.image, own, pool, { ...context, talos }),
+    resolveImage: (own, pool) => resolvePoolImage(file.image, own, pool, { ...context, talos }),
   };
   return {
     name: file.name,
@@ -141,8 +141,8 @@ export function resolveCluster(file: WrittenFile, surroundings: Surroundings) {
     loadBalancer,
     dns: SECTIONS.dns.resolve(file.dns, context),
     access: SECTIONS.access.resolve(file.access, context),
-    controlPlane: SECTIONS.controlPlane.resolve(file.controlPlane, ofPools),
-    workers: SECTIONS.workers.resolve(file.workers, ofPools),
+    controlPlane: SECTIONS.controlPlane.resolve(file.controlPlane, poolContext),
+    workers: SECTIONS.workers.resolve(file.workers, poolContext),
     cni: SECTIONS.cni.resolve(file.cni, context),
     registries: SECTIONS.registries.resolve(file.registries, context),
     manifests: SECTIONS.manifests.resolve(file.manifests, context),
@@ -163,12 +163,12 @@ export function resolveCluster(file: WrittenFile, surroundings: Surroundings) {
 export interface ResolvedClusterConfig extends Immutable<ReturnType<typeof resolveCluster>> {}
 
 /** Resolves the stack's settings: state, providers and access to the cloud. */
-export function resolveStack(file: WrittenFile, surroundings: Surroundings) {
-  const context = contextOf(file, surroundings);
+export function resolveStack(file: WrittenFile, fileAccess: FileAccess) {
+  const context = createContext(file, fileAccess);
   return {
     state: SECTIONS.state.resolve(file.state, context),
     providers: SECTIONS.providers.resolve(file.providers, context),
-    ...cloudOf(file.openstack),
+    ...resolveCloudAccess(file.openstack),
   } satisfies Record<StackSection, unknown>;
 }
 

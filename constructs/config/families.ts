@@ -34,18 +34,18 @@ export const hasPrivateClients = ({ kubernetesApi, talosApi, ssh, ingress }: Res
 function hasPrivateAddress({ loadBalancer, network }: Sections): boolean {
   if (loadBalancer.kind === "external") return loadBalancer.addresses.filter(isIpv4).every(isPrivate);
   if (loadBalancer.kind !== "haproxy" || network?.cidr === undefined) return false;
-  const ofNodes = [undefined, "name" in network && network.name, "id" in network && network.id];
+  const nodeNetworks = [undefined, "name" in network && network.name, "id" in network && network.id];
   const floatingIp = loadBalancer.floatingIp ?? loadBalancer.floatingIpPool;
-  return floatingIp === undefined && ofNodes.includes(loadBalancer.network) && isPrivate(network.cidr);
+  return floatingIp === undefined && nodeNetworks.includes(loadBalancer.network) && isPrivate(network.cidr);
 }
 
 /**
  * Families of the names. Clients prefer IPv6, so a name gets it if all its ports admit it, or if a port admits nothing else. The name
  * then keeps IPv4 if a client can use it.
  */
-export function familiesOf(sections: Sections): NameFamilies {
+export function resolveFamilies(sections: Sections): NameFamilies {
   const { loadBalancer, access } = sections;
-  const of = (...ports: readonly (readonly string[])[]): Families => {
+  const selectFamilies = (...ports: readonly (readonly string[])[]): Families => {
     const isAdmitted = ports.every((networks) => networks.some(isIpv6));
     const isNeeded = ports.some((networks) => networks.length > 0 && networks.every(isIpv6));
     if (!servesIpv6(loadBalancer) || !(isAdmitted || isNeeded)) return { ipv4: true, ipv6: false };
@@ -53,7 +53,7 @@ export function familiesOf(sections: Sections): NameFamilies {
     return { ipv4: !isAdmitted || (isReached && ports.flat().some(isIpv4)), ipv6: true };
   };
   return {
-    api: of(access.kubernetesApi, access.talosApi),
-    wildcard: of(loadBalancer.ingress === undefined ? [] : access.ingress),
+    api: selectFamilies(access.kubernetesApi, access.talosApi),
+    wildcard: selectFamilies(loadBalancer.ingress === undefined ? [] : access.ingress),
   };
 }

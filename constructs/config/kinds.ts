@@ -9,13 +9,13 @@ export interface Kind<S extends z.ZodType, R, C> {
 }
 
 /** Kind from a schema with a literal `kind`, and a function that applies its defaults. */
-export const kind = <S extends z.ZodObject<{ kind: z.ZodType<string> }>, R, C = Context>(
+export const defineKind = <S extends z.ZodObject<{ kind: z.ZodType<string> }>, R, C = Context>(
   schema: S,
   resolve: (written: z.output<S>, context: C) => R,
 ): Kind<S, R, C> => ({ schema, resolve });
 
 /** Schema of `kind` in the default kind. */
-export const defaultKind = <N extends string>(name: N) => z.literal(name).optional().default(name);
+export const createDefaultKindSchema = <N extends string>(name: N) => z.literal(name).optional().default(name);
 
 /** Kinds by their names. */
 type Kinds = Readonly<Record<string, Kind<z.ZodObject, unknown, never>>>;
@@ -27,7 +27,7 @@ type Resolve<K extends Kinds> = K[keyof K]["resolve"];
 type ContextOf<K extends Kinds> = [Resolve<K>] extends [(written: never, context: infer C) => unknown] ? C : never;
 
 /** Section of these kinds: a union of their schemas, resolved by the kind in the file. */
-export function kindsOf<K extends Kinds>(kinds: K & Named<K>) {
+export function combineKinds<K extends Kinds>(kinds: K & Named<K>) {
   const schemas = Object.values(kinds).map(({ schema }) => schema);
   const [only, ...others] = schemas;
   // A single kind needs no union; its keys are then documented like those of any other section.

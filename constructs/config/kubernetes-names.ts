@@ -32,7 +32,7 @@ const KUBELET_LABELS: ReadonlySet<string> = new Set([
   "topology.kubernetes.io/region",
 ]);
 const KUBELET_PREFIXES = ["kubelet.kubernetes.io", "node.kubernetes.io"];
-const within = (prefix: string, domain: string): boolean => prefix === domain || prefix.endsWith(`.${domain}`);
+const isInDomain = (prefix: string, domain: string): boolean => prefix === domain || prefix.endsWith(`.${domain}`);
 
 /**
  * Reason why a worker's kubelet may not set a label on its own node (admission plugin NodeRestriction), with a remedy.
@@ -40,14 +40,14 @@ const within = (prefix: string, domain: string): boolean => prefix === domain ||
  * Talos sends all labels, annotations and taints of a node in one update, so one refused label loses all of them.
  * https://github.com/siderolabs/talos/issues/6750
  */
-export function nodeRestriction(key: string): string | undefined {
+export function checkNodeRestriction(key: string): string | undefined {
   const [prefix = "", name] = key.split("/");
   if (name === undefined || KUBELET_LABELS.has(key)) return undefined;
-  if (!["kubernetes.io", "k8s.io"].some((domain) => within(prefix, domain))) return undefined;
-  if (KUBELET_PREFIXES.some((allowed) => within(prefix, allowed))) return undefined;
-  const wayOut =
+  if (!["kubernetes.io", "k8s.io"].some((domain) => isInDomain(prefix, domain))) return undefined;
+  if (KUBELET_PREFIXES.some((allowed) => isInDomain(prefix, allowed))) return undefined;
+  const remedy =
     key === "node-role.kubernetes.io/worker"
       ? "remove it: the role label of workers is set after the bootstrap"
       : "use node.kubernetes.io/… or your own domain, or run kubectl label after the bootstrap";
-  return `Kubernetes refuses ${key} from the node itself (NodeRestriction), and every other label with it; ${wayOut}`;
+  return `Kubernetes refuses ${key} from the node itself (NodeRestriction), and every other label with it; ${remedy}`;
 }

@@ -20,34 +20,34 @@ export interface Pools {
 }
 
 /** The control plane and the pools of workers. */
-export const allPools = ({ controlPlane, workers }: Pools): readonly ResolvedPool[] => [controlPlane, ...workers];
+export const listPools = ({ controlPlane, workers }: Pools): readonly ResolvedPool[] => [controlPlane, ...workers];
 
 /** Every node: control planes first, then the workers by pool. */
-export const allNodes = (pools: Pools): readonly ResolvedNode[] => allPools(pools).flatMap(({ nodes }) => nodes);
+export const listNodes = (pools: Pools): readonly ResolvedNode[] => listPools(pools).flatMap(({ nodes }) => nodes);
 
 /** Zones that pools name, with or without nodes; an empty text stands for a pool that leaves the choice to Nova. */
-export const poolZones = (pools: Pools): readonly string[] => [
-  ...new Set(allPools(pools).flatMap(({ zones }) => (zones.length === 0 ? "" : zones.map(withoutHost)))),
+export const listPoolZones = (pools: Pools): readonly string[] => [
+  ...new Set(listPools(pools).flatMap(({ zones }) => (zones.length === 0 ? "" : zones.map(stripHost)))),
 ];
 
 /** Nova also takes `zone:host`. */
-export const withoutHost = (zone: string): string => zone.replace(/:.*/, "");
+export const stripHost = (zone: string): string => zone.replace(/:.*/, "");
 
 /** Number of nodes. */
-export const nodeCount = (pools: Pools): number =>
-  allPools(pools).reduce((count, { nodes }) => count + nodes.length, 0);
+export const countNodes = (pools: Pools): number =>
+  listPools(pools).reduce((count, { nodes }) => count + nodes.length, 0);
 
 /** Names of all nodes, in the order of `listNodes`. */
-export const nodeNames = (pools: Pools): readonly string[] => allNodes(pools).map(({ name }) => name);
+export const listNodeNames = (pools: Pools): readonly string[] => listNodes(pools).map(({ name }) => name);
 
 /** Fixed addresses of nodes in the cluster file. */
-export const fixedAddresses = (pools: Pools): readonly string[] =>
-  allNodes(pools).flatMap(({ address }) => address ?? []);
+export const listFixedAddresses = (pools: Pools): readonly string[] =>
+  listNodes(pools).flatMap(({ address }) => address ?? []);
 
 /** Boot image of a pool's nodes. */
-export const imageOf = ({ image }: ResolvedPool, config: { readonly image: ResolvedImage }): ResolvedImage =>
+export const getPoolImage = ({ image }: ResolvedPool, config: { readonly image: ResolvedImage }): ResolvedImage =>
   image ?? config.image;
 
 /** Path of a pool in the cluster file. */
-export const poolPath = ({ name, machineType }: ResolvedPool): KeyPath =>
+export const getPoolPath = ({ name, machineType }: ResolvedPool): KeyPath =>
   machineType === "controlplane" ? ["controlPlane"] : ["workers", name];

@@ -1,11 +1,11 @@
 /** Parser of the cluster file, which also finds errors behind values that the schema refuses. */
 import { z } from "zod";
-import { changed, isMapping, type KeyPath } from "../../runtime/common/json";
-import { nearest } from "../../runtime/common/nearest";
+import { isMapping, type KeyPath, updateAt } from "../../runtime/common/json";
+import { findNearest } from "../../runtime/common/nearest";
 import { fileSchema, type WrittenFile } from "./cluster";
 import type { Finding } from "./reader/errors";
-import { explain, words } from "./reader/schema-problems";
-import { accepts, ifGiven, kindOf } from "./schema-tree";
+import { explain, formatIssue } from "./reader/schema-problems";
+import { accepts, findUnionOption, unwrapOptional } from "./schema-tree";
 
 /** The file with valid values in place of refused ones, and the errors found only then. */
 export interface Reading {
@@ -24,10 +24,10 @@ export interface ParsedFile {
 }
 
 /** Number at a path, as written in the file. */
-type NumberAt = (path: KeyPath) => string | undefined;
+type GetNumberText = (path: KeyPath) => string | undefined;
 
 /** Parses a cluster file, and reports all errors that do not depend on a refused value. */
-export function parseWritten(raw: unknown, numberAt?: NumberAt): ParsedFile {
+export function parseWritten(raw: unknown, getNumberText?: GetNumberText): ParsedFile {
   const first = parse(raw);
   if (first === undefined) {
     return {
@@ -38,15 +38,15 @@ export function parseWritten(raw: unknown, numberAt?: NumberAt): ParsedFile {
   if (first.success) return { findings: [], readings: [{ written: first.data, findings: [] }] };
   const { issues } = first.error;
   return {
-    findings: issues.flatMap((issue) => explain(issue, raw, numberAt)),
-    readings: isMapping(raw) ? VARIANTS.map((variant) => readingOf(raw, issues, variant, numberAt)) : [],
+    findings: issues.flatMap((issue) => explain(issue, raw, getNumberText)),
+    readings: isMapping(raw) ? VARIANTS.map((variant) => buildReading(raw, issues, variant, getNumberText)) : [],
   };
 }
 
 /** Undefined if there are more errors than zod can list, about a hundred thousand. */
 function parse(data: unknown) {
   try {
-    return fileSchema.safeParse(data, { error: words });
+    return fileSchema.safeParse(data, { error: formatIssue });
   } catch (error) {
     // Not `instanceof`, which fails across realms, as in tests.
     if ((error as Error).name === "RangeError") return undefined;
@@ -61,108 +61,131 @@ type Variant = (typeof VARIANTS)[number];
 const pick = <T>(list: readonly T[], variant: Variant): T | undefined => (variant === "least" ? list[0] : list.at(-1));
 
 /** With more errors, their sections are replaced completely; otherwise the rules would take too long. */
-const MANY = 200;
+const MAX_ISSUES = 200;
 
-function readingOf(raw: unknown, issues: readonly z.core.$ZodIssue[], variant: Variant, numberAt?: NumberAt): Reading {
+function buildReading(
+  raw: unknown,
+  issues: readonly z.core.$ZodIssue[],
+  variant: Variant,
+  getNumberText?: GetNumberText,
+): Reading {
   // Zod checks a section with several kinds only if its kind is valid.
-  const data = issues.reduce((now, issue) => {
+  const data = issues.reduce((current, issue) => {
     const { options } = issue as { readonly options?: readonly unknown[] };
     const isKind = issue.code === "invalid_union" && options !== undefined;
-    return isKind ? changed(now, issue.path as KeyPath, () => pick(options.filter(Boolean), variant)) : now;
+    return isKind ? updateAt(current, issue.path as KeyPath, () => pick(options.filter(Boolean), variant)) : current;
   }, raw);
   const later = data === raw ? undefined : parse(data)?.error;
-  const sections = issues.length > MANY ? [...new Set(issues.flatMap(({ path }) => path.slice(0, 1)))] : [];
-  const open = sections.reduce((now, section) => changed(now, [section as string], () => REFUSED), data);
+  const sections = issues.length > MAX_ISSUES ? [...new Set(issues.flatMap(({ path }) => path.slice(0, 1)))] : [];
+  const open = sections.reduce((current, section) => updateAt(current, [section as string], () => REFUSED), data);
   return {
-    written: fileSchema.parse(repaired(fileSchema, open, variant)),
-    findings: (later?.issues ?? []).flatMap((issue) => explain(issue, data, numberAt)),
+    written: fileSchema.parse(repair(fileSchema, open, variant)),
+    findings: (later?.issues ?? []).flatMap((issue) => explain(issue, data, getNumberText)),
   };
 }
 
 /** Replaces each refused value by a valid one, and adds those that are missing. */
-function repaired(schema: unknown, value: unknown, variant: Variant): unknown {
-  const kept = keptOf(schema, value, variant);
-  return kept === REFUSED ? sample(schema, variant) : kept;
+function repair(schema: unknown, value: unknown, variant: Variant): unknown {
+  const partial = repairParts(schema, value, variant);
+  return partial === REFUSED ? buildSample(schema, variant) : partial;
 }
 
 /** Marker for a value without any valid part. */
 const REFUSED = Symbol("refused");
 
 /** Value with invalid parts replaced; `REFUSED` if it has the wrong type, or is an invalid text or number. */
-function keptOf(schema: unknown, value: unknown, variant: Variant): unknown {
-  const inner = ifGiven(schema);
-  if (inner !== undefined) return value === undefined ? undefined : keptOf(inner, value, variant);
+function repairParts(schema: unknown, value: unknown, variant: Variant): unknown {
+  const inner = unwrapOptional(schema);
+  if (inner !== undefined) return value === undefined ? undefined : repairParts(inner, value, variant);
   if (schema instanceof z.ZodArray && Array.isArray(value)) {
-    const items = value.map((item) => repaired(schema.element, item, variant));
+    const items = value.map((item) => repair(schema.element, item, variant));
     return accepts(schema, items) ? items : REFUSED;
   }
   if (schema instanceof z.ZodRecord && isMapping(value)) {
     const entries = Object.entries(value).filter(([key]) => accepts(schema.keyType, key));
-    return Object.fromEntries(entries.map(([key, item]) => [key, repaired(schema.valueType, item, variant)]));
+    return Object.fromEntries(entries.map(([key, item]) => [key, repair(schema.valueType, item, variant)]));
   }
   if (schema instanceof z.ZodObject && isMapping(value)) {
-    const named = variant === "least" ? value : withoutSlips(value, Object.keys(schema.shape));
-    return withoutUndefined(schema.shape, (child, key) =>
-      repaired(child, Object.hasOwn(named, key) ? named[key] : undefined, variant),
+    const named = variant === "least" ? value : correctTypos(value, Object.keys(schema.shape));
+    return mapShape(schema.shape, (child, key) =>
+      repair(child, Object.hasOwn(named, key) ? named[key] : undefined, variant),
     );
   }
   if (schema instanceof z.ZodDiscriminatedUnion) {
-    const kind = kindOf(schema, value);
-    return kind === undefined ? REFUSED : keptOf(kind, value, variant);
+    const kind = findUnionOption(schema, value);
+    return kind === undefined ? REFUSED : repairParts(kind, value, variant);
   }
   return accepts(schema, value) ? value : REFUSED;
 }
 
 /** Mapping with misspelled keys corrected, at most 20 of them. */
-function withoutSlips(mapping: Readonly<Record<string, unknown>>, allowed: readonly string[]): typeof mapping {
+function correctTypos(mapping: Readonly<Record<string, unknown>>, allowed: readonly string[]): typeof mapping {
   const unknown = Object.keys(mapping).filter((key) => !allowed.includes(key));
-  const meant = unknown.slice(0, 20).map((key) => [nearest(key, allowed) ?? key, mapping[key]] as const);
-  return { ...Object.fromEntries(meant), ...mapping };
+  const corrected = unknown.slice(0, 20).map((key) => [findNearest(key, allowed) ?? key, mapping[key]] as const);
+  return { ...Object.fromEntries(corrected), ...mapping };
 }
 
-const withoutUndefined = (shape: z.core.$ZodShape, valueOf: (child: unknown, key: string) => unknown) =>
+const mapShape = (shape: z.core.$ZodShape, getValue: (child: unknown, key: string) => unknown) =>
   Object.fromEntries(
     Object.entries(shape).flatMap(([key, child]) => {
-      const value = valueOf(child, key);
+      const value = getValue(child, key);
       return value === undefined ? [] : [[key, value]];
     }),
   );
 
 /** Valid value for a schema; undefined if it is optional, or if none is known. */
-export function sample(schema: unknown, variant: Variant): unknown {
-  const inner = ifGiven(schema);
-  if (inner !== undefined) return variant === "least" ? undefined : sample(inner, variant);
-  if (schema instanceof z.ZodObject) return withoutUndefined(schema.shape, (child) => sample(child, variant));
-  if (schema instanceof z.ZodRecord) return variant === "least" ? {} : { x: sample(schema.valueType, variant) };
+export function buildSample(schema: unknown, variant: Variant): unknown {
+  const inner = unwrapOptional(schema);
+  if (inner !== undefined) return variant === "least" ? undefined : buildSample(inner, variant);
+  if (schema instanceof z.ZodObject) return mapShape(schema.shape, (child) => buildSample(child, variant));
+  if (schema instanceof z.ZodRecord) return variant === "least" ? {} : { x: buildSample(schema.valueType, variant) };
   if (schema instanceof z.ZodArray)
-    return variant === "least" && accepts(schema, []) ? [] : [sample(schema.element, variant)];
-  if (schema instanceof z.ZodUnion) return sample(pick(schema.options, variant), variant);
+    return variant === "least" && accepts(schema, []) ? [] : [buildSample(schema.element, variant)];
+  if (schema instanceof z.ZodUnion) return buildSample(pick(schema.options, variant), variant);
   if (schema instanceof z.ZodEnum) return pick(schema.options, variant);
   if (schema instanceof z.ZodLiteral) return pick([...schema.values], variant);
-  return schema instanceof z.ZodType ? pick(acceptedBy(schema), variant) : undefined;
+  return schema instanceof z.ZodType ? pick(listAcceptedSamples(schema), variant) : undefined;
 }
 
-const textsOf = (name: string, digit: string): readonly string[] => [
-  ...[
-    name,
-    `${name}.example.org`,
-    `https://${name}.example.org`,
-    `oci://${name}.example.org/${name}`,
-    `${name}/${name}`,
-  ],
-  ...[`00000000-0000-4000-8000-00000000000${digit}`, digit.repeat(64), `sha256:${digit.repeat(64)}`],
+const buildSampleTexts = (name: string, digit: string): readonly string[] => [
+  name,
+  `${name}.example.org`,
+  `https://${name}.example.org`,
+  `oci://${name}.example.org/${name}`,
+  `${name}/${name}`,
+  `00000000-0000-4000-8000-00000000000${digit}`,
+  digit.repeat(64),
+  `sha256:${digit.repeat(64)}`,
 ];
 
 /** Samples for all other schemas; a test fails if a schema accepts none of them. */
-const VALUES: readonly unknown[] = [
-  ...[...textsOf("x", "0"), "2001:db8::/32", "192.0.2.0/24", "192.0.2.1", "v1.13.0", 1, 10, 1500, 30000, false],
-  ...[...textsOf("y", "1"), "2001:db8:1::/48", "198.51.100.0/24", "192.0.2.2", "v1.14.0", 3, 20, 9000, 32000, true],
+const SAMPLE_VALUES: readonly unknown[] = [
+  ...buildSampleTexts("x", "0"),
+  "2001:db8::/32",
+  "192.0.2.0/24",
+  "192.0.2.1",
+  "v1.13.0",
+  1,
+  10,
+  1500,
+  30000,
+  false,
+  ...buildSampleTexts("y", "1"),
+  "2001:db8:1::/48",
+  "198.51.100.0/24",
+  "192.0.2.2",
+  "v1.14.0",
+  3,
+  20,
+  9000,
+  32000,
+  true,
 ];
 
 const accepted = new WeakMap<z.ZodType, readonly unknown[]>();
 
-function acceptedBy(schema: z.ZodType): readonly unknown[] {
-  const known = accepted.get(schema) ?? VALUES.filter((value) => accepts(schema, value));
+function listAcceptedSamples(schema: z.ZodType): readonly unknown[] {
+  const known = accepted.get(schema) ?? SAMPLE_VALUES.filter((value) => accepts(schema, value));
   accepted.set(schema, known);
   return known;
 }

@@ -39,18 +39,23 @@ export const cidr = z.cidrv4(NETWORK_4);
 export const ipv4 = z.ipv4(ADDRESS_4);
 
 /** Text of either family; the error is about the family that it looks like. */
-function eitherFamily(title: string, patterns: readonly RegExp[], ofIpv4: string, ofIpv6: string) {
+function createDualStackSchema(title: string, patterns: readonly RegExp[], ipv4Message: string, ipv6Message: string) {
   const error = ({ input }: { readonly input?: unknown }) =>
-    typeof input === "string" && input.includes(":") ? ofIpv6 : ofIpv4;
+    typeof input === "string" && input.includes(":") ? ipv6Message : ipv4Message;
   const pattern = new RegExp(patterns.map(({ source }) => source).join("|"));
   return z.string({ error }).regex(pattern, { error }).meta({ title });
 }
 
 /** An IPv4 or IPv6 network in CIDR notation; its host bits are checked by a rule. */
-export const ipNetwork = eitherFamily("IP network", [z.regexes.cidrv4, z.regexes.cidrv6], NETWORK_4, NETWORK_6);
+export const ipNetwork = createDualStackSchema(
+  "IP network",
+  [z.regexes.cidrv4, z.regexes.cidrv6],
+  NETWORK_4,
+  NETWORK_6,
+);
 
 /** An IPv4 or IPv6 address. */
-export const ipAddress = eitherFamily("IP address", [z.regexes.ipv4, z.regexes.ipv6], ADDRESS_4, ADDRESS_6);
+export const ipAddress = createDualStackSchema("IP address", [z.regexes.ipv4, z.regexes.ipv6], ADDRESS_4, ADDRESS_6);
 
 /** Timeout in seconds. */
 export const seconds = z
@@ -68,7 +73,7 @@ const PRE_PART = "(0|[1-9]\\d{0,9}|\\d{0,20}[A-Za-z-][0-9A-Za-z-]{0,40})";
  *
  * Strict, so that later code can parse it: https://semver.org
  */
-export const version = (example: string, major = NUMBER) => {
+export const createVersionSchema = (example: string, major = NUMBER) => {
   const error = `must be a full version, for example ${example}`;
   return z
     .string(`must be a version in quotes, for example ${example}`)
@@ -82,8 +87,10 @@ export const version = (example: string, major = NUMBER) => {
 export const MAJOR_ONE = "1";
 
 /** A version with its leading "v". */
-export const withV = (written: string): string => (written.startsWith("v") ? written : `v${written}`);
+export const addVPrefix = (written: string): string => (written.startsWith("v") ? written : `v${written}`);
 
 /** Keys with a value, among keys that exclude each other. */
-export const given = <K extends string>(of: Readonly<Partial<Record<K, unknown>>>, keys: readonly K[]): readonly K[] =>
-  keys.filter((key) => of[key] !== undefined);
+export const listDefinedKeys = <K extends string>(
+  values: Readonly<Partial<Record<K, unknown>>>,
+  keys: readonly K[],
+): readonly K[] => keys.filter((key) => values[key] !== undefined);

@@ -57,7 +57,7 @@ const UPGRADE_NOTES: readonly UpgradeNotes[] = [
 ];
 
 /** Notes about an upgrade, for each minor version that it reaches or passes. */
-export const upgradeNotes = (what: UpgradeNotes["of"], before: string, after: string): readonly string[] =>
+export const listUpgradeNotes = (what: UpgradeNotes["of"], before: string, after: string): readonly string[] =>
   UPGRADE_NOTES.filter(({ of, minor }) => of === what && isNewer(minor, before) && !isNewer(minor, after)).flatMap(
     ({ minor, notes }) => notes.map((note) => `${what} ${minor}: ${note}`),
   );
@@ -109,7 +109,7 @@ export const OLDEST_KUBERNETES = Math.min(...[...MATRIX.values()].map(([first]) 
 export const NEWEST_KUBERNETES = Math.max(...[...MATRIX.values()].map(([, last]) => last));
 
 /** The version contract of a Talos version's machine configs, for example v1.13. */
-export function contractOf(talos: string): string {
+export function getVersionContract(talos: string): string {
   const { major, minor } = parse(talos) ?? NEWEST_CONTRACT;
   return `v${major}.${Math.min(minor, NEWEST_CONTRACT.minor)}`;
 }
@@ -136,52 +136,52 @@ export const isUnknownTalos = (talos: string): boolean => isNewer(talos, NEWEST_
 
 /** True for an unknown, newer Kubernetes version that the Talos version may support. */
 export const isUnknownKubernetes = (talos: string, kubernetes: string): boolean =>
-  kubernetesMinor(kubernetes) > NEWEST_KUBERNETES && !isNewer(NEWEST_TALOS, talos);
+  parseKubernetesMinor(kubernetes) > NEWEST_KUBERNETES && !isNewer(NEWEST_TALOS, talos);
 
 /**
  * Supported range of Kubernetes minors if a Kubernetes version is outside of it; otherwise undefined.
  *
  * Undefined also for a Talos version that is not in the matrix.
  */
-export function unfitKubernetes(talos: string, kubernetes: string): { first: number; last: number } | undefined {
-  const known = MATRIX.get(minorOf(talos));
+export function checkKubernetesSupport(talos: string, kubernetes: string): { first: number; last: number } | undefined {
+  const known = MATRIX.get(toMinorVersion(talos));
   if (known === undefined) return undefined;
   const [first, last] = known;
-  const minor = kubernetesMinor(kubernetes);
+  const minor = parseKubernetesMinor(kubernetes);
   const tooNew = minor > last && !isUnknownKubernetes(talos, kubernetes);
   return minor < first || tooNew ? { first, last } : undefined;
 }
 
 /** Oldest Kubernetes minor that a Talos version supports: 31 for 1.31; 0 for an unknown Talos version. */
-export const oldestKubernetes = (talos: string): number => MATRIX.get(minorOf(talos))?.[0] ?? 0;
+export const getOldestKubernetes = (talos: string): number => MATRIX.get(toMinorVersion(talos))?.[0] ?? 0;
 
 /** State of a feature gate in a Kubernetes version; undefined if both values are allowed or the gate is unknown. */
-export function fateOfGate(gate: string, kubernetes: string): GateFate | undefined {
-  const changed = (what: keyof (typeof FEATURE_GATES)[number]) =>
+export function findGateFate(gate: string, kubernetes: string): GateFate | undefined {
+  const findFirstMinor = (what: keyof (typeof FEATURE_GATES)[number]) =>
     Object.entries(FEATURE_GATES)
-      .filter(([since]) => Number(since) <= kubernetesMinor(kubernetes))
+      .filter(([since]) => Number(since) <= parseKubernetesMinor(kubernetes))
       .find(([, changes]) => changes[what]?.split(" ").includes(gate))?.[0];
   const fates = [
-    ["gone", changed("gone")],
-    ["locked to true", changed("lockedOn")],
-    ["locked to false", changed("lockedOff")],
+    ["gone", findFirstMinor("gone")],
+    ["locked to true", findFirstMinor("lockedOn")],
+    ["locked to false", findFirstMinor("lockedOff")],
   ] as const;
   return fates.flatMap(([fate, since]) => (since === undefined ? [] : [{ fate, since: Number(since) }]))[0];
 }
 
 /** `1.13` of `v1.13.9`. */
-export function minorOf(version: string): string {
+export function toMinorVersion(version: string): string {
   const v = parse(version);
   return v === null ? version : `${v.major}.${v.minor}`;
 }
 
 /** True if the minor of the first Talos version is newer. */
-export const isNewerThan = (a: string, b: string): boolean => isNewer(minorOf(a), minorOf(b));
+export const isNewerThan = (a: string, b: string): boolean => isNewer(toMinorVersion(a), toMinorVersion(b));
 
-const isNewer = (a: string, b: string): boolean => compare(`${minorOf(a)}.0`, `${minorOf(b)}.0`) > 0;
+const isNewer = (a: string, b: string): boolean => compare(`${toMinorVersion(a)}.0`, `${toMinorVersion(b)}.0`) > 0;
 
 /** Minor of a Kubernetes version; each further major version adds 1000. */
-function kubernetesMinor(version: string): number {
+function parseKubernetesMinor(version: string): number {
   const v = parse(version);
   return v === null ? 0 : (v.major - 1) * 1000 + v.minor;
 }

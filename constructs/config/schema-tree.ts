@@ -1,27 +1,29 @@
 /** Access to the parts of a schema. */
 import { z } from "zod";
-import { type KeyPath, valueAt } from "../../runtime/common/json";
+import { getValueAt, type KeyPath } from "../../runtime/common/json";
 
 /** Schema inside an optional wrapper; undefined for any other schema. */
-export const ifGiven = (schema: unknown): unknown =>
+export const unwrapOptional = (schema: unknown): unknown =>
   schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault
     ? schema.unwrap()
     : undefined;
 
 /** Schema of the value at a key; undefined for an unknown key. */
-export function schemaAt(schema: unknown, data: unknown, key: KeyPath[number]): unknown {
-  const inner = ifGiven(schema);
-  if (inner !== undefined) return schemaAt(inner, data, key);
+export function getChildSchema(schema: unknown, data: unknown, key: KeyPath[number]): unknown {
+  const inner = unwrapOptional(schema);
+  if (inner !== undefined) return getChildSchema(inner, data, key);
   if (schema instanceof z.ZodObject) return schema.shape[key];
   if (schema instanceof z.ZodRecord) return schema.valueType;
   if (schema instanceof z.ZodArray) return schema.element;
-  return schema instanceof z.ZodDiscriminatedUnion ? schemaAt(kindOf(schema, data), data, key) : undefined;
+  return schema instanceof z.ZodDiscriminatedUnion
+    ? getChildSchema(findUnionOption(schema, data), data, key)
+    : undefined;
 }
 
 /** Option of a union that the data selects, for example by `kind`; undefined if there is none. */
-export function kindOf({ def, options }: z.ZodDiscriminatedUnion, data: unknown): unknown {
-  const chosen = valueAt(data, [def.discriminator]);
-  return options.find((option) => accepts(schemaAt(option, data, def.discriminator), chosen));
+export function findUnionOption({ def, options }: z.ZodDiscriminatedUnion, data: unknown): unknown {
+  const chosen = getValueAt(data, [def.discriminator]);
+  return options.find((option) => accepts(getChildSchema(option, data, def.discriminator), chosen));
 }
 
 /** True if a schema accepts a value. */

@@ -1,6 +1,6 @@
 import { type TerraformElement, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import { resolved } from "./expression";
+import { resolveText } from "./expression";
 import { StackFiles } from "./stack-files";
 
 /** OpenTofu merges a file with this name into the JSON. */
@@ -18,7 +18,7 @@ export function overrideNatively(
   lifecycle: Readonly<Record<string, string>>,
 ): void {
   Overrides.of(scope).add(() => {
-    const lines = Object.entries(lifecycle).map(([key, value]) => `    ${key} = ${resolved(scope, value)}\n`);
+    const lines = Object.entries(lifecycle).map(([key, value]) => `    ${key} = ${resolveText(scope, value)}\n`);
     return `\nresource "${type}" "${resource.friendlyUniqueId}" {\n  lifecycle {\n${lines.join("")}  }\n}\n`;
   });
 }

@@ -3,45 +3,45 @@
  * Texts are templates, as everywhere in a stack: literal parts are escaped, and values that only the apply knows are
  * expressions.
  */
-export function nativeValue(value: unknown): string {
-  if (typeof value === "string") return `"${template(value)}"`;
-  if (Array.isArray(value)) return `[${value.map(nativeValue).join(", ")}]`;
+export function toNativeValue(value: unknown): string {
+  if (typeof value === "string") return `"${renderTemplate(value)}"`;
+  if (Array.isArray(value)) return `[${value.map(toNativeValue).join(", ")}]`;
   if (typeof value !== "object" || value === null) return String(value);
   const entries = Object.entries(value).filter(([, item]) => item !== undefined);
-  return `{${entries.map(([key, item]) => `${nativeValue(key)} = ${nativeValue(item)}`).join(", ")}}`;
+  return `{${entries.map(([key, item]) => `${toNativeValue(key)} = ${toNativeValue(item)}`).join(", ")}}`;
 }
 
 /** Content of a quoted template: literal parts are escaped, expressions stay unchanged. */
-function template(text: string): string {
+function renderTemplate(text: string): string {
   const start = text.search(/(?<!\$)\$\{/);
-  if (start === -1) return literal(text);
-  const end = endOfExpression(text, start);
-  return literal(text.slice(0, start)) + text.slice(start, end) + template(text.slice(end));
+  if (start === -1) return escapeLiteral(text);
+  const end = findExpressionEnd(text, start);
+  return escapeLiteral(text.slice(0, start)) + text.slice(start, end) + renderTemplate(text.slice(end));
 }
 
 /** Offset after the closing brace of an expression, which may contain other braces and quoted templates. */
-function endOfExpression(source: string, start: number): number {
+function findExpressionEnd(source: string, start: number): number {
   let depth = 0;
   for (let at = start + 1; at < source.length;) {
     if (source[at] === "{") depth += 1;
     if (source[at] === "}") depth -= 1;
-    at = source[at] === '"' ? endOfText(source, at) : at + 1;
+    at = source[at] === '"' ? findStringEnd(source, at) : at + 1;
     if (depth === 0) return at;
   }
   return source.length;
 }
 
-function endOfText(source: string, start: number): number {
+function findStringEnd(source: string, start: number): number {
   let at = start + 1;
   while (at < source.length && source[at] !== '"') {
     const [escape] = /^(\\.|\$\$\{|%%\{)/.exec(source.slice(at, at + 3)) ?? [];
-    at = /^[$%]\{/.test(source.slice(at, at + 2)) ? endOfExpression(source, at) : at + (escape?.length ?? 1);
+    at = /^[$%]\{/.test(source.slice(at, at + 2)) ? findExpressionEnd(source, at) : at + (escape?.length ?? 1);
   }
   return at + 1;
 }
 
 /** Escapes literal text; two escapes of JSON are replaced, which OpenTofu does not support. */
-const literal = (text: string): string =>
+const escapeLiteral = (text: string): string =>
   JSON.stringify(text)
     .slice(1, -1)
     .replace(/\\./g, (escape) => ({ "\\b": "\\u0008", "\\f": "\\u000c" })[escape] ?? escape);

@@ -7,7 +7,7 @@ import type { IConstruct } from "constructs";
  *
  * Relative paths stay relative, so that the JSON is the same on every machine; absolute paths and tokens do not change.
  */
-export function fromStack(scope: IConstruct, path: string): string {
+export function toStackPath(scope: IConstruct, path: string): string {
   if (Token.isUnresolved(path) || isAbsolute(path)) return path;
   const stack = TerraformStack.of(scope);
   return relative(join(resolve(App.of(scope).outdir), "stacks", stack.node.id), resolve(path));

@@ -10,7 +10,7 @@ const NAME = "state";
  * The key provider is not declared here, since `TF_ENCRYPTION` could then neither set another
  * `encrypted_metadata_alias` nor change the key. https://opentofu.org/docs/language/state/encryption/
  */
-export function stateEncryption(encryption: ResolvedState["encryption"]): object | undefined {
+export function buildStateEncryption(encryption: ResolvedState["encryption"]): object | undefined {
   if (encryption === "none") return undefined;
   const method = `method.aes_gcm.${NAME}`;
   const isMigration = encryption === "migrate";

@@ -1,10 +1,31 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { Lazy, type LocalExecProvisioner, TerraformLocal } from "cdktf";
 import type { Construct } from "constructs";
 import type { StepInput, StepName } from "../../steps";
-import { bare, resolvedValue } from "./expression";
-import { nativeValue } from "./native";
+import { getAssetPath } from "../assets";
+import { resolveTokens, stripBraces } from "./expression";
+import { toNativeValue } from "./native";
 import { StackFiles } from "./stack-files";
-import { stepsProgram } from "./steps-program";
+
+let bundled: string | undefined;
+
+/**
+ * Source of the program that runs the steps of an apply: the built one, or a new build if this runs from the sources.
+ */
+export function loadStepsProgram(): string {
+  // It is next to bundled programs, and at the root of compiled sources.
+  const built = [__dirname, join(__dirname, "..", "..")].map((directory) => join(directory, "steps.cjs"));
+  const found = built.find((file) => existsSync(file));
+  if (found !== undefined) return readFileSync(found, "utf8");
+  // Once for all stacks of a program.
+  bundled ??= execFileSync(process.execPath, [getAssetPath("steps/bundle.mjs")], {
+    encoding: "utf8",
+    maxBuffer: 2 ** 25,
+  });
+  return bundled;
+}
 
 /** Name of the program with all steps, next to the JSON. */
 const FILE = "talos-openstack.cjs";
@@ -28,13 +49,13 @@ const MAX_CHARACTERS = 120_000;
 const VARIABLES = ["STEP_INPUT", ...Array.from({ length: 11 }, (_, i) => `STEP_INPUT_${i + 1}`)];
 
 /** Stores the input once, in a local, and splits it into variables. */
-function inParts(scope: Construct, input: string): Record<string, string> {
-  const whole = bare(new TerraformLocal(scope, "input", input).expression);
-  const part = (i: number) => {
+function splitInput(scope: Construct, input: string): Record<string, string> {
+  const fullInput = stripBraces(new TerraformLocal(scope, "input", input).expression);
+  const slicePart = (i: number) => {
     const length = i === VARIABLES.length - 1 ? -1 : MAX_CHARACTERS;
-    return `\${substr(${whole}, ${i * MAX_CHARACTERS}, ${length})}`;
+    return `\${substr(${fullInput}, ${i * MAX_CHARACTERS}, ${length})}`;
   };
-  return Object.fromEntries(VARIABLES.map((name, i) => [name, part(i)]));
+  return Object.fromEntries(VARIABLES.map((name, i) => [name, slicePart(i)]));
 }
 
 /**
@@ -49,16 +70,16 @@ export function step<Name extends StepName>(
   input: StepInput<Name>,
   { when = "create", isLong = false }: StepOptions = {},
 ): LocalExecProvisioner {
-  StackFiles.of(scope).set(FILE, stepsProgram);
-  const told = Lazy.stringValue({
-    produce: () => `\${base64gzip(jsonencode(${nativeValue(resolvedValue(scope, input))}))}`,
+  StackFiles.of(scope).set(FILE, loadStepsProgram);
+  const encodedInput = Lazy.stringValue({
+    produce: () => `\${base64gzip(jsonencode(${toNativeValue(resolveTokens(scope, input))}))}`,
   });
   return {
     type: "local-exec",
     interpreter: ["node", FILE],
     // OpenTofu prints the command, but not the environment.
     command: name,
-    environment: isLong ? inParts(scope, told) : { STEP_INPUT: told },
+    environment: isLong ? splitInput(scope, encodedInput) : { STEP_INPUT: encodedInput },
     ...(when === "destroy" ? { when } : {}),
   };
 }

@@ -16,35 +16,35 @@ export interface DnsGateInputs extends IDnsRecords, ClusterAddresses {
 }
 
 /** The null_resource that waits until the names resolve to the addresses, and does nothing else. */
-export function dnsGate(scope: Construct, inputs: DnsGateInputs): Resource {
+export function createDnsGate(scope: Construct, inputs: DnsGateInputs): Resource {
   const { dns, name, records, triggers, timeoutSeconds } = inputs;
-  const [ofApi, ofWildcard] = [listed(inputs.api), listed(inputs.wildcard)];
+  const [apiAddresses, wildcardAddresses] = [listAddresses(inputs.api), listAddresses(inputs.wildcard)];
   const wildcard = dns.wildcardDomain === undefined ? [] : [`*.${dns.wildcardDomain}`];
-  const isApart = wildcard.length > 0 && ofWildcard.join() !== ofApi.join();
+  const hasSeparateWildcard = wildcard.length > 0 && wildcardAddresses.join() !== apiAddresses.join();
   const wait = (names: readonly string[], addresses: readonly string[]) => {
     const awaited = dns.awaited.filter((one) => names.includes(one));
     return step(scope, "await-names", {
       names: names.map((one) => one.replace(/^\*/, "any")),
       addresses,
       hint: awaited.length === 0 ? "" : `create these DNS records yourself: ${awaited.join(" and ")} must resolve to`,
-      seconds: timeoutSeconds,
+      timeoutSeconds,
     });
   };
   return new Resource(scope, "Resource", {
     triggers: {
       kind: dns.kind,
       name,
-      address: ofApi.join(" "),
+      address: apiAddresses.join(" "),
       ...triggers,
       ...(dns.wildcardDomain === undefined ? {} : { wildcard: dns.wildcardDomain }),
-      ...(isApart ? { wildcard_address: ofWildcard.join(" ") } : {}),
+      ...(hasSeparateWildcard ? { wildcard_address: wildcardAddresses.join(" ") } : {}),
       ...(dns.names.length === 0 ? {} : { names: dns.names.join(" ") }),
     },
-    provisioners: isApart
-      ? [wait([name, ...dns.names], ofApi), wait(wildcard, ofWildcard)]
-      : [wait([name, ...wildcard, ...dns.names], ofApi)],
+    provisioners: hasSeparateWildcard
+      ? [wait([name, ...dns.names], apiAddresses), wait(wildcard, wildcardAddresses)]
+      : [wait([name, ...wildcard, ...dns.names], apiAddresses)],
     dependsOn: [...records],
   });
 }
 
-const listed = ({ ipv4, ipv6 }: NameAddresses): readonly string[] => [...ipv4, ...ipv6];
+const listAddresses = ({ ipv4, ipv6 }: NameAddresses): readonly string[] => [...ipv4, ...ipv6];

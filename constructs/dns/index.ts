@@ -1,14 +1,14 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import type { Families, NameFamilies } from "../config/families";
-import { canonical, isIpv4, isIpv6 } from "../config/ip";
+import { canonicalize, isIpv4, isIpv6 } from "../config/ip";
 import type { ResolvedDns } from "../config/sections/dns";
 import type { IApiEndpoint, KnownResources } from "../contracts";
 import { command } from "./command";
 import { designate } from "./designate";
 import { external } from "./external";
-import { dnsGate } from "./gate";
-import { type DnsKind, type NameAddresses, recordsOf } from "./kind";
+import { createDnsGate } from "./gate";
+import { buildRecords, type DnsKind, type NameAddresses } from "./kind";
 import { none } from "./none";
 import { rfc2136 } from "./rfc2136";
 
@@ -54,27 +54,32 @@ export class ClusterDns extends Construct {
     super(scope, id);
     const { dns, name, endpoint, families, timeoutSeconds } = props;
     const { addresses } = endpoint;
-    const named = { api: addressesOf(endpoint, families?.api), wildcard: addressesOf(endpoint, families?.wildcard) };
+    const clusterAddresses = {
+      api: selectAddresses(endpoint, families?.api),
+      wildcard: selectAddresses(endpoint, families?.wildcard),
+    };
     // The table has the settings type of each kind, but TypeScript loses it in a look-up.
-    const make = KINDS[dns.kind] as DnsKind<ResolvedDns>;
-    const made = make(this, dns, recordsOf(dns, named));
-    const waits = dns.hasName ? dnsGate(this, { ...made, dns, name, ...named, timeoutSeconds }) : undefined;
+    const createRecords = KINDS[dns.kind] as DnsKind<ResolvedDns>;
+    const created = createRecords(this, dns, buildRecords(dns, clusterAddresses));
+    const waitResource = dns.hasName
+      ? createDnsGate(this, { ...created, dns, name, ...clusterAddresses, timeoutSeconds })
+      : undefined;
     this.host = dns.hasName ? name : (addresses[0] ?? "");
     const { nodeAddress, otherNodeAddresses = [] } = endpoint;
     this.nodeHost = dns.hasName ? name : nodeAddress;
     this.nodeAddresses = dns.hasName ? [nodeAddress, ...otherNodeAddresses] : [];
     this.certificateNames = [...new Set([...addresses, this.nodeHost, ...dns.names])];
-    this.records = made.records;
-    this.done = waits === undefined ? [] : [waits];
-    this.known = waits === undefined ? {} : { a_records: waits };
+    this.records = created.records;
+    this.done = waitResource === undefined ? [] : [waitResource];
+    this.known = waitResource === undefined ? {} : { a_records: waitResource };
   }
 }
 
 /** Addresses of an endpoint in these families. `DnsName` has always taken literal IPv6 addresses among the others. */
-const addressesOf = (
+const selectAddresses = (
   { addresses, ipv6Addresses = [] }: IApiEndpoint,
   { ipv4, ipv6 }: Families = { ipv4: true, ipv6: true },
 ): NameAddresses => ({
   ipv4: ipv4 ? addresses.filter(isIpv4) : [],
-  ipv6: ipv6 ? [...addresses.filter(isIpv6), ...ipv6Addresses.map(canonical)] : [],
+  ipv6: ipv6 ? [...addresses.filter(isIpv6), ...ipv6Addresses.map(canonicalize)] : [],
 });

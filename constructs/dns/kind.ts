@@ -31,7 +31,7 @@ export interface NameAddresses {
 export type ClusterAddresses = Readonly<Record<"api" | "wildcard", NameAddresses>>;
 
 /** Records that this program creates for a cluster with these addresses. */
-export function recordsOf({ made }: Pick<ResolvedDns, "made">, { api, wildcard }: ClusterAddresses): DnsRecord[] {
+export function buildRecords({ made }: Pick<ResolvedDns, "made">, { api, wildcard }: ClusterAddresses): DnsRecord[] {
   return made
     .flatMap((name, index): DnsRecord[] => {
       const id = index === 0 ? "record" : name.startsWith("*.") ? "wildcard" : `name-${name}`;

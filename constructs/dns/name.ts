@@ -1,8 +1,8 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
-import { contextAlone, parseAlone } from "../config/alone";
 import type { ClusterFile } from "../config/cluster-file";
 import { dns } from "../config/sections/dns";
+import { createStandaloneContext, parseSection } from "../config/standalone";
 import { ClusterDns } from "./index";
 
 export interface DnsNameProps {
@@ -35,12 +35,12 @@ export class DnsName extends Construct {
   public constructor(scope: Construct, id: string, props: DnsNameProps) {
     super(scope, id);
     const { name, addresses, ipv6Addresses = [], timeoutSeconds = 600 } = props;
-    const made = new ClusterDns(this, "dns", {
-      dns: parseAlone("dns", dns, props.dns, contextAlone(name)),
+    const clusterDns = new ClusterDns(this, "dns", {
+      dns: parseSection("dns", dns, props.dns, createStandaloneContext(name)),
       name,
       endpoint: { addresses, ipv6Addresses, nodeAddress: addresses[0] ?? "" },
       timeoutSeconds,
     });
-    this.done = made.done;
+    this.done = clusterDns.done;
   }
 }

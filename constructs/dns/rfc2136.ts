@@ -1,24 +1,24 @@
 import type { ResolvedDns } from "../config/sections/dns";
-import { Moved } from "../core/moved";
-import { fromStack } from "../core/paths";
+import { toStackPath } from "../core/paths";
+import { Moved } from "../core/refactoring";
 import type { DnsKind } from "./kind";
-import { scriptedRecords } from "./scripted";
+import { createScriptedRecords } from "./scripted";
 
 /** Resources of older releases, which each removed a record, by the ids of these records. */
-const FORMER = { record: "record", wildcard: "wildcard-record" };
+const LEGACY_IDS = { record: "record", wildcard: "wildcard-record" };
 
 /** Records by dynamic updates with nsupdate, for example in BIND, Knot and PowerDNS. */
 export const rfc2136: DnsKind<Extract<ResolvedDns, { kind: "rfc2136" }>> = (scope, settings, records) => {
   const { zone, ttl, server, keyFile } = settings;
-  const made = scriptedRecords(scope, {
+  const created = createScriptedRecords(scope, {
     records,
     zone,
     ttl,
-    way: { SERVER: server, KEY_FILE: keyFile === undefined ? "" : fromStack(scope, keyFile) },
+    serviceSettings: { SERVER: server, KEY_FILE: keyFile === undefined ? "" : toStackPath(scope, keyFile) },
   });
-  for (const [id, former] of Object.entries(FORMER)) {
-    const to = made.addresses[id];
-    if (to !== undefined) new Moved(scope, former, { from: { type: "null_resource" }, to });
+  for (const [id, legacyId] of Object.entries(LEGACY_IDS)) {
+    const to = created.addresses[id];
+    if (to !== undefined) new Moved(scope, legacyId, { from: { type: "null_resource" }, to });
   }
-  return { records: made.records };
+  return { records: created.records };
 };

@@ -2,7 +2,7 @@ import type { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ServiceInput } from "../../steps/dns-records";
 import type { IDnsRecords } from "../contracts";
-import { addressOf } from "../core/expression";
+import { getStateAddress } from "../core/expression";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
 import type { DnsRecord } from "./kind";
@@ -14,11 +14,11 @@ export interface ScriptedRecordsProps {
   /** In seconds. */
   readonly ttl: number;
   /** Settings of the DNS service, by their names in the state. They must not contain secrets. */
-  readonly way: Way;
+  readonly serviceSettings: ServiceSettings;
 }
 
 /** Settings of dynamic updates, or of the user's own program. */
-export type Way =
+export type ServiceSettings =
   | { readonly SERVER: string; readonly KEY_FILE: string }
   | { readonly DIRECTORY: string; readonly PROGRAM: string; readonly CALL_SECONDS: string };
 
@@ -34,23 +34,27 @@ export interface ScriptedRecords extends IDnsRecords {
  * when it leaves the file or the cluster is destroyed. The state has the settings of the last apply for this. A
  * separate resource updates existing records in place, so that no resolver caches that the name does not exist.
  */
-export function scriptedRecords(scope: Construct, { records, zone, ttl, way }: ScriptedRecordsProps): ScriptedRecords {
-  const common = { ZONE: zone, TTL: String(ttl), ...way };
+export function createScriptedRecords(
+  scope: Construct,
+  { records, zone, ttl, serviceSettings }: ScriptedRecordsProps,
+): ScriptedRecords {
+  const common = { ZONE: zone, TTL: String(ttl), ...serviceSettings };
   // The same name in another zone is another record.
-  const keyOf = ({ name, type }: DnsRecord) => `${name} ${type} in ${zone}`;
+  const formatKey = ({ name, type }: DnsRecord) => `${name} ${type} in ${zone}`;
   const inputs = Object.fromEntries(
     records.map((record) => {
       const { name, type, addresses } = record;
-      return [keyOf(record), { NAME: name, TYPE: type, ADDRESSES: addresses.join(" "), ...common }] as const;
+      return [formatKey(record), { NAME: name, TYPE: type, ADDRESSES: addresses.join(" "), ...common }] as const;
     }),
   );
   // States have the addresses as one text.
-  const addresses = `\${compact(split(" ", ${fromState("ADDRESSES").slice(2, -1)}))}` as unknown as readonly string[];
+  const addresses =
+    `\${compact(split(" ", ${readFromState("ADDRESSES").slice(2, -1)}))}` as unknown as readonly string[];
   const stored = {
-    record: { name: fromState("NAME"), type: fromState("TYPE"), addresses },
-    service: serviceInput((key) => (key in common ? fromState(key) : "")),
+    record: { name: readFromState("NAME"), type: readFromState("TYPE"), addresses },
+    service: buildServiceInput((key) => (key in common ? readFromState(key) : "")),
   };
-  const each = new TerraformData(scope, "records", {
+  const instances = new TerraformData(scope, "records", {
     provisioners: [
       step(scope, "create-dns-record", stored),
       step(scope, "remove-dns-record", stored, { when: "destroy" }),
@@ -58,8 +62,8 @@ export function scriptedRecords(scope: Construct, { records, zone, ttl, way }: S
     // For resources of older releases, see `fromState`.
     lifecycle: { ignoreChanges: ["triggers_replace"] },
   });
-  each.addOverride("for_each", inputs);
-  each.addOverride("input", "${each.value}");
+  instances.addOverride("for_each", inputs);
+  instances.addOverride("input", "${each.value}");
 
   const lines = records.map(({ name, type, addresses }) => [name, type, ...addresses].join(" "));
   const update = new Resource(scope, "update", {
@@ -67,30 +71,30 @@ export function scriptedRecords(scope: Construct, { records, zone, ttl, way }: S
     provisioners: [
       step(scope, "update-dns-records", {
         records: records.map(({ name, type, addresses }) => ({ name, type, addresses })),
-        service: serviceInput((key) => (common as Readonly<Record<string, string>>)[key] ?? ""),
+        service: buildServiceInput((key) => (common as Readonly<Record<string, string>>)[key] ?? ""),
       }),
     ],
-    dependsOn: [each],
+    dependsOn: [instances],
   });
-  const address = addressOf("terraform_data", each);
+  const address = getStateAddress("terraform_data", instances);
   return {
-    records: [each, update],
-    addresses: Object.fromEntries(records.map((record) => [record.id, `${address}["${keyOf(record)}"]`])),
+    records: [instances, update],
+    addresses: Object.fromEntries(records.map((record) => [record.id, `${address}["${formatKey(record)}"]`])),
   };
 }
 
-const serviceInput = (of: (key: string) => string): ServiceInput => ({
-  zone: of("ZONE"),
-  ttl: of("TTL"),
-  server: of("SERVER"),
-  keyFile: of("KEY_FILE"),
-  directory: of("DIRECTORY"),
-  program: of("PROGRAM"),
-  callSeconds: of("CALL_SECONDS"),
+const buildServiceInput = (getValue: (key: string) => string): ServiceInput => ({
+  zone: getValue("ZONE"),
+  ttl: getValue("TTL"),
+  server: getValue("SERVER"),
+  keyFile: getValue("KEY_FILE"),
+  directory: getValue("DIRECTORY"),
+  program: getValue("PROGRAM"),
+  callSeconds: getValue("CALL_SECONDS"),
 });
 
 /**
  * Value of a record in the state. Records of an older release have fewer values, in the triggers of a `null_resource`,
  * until the next apply; the cluster may be destroyed before that.
  */
-const fromState = (key: string): string => `\${try(self.input.${key}, self.triggers_replace.${key}, "")}`;
+const readFromState = (key: string): string => `\${try(self.input.${key}, self.triggers_replace.${key}, "")}`;

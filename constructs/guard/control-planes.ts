@@ -1,10 +1,10 @@
 import type { ITerraformDependable } from "cdktf";
-import { DataOpenstackNetworkingPortIdsV2 } from "@cdktf/provider-openstack/data-openstack-networking-port-ids-v2";
 import { Construct } from "constructs";
-import { bare } from "../core/expression";
+import { DataOpenstackNetworkingPortIdsV2 } from "@cdktf/provider-openstack/data-openstack-networking-port-ids-v2";
+import { stripBraces } from "../core/expression";
 import { TerraformData } from "../core/terraform-data";
 
-export interface ControlPlanesStayProps {
+export interface ControlPlaneRemovalGuardProps {
   /** Name of the cluster. */
   readonly cluster: string;
   /** Whether their ports have the cluster's tag. */
@@ -24,7 +24,7 @@ export interface ControlPlanesStayProps {
  * Control planes are counted by their ports in OpenStack, since an OpenTofu condition cannot see what will be deleted.
  * The first count is kept, so that the condition holds from then on.
  */
-export class ControlPlanesStay extends Construct {
+export class ControlPlaneRemovalGuard extends Construct {
   /** Expression for the number of control planes in OpenStack, without braces. */
   public readonly existing: string;
   /** Resource that depends on `leaving`; replacing it changes nothing. */
@@ -33,7 +33,7 @@ export class ControlPlanesStay extends Construct {
   public constructor(
     scope: Construct,
     id: string,
-    { cluster, tagged, count, securityGroupId, leaving }: ControlPlanesStayProps,
+    { cluster, tagged, count, securityGroupId, leaving }: ControlPlaneRemovalGuardProps,
   ) {
     super(scope, id);
     const ports = new DataOpenstackNetworkingPortIdsV2(this, "Resource", {
@@ -41,7 +41,7 @@ export class ControlPlanesStay extends Construct {
       ...(tagged ? { tags: [`cluster=${cluster}`] } : {}),
       securityGroupIds: [securityGroupId],
     });
-    this.existing = `length(${bare(ports.fqn)}.ids)`;
+    this.existing = `length(${stripBraces(ports.fqn)}.ids)`;
     this.counted = new TerraformData(this, "counted", {
       input: { too_many: `\${${this.existing} - ${count}}` },
       dependsOn: [...leaving],

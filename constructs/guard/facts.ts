@@ -2,11 +2,11 @@ import { type Postcondition, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { DataOpenstackNetworkingNetworkV2 } from "@cdktf/provider-openstack/data-openstack-networking-network-v2";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { addressWords, isShared } from "../config/sections/load-balancer";
+import { describeFloatingIp, isShared } from "../config/sections/load-balancer";
 import { isUuid } from "../config/texts";
 import type { ICloud } from "../contracts";
 import { escapeTemplate } from "../core/escape";
-import { addressOf } from "../core/expression";
+import { getStateAddress } from "../core/expression";
 import { TerraformData } from "../core/terraform-data";
 
 /** SHA-256 of the certificate of the cluster's OS CA; empty on a machine without secrets.yaml. */
@@ -43,21 +43,21 @@ export class ClusterFacts extends Construct {
     super(scope, id);
     const { cloud, ca } = props;
     const facts = {
-      ...textFacts(this, props),
+      ...collectTextFacts(this, props),
       project: cloud.projectId,
       project_name: cloud.projectName,
       region: cloud.region,
     };
-    const today = new TerraformLocal(this, "today", { ...facts, ca: ca.now });
+    const currentFacts = new TerraformLocal(this, "today", { ...facts, ca: ca.now });
     this.resource = new TerraformData(this, "Resource", {
       // Unknown while planning, so that the fingerprint is stored even if this apply creates the secrets, or the plan
       // was made on a machine without them.
       input: { ...facts, ca: ca.late },
     });
-    const address = addressOf("terraform_data", this.resource);
+    const address = getStateAddress("terraform_data", this.resource);
     this.resource.lifecycle = {
       ignoreChanges: ["input"],
-      postcondition: [...checksOf(today.fqn, address), ...props.checks],
+      postcondition: [...buildChecks(currentFacts.fqn, address), ...props.checks],
     };
     this.projectId = `${address}.input.project`;
   }
@@ -67,46 +67,46 @@ export class ClusterFacts extends Construct {
  * Facts from the cluster file, each as one text. The state has them, so a changed text would refuse plans of existing
  * clusters.
  */
-function textFacts(scope: Construct, { config, networkId }: ClusterFactsProps) {
+function collectTextFacts(scope: Construct, { config, networkId }: ClusterFactsProps) {
   const { name, domain, kubernetes, cni } = config;
   return {
     name,
     domain: domain ?? "none",
-    network: networkFact(scope, config.network, networkId),
+    network: describeNetwork(scope, config.network, networkId),
     pods: kubernetes.podCidr,
     services: kubernetes.serviceCidr,
     cni: cni.kind,
-    dns: dnsFact(config.dns),
-    load_balancer: loadBalancerFact(scope, config.loadBalancer),
+    dns: describeDns(config.dns),
+    load_balancer: describeLoadBalancer(scope, config.loadBalancer),
   };
 }
 
 /** An existing network is compared by its ID, even if the file has its name. */
-function networkFact(scope: Construct, network: ResolvedClusterConfig["network"], id: string): string {
+function describeNetwork(scope: Construct, network: ResolvedClusterConfig["network"], id: string): string {
   if (network.kind !== "create") return network.kind === "id" ? escapeTemplate(network.id) : id;
   const router = network.router === undefined ? "" : "an existing router of ";
-  return `made with ${network.cidr}, behind ${router}${nameOf(scope, "external-network", network.externalNetwork)}`;
+  return `made with ${network.cidr}, behind ${router}${resolveNetworkName(scope, "external-network", network.externalNetwork)}`;
 }
 
 /** All other networks are compared by name, even if the file has an ID. */
-const nameOf = (scope: Construct, id: string, network: string): string =>
+const resolveNetworkName = (scope: Construct, id: string, network: string): string =>
   isUuid(network)
     ? new DataOpenstackNetworkingNetworkV2(scope, id, { networkId: network }).name
     : escapeTemplate(network);
 
-const dnsFact = (dns: ResolvedClusterConfig["dns"]): string =>
+const describeDns = (dns: ResolvedClusterConfig["dns"]): string =>
   "zone" in dns ? `${dns.kind}, zone ${dns.zone}` : dns.kind;
 
 /** Settings that determine the address of the API. */
-function loadBalancerFact(scope: Construct, loadBalancer: ResolvedClusterConfig["loadBalancer"]): string {
+function describeLoadBalancer(scope: Construct, loadBalancer: ResolvedClusterConfig["loadBalancer"]): string {
   if (loadBalancer.kind === "external") return loadBalancer.kind;
   const { floatingIp, floatingIpPool: pool } = loadBalancer;
   const network = "network" in loadBalancer ? loadBalancer.network : undefined;
   return [
     loadBalancer.kind,
     ...(isShared(loadBalancer) ? ["with a virtual address"] : []),
-    ...(network === undefined ? [] : [`in network ${nameOf(scope, "load-balancer-network", network)}`]),
-    addressWords({ floatingIp, floatingIpPool: pool && nameOf(scope, "floating-ip-pool", pool) }),
+    ...(network === undefined ? [] : [`in network ${resolveNetworkName(scope, "load-balancer-network", network)}`]),
+    describeFloatingIp({ floatingIp, floatingIpPool: pool && resolveNetworkName(scope, "floating-ip-pool", pool) }),
   ].join(", ");
 }
 
@@ -114,9 +114,9 @@ function loadBalancerFact(scope: Construct, loadBalancer: ResolvedClusterConfig[
 interface Fact {
   readonly key: string;
   /** Explains the difference between the stored fact and the current one; `was` and `now` are expressions. */
-  readonly sentence: (was: string, now: string) => string;
+  readonly describeChange: (was: string, now: string) => string;
   /** Remedy for an accidental edit; a movable fact has a second remedy. */
-  readonly wayBack: string;
+  readonly remedy: string;
   /** True if a running cluster can get the new value. */
   readonly movable: boolean;
   /**
@@ -131,71 +131,75 @@ interface Fact {
 const FACTS: readonly Fact[] = [
   {
     key: "project",
-    sentence: (was, now) =>
+    describeChange: (was, now) =>
       `is in project \${self.input.project_name} (${was}), but the credentials are for project \${TODAY.project_name} (${now})`,
-    wayBack: "use credentials of its project",
+    remedy: "use credentials of its project",
     movable: true,
   },
   {
     key: "region",
-    sentence: (was, now) => `is in region ${was}, but this plan is for region ${now}`,
-    wayBack: "set openstack.region or OS_REGION_NAME back",
+    describeChange: (was, now) => `is in region ${was}, but this plan is for region ${now}`,
+    remedy: "set openstack.region or OS_REGION_NAME back",
     movable: true,
   },
   {
     key: "name",
-    sentence: (_, now) => `has the name ${now} in the file`,
-    wayBack: "set name back; another cluster needs its own file, and with it its own state",
+    describeChange: (_, now) => `has the name ${now} in the file`,
+    remedy: "set name back; another cluster needs its own file, and with it its own state",
     movable: false,
   },
   {
     key: "domain",
-    sentence: (was, now) => `has the domain ${was}, the only one in its certificates, but the file has ${now}`,
-    wayBack: "set domain back",
+    describeChange: (was, now) => `has the domain ${was}, the only one in its certificates, but the file has ${now}`,
+    remedy: "set domain back",
     movable: true,
   },
   {
     key: "network",
-    sentence: (was, now) => `has the network ${was}, to which its nodes' addresses belong, but the file has ${now}`,
-    wayBack: "set network back",
+    describeChange: (was, now) =>
+      `has the network ${was}, to which its nodes' addresses belong, but the file has ${now}`,
+    remedy: "set network back",
     movable: true,
   },
   {
     key: "pods",
-    sentence: (was, now) => `has pods in ${was}, but the file has ${now}`,
-    wayBack: "set kubernetes.podCidr back; another range needs another cluster",
+    describeChange: (was, now) => `has pods in ${was}, but the file has ${now}`,
+    remedy: "set kubernetes.podCidr back; another range needs another cluster",
     movable: false,
   },
   {
     key: "services",
-    sentence: (was, now) => `has services in ${was}, but the file has ${now}`,
-    wayBack: "set kubernetes.serviceCidr back; another range needs another cluster",
+    describeChange: (was, now) => `has services in ${was}, but the file has ${now}`,
+    remedy: "set kubernetes.serviceCidr back; another range needs another cluster",
     movable: false,
   },
   {
     key: "cni",
-    sentence: (was, now) => `has the pod network ${was}, whose ports this plan would close, but the file has ${now}`,
-    wayBack: "set cni.kind back",
+    describeChange: (was, now) =>
+      `has the pod network ${was}, whose ports this plan would close, but the file has ${now}`,
+    remedy: "set cni.kind back",
     movable: true,
   },
   {
     key: "dns",
-    sentence: (was, now) => `has its DNS record from ${was}, which this plan would remove, but the file has ${now}`,
-    wayBack: "set dns back",
+    describeChange: (was, now) =>
+      `has its DNS record from ${was}, which this plan would remove, but the file has ${now}`,
+    remedy: "set dns back",
     movable: true,
   },
   {
     key: "load_balancer",
-    sentence: (was, now) => `has the load balancer ${was}, whose address the API uses, but the file has ${now}`,
-    wayBack: "set loadBalancer back",
+    describeChange: (was, now) => `has the load balancer ${was}, whose address the API uses, but the file has ${now}`,
+    remedy: "set loadBalancer back",
     movable: true,
     // Both kinds can use the same port, one after the other.
     except: "/^(haproxy|octavia), /",
   },
   {
     key: "ca",
-    sentence: (was, now) => `has an OS CA with SHA-256 ${was}, but that of secrets.yaml on this machine is ${now}`,
-    wayBack: "restore the cluster's own secrets.yaml",
+    describeChange: (was, now) =>
+      `has an OS CA with SHA-256 ${was}, but that of secrets.yaml on this machine is ${now}`,
+    remedy: "restore the cluster's own secrets.yaml",
     movable: true,
   },
 ];
@@ -208,14 +212,16 @@ const MAY_BE_UNKNOWN: readonly string[] = ["region", "ca"];
  *
  * Facts that an older release did not store are not compared.
  */
-const checksOf = (today: string, address: string): Postcondition[] =>
-  FACTS.map(({ key, sentence, wayBack, movable, except }) => {
-    const [was, now] = [`self.input.${key}`, `${today}.${key}`];
+const buildChecks = (currentFacts: string, address: string): Postcondition[] =>
+  FACTS.map(({ key, describeChange, remedy, movable, except }) => {
+    const [was, now] = [`self.input.${key}`, `${currentFacts}.${key}`];
     const unknown = MAY_BE_UNKNOWN.includes(key) ? `${was} == "" || ${now} == "" || ` : "";
-    const meant = movable ? `. If it is meant: add -replace=${address}, once, after docs/changes.md, "Protection"` : "";
-    const compared = (fact: string) => (except === undefined ? fact : `replace(${fact}, "${except}", "")`);
+    const overrideHint = movable
+      ? `. If it is meant: add -replace=${address}, once, after docs/changes.md, "Protection"`
+      : "";
+    const toComparable = (fact: string) => (except === undefined ? fact : `replace(${fact}, "${except}", "")`);
     return {
-      condition: `\${try(${unknown}${compared(was)} == ${compared(now)}, true)}`,
-      errorMessage: `cluster \${self.input.name} ${sentence(`\${${was}}`, `\${${now}}`).replaceAll("TODAY", today)}: ${wayBack}${meant}`,
+      condition: `\${try(${unknown}${toComparable(was)} == ${toComparable(now)}, true)}`,
+      errorMessage: `cluster \${self.input.name} ${describeChange(`\${${was}}`, `\${${now}}`).replaceAll("TODAY", currentFacts)}: ${remedy}${overrideHint}`,
     };
   });

@@ -3,7 +3,7 @@ import { Construct } from "constructs";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import type { ICloud, KnownResources } from "../contracts";
 import type { TerraformData } from "../core/terraform-data";
-import { ControlPlanesStay } from "./control-planes";
+import { ControlPlaneRemovalGuard } from "./control-planes";
 import { type CaFingerprint, ClusterFacts } from "./facts";
 import { Orphans } from "./orphans";
 import { Protection } from "./protection";
@@ -42,12 +42,12 @@ export class ClusterGuard extends Construct {
     const orphans = new Orphans(this, "orphans", {
       ...ports,
       projectId: props.cloud.projectId,
-      among: scope,
+      resourceScope: scope,
       subnets: props.subnets,
-      moving: serverNames(config.loadBalancer),
+      reusedNames: listServerNames(config.loadBalancer),
     });
     const facts = new ClusterFacts(this, "facts", { ...props, checks: [orphans.check] });
-    const controlPlanes = new ControlPlanesStay(this, "control-planes", {
+    const controlPlanes = new ControlPlaneRemovalGuard(this, "control-planes", {
       ...ports,
       count: config.controlPlane.nodes.length,
       securityGroupId: props.controlPlaneGroupId,
@@ -68,7 +68,7 @@ export class ClusterGuard extends Construct {
 }
 
 /** Servers of a load balancer have different ports with and without a virtual address, but with the same names. */
-const serverNames = (loadBalancer: ResolvedClusterConfig["loadBalancer"]): readonly string[] =>
+const listServerNames = (loadBalancer: ResolvedClusterConfig["loadBalancer"]): readonly string[] =>
   loadBalancer.kind === "haproxy"
     ? loadBalancer.servers.flatMap(({ suffix }) => (suffix === "" ? [] : loadBalancer.name + suffix))
     : [];

@@ -8,6 +8,7 @@ import {
   TerraformLocal,
   TerraformResource,
 } from "cdktf";
+import { Construct, type IConstruct } from "constructs";
 import { BlockstorageVolumeV3 } from "@cdktf/provider-openstack/blockstorage-volume-v3";
 import { ComputeInstanceV2 } from "@cdktf/provider-openstack/compute-instance-v2";
 import { ComputeServergroupV2 } from "@cdktf/provider-openstack/compute-servergroup-v2";
@@ -17,9 +18,8 @@ import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import { NetworkingRouterV2 } from "@cdktf/provider-openstack/networking-router-v2";
 import { NetworkingSecgroupV2 } from "@cdktf/provider-openstack/networking-secgroup-v2";
 import { NetworkingSubnetV2 } from "@cdktf/provider-openstack/networking-subnet-v2";
-import { Construct, type IConstruct } from "constructs";
-import { addressOf, bare, resolved } from "../core/expression";
-import { Imports } from "../core/imports";
+import { getStateAddress, resolveText, stripBraces } from "../core/expression";
+import { Imports } from "../core/refactoring";
 
 export interface OrphansProps {
   /** Name of the cluster. */
@@ -29,11 +29,11 @@ export interface OrphansProps {
   /** ID of the project. A token. */
   readonly projectId: string;
   /** Scope of the cluster's resources. */
-  readonly among: IConstruct;
+  readonly resourceScope: IConstruct;
   /** New subnets for the cluster. */
   readonly subnets: readonly ITerraformDependable[];
   /** Names that an edit of the file gives to a new port while the old one still exists; they are not checked. */
-  readonly moving: readonly string[];
+  readonly reusedNames: readonly string[];
 }
 
 /**
@@ -52,22 +52,30 @@ export class Orphans extends Construct {
   public constructor(
     scope: Construct,
     id: string,
-    { cluster, tagged, projectId, among, subnets, moving }: OrphansProps,
+    { cluster, tagged, projectId, resourceScope, subnets, reusedNames }: OrphansProps,
   ) {
     super(scope, id);
-    const wanted = new Wanted(new Imports(this, "servers"), new TerraformLocal(this, "elsewhere", ELSEWHERE), subnets);
-    Aspects.of(among).add(wanted);
-    const named = { name: "${each.key}", tenantId: projectId, ...(tagged ? { tags: [`cluster=${cluster}`] } : {}) };
+    const collector = new ResourceCollector(
+      new Imports(this, "servers"),
+      new TerraformLocal(this, "elsewhere", WRONG_PORT_MESSAGE),
+      subnets,
+    );
+    Aspects.of(resourceScope).add(collector);
+    const query = { name: "${each.key}", tenantId: projectId, ...(tagged ? { tags: [`cluster=${cluster}`] } : {}) };
     const lists = [
-      new DataOpenstackNetworkingSubnetIdsV2(this, "subnets", named),
-      new DataOpenstackNetworkingPortIdsV2(this, "ports", named),
+      new DataOpenstackNetworkingSubnetIdsV2(this, "subnets", query),
+      new DataOpenstackNetworkingPortIdsV2(this, "ports", query),
     ];
-    for (const [i, resources] of [wanted.subnets, wanted.ports].entries()) {
+    for (const [i, resources] of [collector.subnets, collector.ports].entries()) {
       // In a local, since a data source that refers to a new resource is read only in the apply.
-      const made = new TerraformLocal(this, i === 0 ? "new-subnets" : "new-ports", newOf(resources, moving));
-      lists[i]?.addOverride("for_each", `\${toset(${made.fqn})}`);
+      const newNames = new TerraformLocal(
+        this,
+        i === 0 ? "new-subnets" : "new-ports",
+        buildNewNamesExpression(resources, reusedNames),
+      );
+      lists[i]?.addOverride("for_each", `\${toset(${newNames.fqn})}`);
     }
-    const found = lists.map(({ fqn }) => `[for name, all in ${bare(fqn)} : name if length(all.ids) > 0]`);
+    const found = lists.map(({ fqn }) => `[for name, all in ${stripBraces(fqn)} : name if length(all.ids) > 0]`);
     const names = `distinct(concat(${found.join(", ")}))`;
     this.check = {
       condition: `\${length(${names}) == 0}`,
@@ -80,16 +88,16 @@ export class Orphans extends Construct {
 }
 
 /** Description of a port or subnet, which keeps the time of its creation: only a new one has the time of this plan. */
-const MADE = "planned at ${plantimestamp()}";
+const CREATION_MARKER = "planned at ${plantimestamp()}";
 
-type Listed = NetworkingPortV2 | NetworkingSubnetV2;
+type ListableResource = NetworkingPortV2 | NetworkingSubnetV2;
 
 /** Expression for the names of resources that a plan would create. */
-const newOf = (resources: ReadonlySet<Listed>, moving: readonly string[]): string =>
+const buildNewNamesExpression = (resources: ReadonlySet<ListableResource>, reusedNames: readonly string[]): string =>
   Lazy.stringValue({
     produce: () => {
-      const looked = [...resources].filter(({ nameInput }) => !moving.includes(nameInput ?? ""));
-      return `\${[for one in [${looked.map(({ fqn }) => bare(fqn)).join(", ")}] : one.name if one.description == "${MADE}"]}`;
+      const candidates = [...resources].filter(({ nameInput }) => !reusedNames.includes(nameInput ?? ""));
+      return `\${[for one in [${candidates.map(({ fqn }) => stripBraces(fqn)).join(", ")}] : one.name if one.description == "${CREATION_MARKER}"]}`;
     },
   });
 
@@ -97,7 +105,7 @@ const newOf = (resources: ReadonlySet<Listed>, moving: readonly string[]): strin
  * Types that OpenTofu cannot list and that depend on nothing. They are created after the subnet, so that an unknown
  * subnet reveals them.
  */
-const UNLISTED: readonly string[] = [
+const UNLISTABLE_TYPES: readonly string[] = [
   NetworkingRouterV2,
   NetworkingSecgroupV2,
   ComputeServergroupV2,
@@ -105,58 +113,58 @@ const UNLISTED: readonly string[] = [
 ].map(({ tfResourceType }) => tfResourceType);
 
 /** Compares the type, since a program may have another copy of the class. */
-const isOf = <R extends TerraformResource>(
+const isResourceType = <R extends TerraformResource>(
   node: TerraformResource,
   { tfResourceType }: { readonly tfResourceType: string; readonly prototype: R },
 ): node is R => node.terraformResourceType === tfResourceType;
 
 /** The cluster's resources that may exist already, including those of other constructs. */
-class Wanted implements IAspect {
-  public readonly subnets = new Set<Listed>();
-  public readonly ports = new Set<Listed>();
+class ResourceCollector implements IAspect {
+  public readonly subnets = new Set<ListableResource>();
+  public readonly ports = new Set<ListableResource>();
   private readonly servers = new Set<ComputeInstanceV2>();
   private readonly imports: Imports;
-  private readonly elsewhere: TerraformLocal;
+  private readonly wrongPortMessage: TerraformLocal;
   private readonly first: readonly string[];
 
-  public constructor(imports: Imports, elsewhere: TerraformLocal, first: readonly ITerraformDependable[]) {
+  public constructor(imports: Imports, wrongPortMessage: TerraformLocal, first: readonly ITerraformDependable[]) {
     this.imports = imports;
-    this.elsewhere = elsewhere;
+    this.wrongPortMessage = wrongPortMessage;
     this.first = first.map(dependable);
   }
 
   public visit(node: IConstruct): void {
     if (!TerraformResource.isTerraformResource(node)) return;
-    if (isOf(node, NetworkingSubnetV2)) this.addListed(this.subnets, node);
-    if (isOf(node, NetworkingPortV2)) this.addListed(this.ports, node);
-    if (isOf(node, ComputeInstanceV2)) this.addServer(node);
-    if (UNLISTED.includes(node.terraformResourceType))
+    if (isResourceType(node, NetworkingSubnetV2)) this.addListable(this.subnets, node);
+    if (isResourceType(node, NetworkingPortV2)) this.addListable(this.ports, node);
+    if (isResourceType(node, ComputeInstanceV2)) this.addServer(node);
+    if (UNLISTABLE_TYPES.includes(node.terraformResourceType))
       node.dependsOn = [...new Set([...(node.dependsOn ?? []), ...this.first])];
   }
 
-  private addListed(known: Set<Listed>, one: Listed): void {
+  private addListable(known: Set<ListableResource>, one: ListableResource): void {
     if (known.has(one)) return;
     known.add(one);
     const { ignoreChanges = [] } = one.lifecycle ?? {};
-    one.description = MADE;
+    one.description = CREATION_MARKER;
     if (ignoreChanges !== "all") one.lifecycle = { ...one.lifecycle, ignoreChanges: [...ignoreChanges, "description"] };
   }
 
   /** Ignores servers whose port is created elsewhere. */
   private addServer(server: ComputeInstanceV2): void {
     const [first] = Array.isArray(server.networkInput) ? server.networkInput : [];
-    const [, port] = PORT.exec(resolved(server, first?.port ?? "")) ?? [];
+    const [, port] = PORT.exec(resolveText(server, first?.port ?? "")) ?? [];
     if (port === undefined || this.servers.has(server)) return;
     this.servers.add(server);
     this.imports.add({
-      to: resolved(server, addressOf(ComputeInstanceV2.tfResourceType, server)),
+      to: resolveText(server, getStateAddress(ComputeInstanceV2.tfResourceType, server)),
       // A new port has no server, which OpenTofu must know before the port exists.
-      ids: `\${[for port in [${port}] : port.device_id if port.description != "${MADE}" && startswith(port.device_owner, "compute:")]}`,
+      ids: `\${[for port in [${port}] : port.device_id if port.description != "${CREATION_MARKER}" && startswith(port.device_owner, "compute:")]}`,
     });
     const { postcondition = [] } = server.lifecycle ?? {};
     server.lifecycle = {
       ...server.lifecycle,
-      postcondition: [...postcondition, isOn(port, server, bare(this.elsewhere.fqn))],
+      postcondition: [...postcondition, buildPortCheck(port, server, stripBraces(this.wrongPortMessage.fqn))],
     };
   }
 }
@@ -164,7 +172,7 @@ class Wanted implements IAspect {
 const PORT = /^\$\{(openstack_networking_port_v2\.[\w-]+)\.id\}$/;
 
 /** In a local, since OpenTofu parses the message of each server several times in every plan. */
-const ELSEWHERE =
+const WRONG_PORT_MESSAGE =
   "server %s is on port %s, but the state has port %s (%s) for it, so it cannot be reached: a killed apply created one of them. " +
   "To get a server on the right port, replace all servers that are named here in one apply: tofu apply -replace=%s";
 
@@ -172,7 +180,7 @@ const ELSEWHERE =
  * Nothing else detects this, since running servers ignore changes of their networks. An imported server has no port in
  * its attributes.
  */
-const isOn = (port: string, server: ComputeInstanceV2, message: string): Postcondition => ({
+const buildPortCheck = (port: string, server: ComputeInstanceV2, message: string): Postcondition => ({
   condition: `\${contains(["", ${port}.id], try(coalesce(self.network[0].port), ""))}`,
-  errorMessage: `\${format(${message}, self.name, self.network[0].port, ${port}.id, join(", ", ${port}.all_fixed_ips), "${addressOf(ComputeInstanceV2.tfResourceType, server)}")}`,
+  errorMessage: `\${format(${message}, self.name, self.network[0].port, ${port}.id, join(", ", ${port}.all_fixed_ips), "${getStateAddress(ComputeInstanceV2.tfResourceType, server)}")}`,
 });

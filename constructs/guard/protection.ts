@@ -1,10 +1,10 @@
 import type { IResolvable, ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { volumeName } from "../config/names";
+import { formatVolumeName } from "../config/names";
 import type { ResolvedPool } from "../config/nodes";
 import type { ICloud } from "../contracts";
-import { bare } from "../core/expression";
+import { stripBraces } from "../core/expression";
 import { overrideNatively } from "../core/native-override";
 import { TerraformData } from "../core/terraform-data";
 
@@ -37,25 +37,25 @@ export class Protection extends Construct {
   public constructor(scope: Construct, id: string, props: ProtectionProps) {
     super(scope, id);
     const { config, protect } = props;
-    const chosen = protect === null ? "null" : bare(protect);
+    const chosen = protect === null ? "null" : stripBraces(protect);
     const protects = config.protectIfSeveral ? `coalesce(${chosen}, ${props.existingControlPlanes} > 1)` : chosen;
     this.resource = new TerraformData(this, "Resource", {
       // The expression below replaces it; the JSON alone protects according to the file.
       lifecycle: { preventDestroy: config.protect },
       dependsOn: [...props.servers],
     });
-    this.resource.addOverride("for_each", `\${toset(${JSON.stringify(keysOf(config))})}`);
+    this.resource.addOverride("for_each", `\${toset(${JSON.stringify(listProtectedKeys(config))})}`);
     overrideNatively(this, "terraform_data", this.resource, {
-      prevent_destroy: `${protects} || ${props.projectId} != ${bare(props.cloud.projectId)}`,
+      prevent_destroy: `${protects} || ${props.projectId} != ${stripBraces(props.cloud.projectId)}`,
     });
   }
 }
 
 /** Names of everything that is protected: names in OpenStack, and for pools names in the file. The state has them. */
-function keysOf({ controlPlane, workers }: ResolvedClusterConfig): readonly string[] {
+function listProtectedKeys({ controlPlane, workers }: ResolvedClusterConfig): readonly string[] {
   const pools = workers.filter(({ nodes }) => nodes.length > 0);
-  const volumesOf = ({ nodes, volumes }: ResolvedPool) =>
-    nodes.flatMap((node) => volumes.map(({ name }) => volumeName(node.name, name)));
+  const listVolumeNames = ({ nodes, volumes }: ResolvedPool) =>
+    nodes.flatMap((node) => volumes.map(({ name }) => formatVolumeName(node.name, name)));
   return [
     ...controlPlane.nodes.map(({ name }) => name),
     ...pools.map(({ name }) => `pool ${name}`),
@@ -63,7 +63,7 @@ function keysOf({ controlPlane, workers }: ResolvedClusterConfig): readonly stri
     ...[controlPlane, ...pools]
       .filter(({ serverGroupPolicy }) => serverGroupPolicy !== "none")
       .map(({ name }) => `server groups of ${name}`),
-    ...[controlPlane, ...pools].flatMap(volumesOf),
+    ...[controlPlane, ...pools].flatMap(listVolumeNames),
     // Running nodes lose an interface with each port.
     ...[controlPlane, ...pools].flatMap(({ name, networks }) =>
       networks.map((one) => `network ${one.name} of ${name}`),

@@ -3,8 +3,8 @@ import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedPool } from "../config/nodes";
 import { isNewerThan } from "../config/releases";
 import type { ResolvedNode } from "../config/sections/pool";
-import { nodePatches } from "./node-patches";
-import { rolePatches, type RoleSections } from "./role-patches";
+import { buildNodePatches } from "./node-patches";
+import { buildRolePatches, type RoleSections } from "./role-patches";
 
 /** Documents that services read only when they start. */
 const KINDS: readonly unknown[] = ["TrustedRootsConfig", "EnvironmentConfig", "SecurityProfileConfig"];
@@ -16,15 +16,17 @@ const RESTARTS_CONTAINERD = "v1.14.0";
  * Fingerprint of the settings in a node's machine config that need a reboot, so that a plan shows which change needs
  * one; empty if the cluster file has none. The apply checks the complete config, see steps/rollout/at-boot.ts.
  */
-export function bootSettings(config: RoleSections, pool: ResolvedPool, node: ResolvedNode): string {
+export function fingerprintBootSettings(config: RoleSections, pool: ResolvedPool, node: ResolvedNode): string {
   const passwords = isNewerThan(RESTARTS_CONTAINERD, config.talos.version)
     ? config.registries.flatMap(({ host, credentialsFile }) => (credentialsFile ? [[host, credentialsFile]] : []))
     : [];
-  const settings = [...rolePatches(config, pool.machineType), ...nodePatches(config, pool, node)].flatMap(settingsOf);
+  const settings = [...buildRolePatches(config, pool.machineType), ...buildNodePatches(config, pool, node)].flatMap(
+    extractBootSettings,
+  );
   return settings.length + passwords.length === 0 ? "" : fingerprint(JSON.stringify([settings, passwords])).slice(0, 8);
 }
 
-function settingsOf(patch: Json): readonly unknown[] {
+function extractBootSettings(patch: Json): readonly unknown[] {
   if (!isMapping(patch)) return [];
   const { kind, parameters } = patch;
   if (kind !== undefined) {
@@ -35,14 +37,14 @@ function settingsOf(patch: Json): readonly unknown[] {
   const found = {
     env: machine["env"],
     files: machine["files"],
-    modules: modulesWithParameters(machine["kernel"]),
+    modules: findModulesWithParameters(machine["kernel"]),
     etcd: cluster["etcd"],
   };
   return Object.values(found).some((value) => value !== undefined) ? [found] : [];
 }
 
 /** Kernel modules with parameters, which need a reboot; others are loaded immediately. */
-function modulesWithParameters(kernel: Json | undefined): readonly Json[] | undefined {
+function findModulesWithParameters(kernel: Json | undefined): readonly Json[] | undefined {
   const modules = isMapping(kernel) && Array.isArray(kernel["modules"]) ? kernel["modules"] : [];
   const found = modules.filter((module) => isMapping(module) && module["parameters"] !== undefined);
   return found.length === 0 ? undefined : found;

@@ -1,11 +1,11 @@
 import { isMapping, type Json } from "../../runtime/common/json";
 import { sha256 } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { nodeCount } from "../config/nodes";
-import { documentsByNode, lastAt, lastValue } from "../config/rules/patch-order";
+import { countNodes } from "../config/nodes";
+import { findLastSetter, getMergedValue, listDocumentsByNode } from "../config/rules/patch-order";
 import { KUBE_PRISM } from "../config/rules/patch-values";
-import { shippedDocuments } from "./shipped";
-import { proxyVariables, type SystemSections } from "./system-patches";
+import { readShippedDocuments } from "./shipped";
+import { buildProxyVariables, type SystemSections } from "./system-patches";
 
 /** Sections that determine how Cilium is installed. */
 export type CiliumSections = Pick<
@@ -33,7 +33,7 @@ const INSTANCE = "app.kubernetes.io/instance";
  * Version in the hash of the Job if the cluster file has none. It never changes: otherwise a new default would be a new
  * Job, with which a new control plane would upgrade Cilium in a running cluster.
  */
-const UNSAID_VERSION = "1.20.2";
+const HASH_FALLBACK_VERSION = "1.20.2";
 
 /**
  * Values with which the agents answer for addresses of Services. For each Service, every agent sends a request to Kubernetes each two
@@ -44,13 +44,13 @@ const ANNOUNCEMENTS = { l2announcements: { enabled: true }, k8sClientRateLimit: 
 
 /**
  * Manifest that installs Cilium, with the version and values of the cluster file. Without a version in the file it has
- * the default for new clusters, which a running cluster replaces by its own: `keepCilium` in runtime/cluster/cilium.ts.
+ * the default for new clusters, which a running cluster replaces by its own: `preserveCiliumVersion` in runtime/cluster/cilium.ts.
  *
  * A Job cannot be changed, so its name contains a hash of its content: another version or value creates a new Job.
  * https://github.com/siderolabs/talos/issues/11603
  */
-export function ciliumInstall(config: CiliumSections): Json[] {
-  const documents = structuredClone([...shippedDocuments("manifests/cilium-install.yaml")]);
+export function buildCiliumInstall(config: CiliumSections): Json[] {
+  const documents = structuredClone([...readShippedDocuments("manifests/cilium-install.yaml")]);
   const job = documents.find((document) => (document as { kind?: string }).kind === "Job") as unknown as InstallJob;
   const { version, chart, helmImage, values } = config.cni.cilium;
   const { proxy } = config.talos;
@@ -63,20 +63,21 @@ export function ciliumInstall(config: CiliumSections): Json[] {
       if (variable.name === "KUBERNETES_SERVICE_PORT" && movesKubePrism(config)) variable.value = "6443";
       if (variable.name === "CILIUM_VALUES") {
         // The operator's two replicas must be on different nodes, so with one node the second would never run.
-        const small: Json = nodeCount(config) === 1 ? { operator: { replicas: 1 } } : {};
+        const small: Json = countNodes(config) === 1 ? { operator: { replicas: 1 } } : {};
         const announced: Json = config.cloudProvider.serviceAddresses === undefined ? {} : ANNOUNCEMENTS;
         const layers = [JSON.parse(variable.value) as Json, small, announced, values];
         variable.value = JSON.stringify(layers.reduce(merge));
       }
     }
     // Helm fetches the chart in a pod, which does not get the environment of its node.
-    for (const [name, value] of Object.entries(proxy === undefined ? {} : proxyVariables(config, proxy))) {
+    for (const [name, value] of Object.entries(proxy === undefined ? {} : buildProxyVariables(config, proxy))) {
       container.env.push({ name, value });
     }
   }
   const spec = JSON.stringify(job.spec);
-  const named = version === undefined ? spec.replace(/("CILIUM_VERSION","value":")[^"]*/, `$1${UNSAID_VERSION}`) : spec;
-  const name = `cilium-install-${sha256(named).slice(0, 8)}`;
+  const hashedSpec =
+    version === undefined ? spec.replace(/("CILIUM_VERSION","value":")[^"]*/, `$1${HASH_FALLBACK_VERSION}`) : spec;
+  const name = `cilium-install-${sha256(hashedSpec).slice(0, 8)}`;
   job.metadata.name = name;
   job.spec.selector.matchLabels[INSTANCE] = name;
   job.spec.template.metadata.labels[INSTANCE] = name;
@@ -85,20 +86,23 @@ export function ciliumInstall(config: CiliumSections): Json[] {
 
 /** True if patches leave a control plane without KubePrism on its default port. */
 const movesKubePrism = (config: CiliumSections): boolean =>
-  documentsByNode(config, "controlplane").some((documents) =>
-    Object.entries({ enabled: true, port: KUBE_PRISM }).some(([key, usual]) => {
+  listDocumentsByNode(config, "controlplane").some((documents) =>
+    Object.entries({ enabled: true, port: KUBE_PRISM }).some(([key, defaultValue]) => {
       const path = ["machine", "features", "kubePrism", key];
       // Without `enabled`, KubePrism is off.
-      return lastAt(documents, path) !== undefined && (lastValue(documents, path) ?? KUBE_PRISM) !== usual;
+      return (
+        findLastSetter(documents, path) !== undefined &&
+        (getMergedValue(documents, path) ?? KUBE_PRISM) !== defaultValue
+      );
     }),
   );
 
 /** Merges values as Helm does: maps are merged, everything else is replaced. */
-function merge(base: Json, over: Json): Json {
-  if (!isMapping(base) || !isMapping(over)) return over;
+function merge(base: Json, override: Json): Json {
+  if (!isMapping(base) || !isMapping(override)) return override;
   return Object.fromEntries(
-    [...new Set([...Object.keys(base), ...Object.keys(over)])].map((key) => {
-      const [old, added] = [base[key], over[key]];
+    [...new Set([...Object.keys(base), ...Object.keys(override)])].map((key) => {
+      const [old, added] = [base[key], override[key]];
       return [key, added === undefined ? (old ?? null) : old === undefined ? added : merge(old, added)];
     }),
   );

@@ -1,25 +1,25 @@
 import type { Json } from "../../runtime/common/json";
 import { OWNED, VOLUME_ZONE } from "../../runtime/common/labels";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { shippedDocuments } from "./shipped";
+import { readShippedDocuments } from "./shipped";
 
 type CloudProviderSections = Pick<ResolvedClusterConfig, "cloudProvider">;
 
 /** Kubernetes objects of the cloud controller; none without `cloudProvider.loadBalancers`. */
-export const cloudController = ({ cloudProvider }: CloudProviderSections): readonly Json[] =>
-  cloudProvider.loadBalancers === undefined ? [] : shippedDocuments("manifests/cloud-controller.yaml");
+export const buildCloudController = ({ cloudProvider }: CloudProviderSections): readonly Json[] =>
+  cloudProvider.loadBalancers === undefined ? [] : readShippedDocuments("manifests/cloud-controller.yaml");
 
 /** Kubernetes objects of Cinder CSI; none without `cloudProvider.volumes`. */
-export const cinderCsi = ({ cloudProvider: { volumes } }: CloudProviderSections): readonly Json[] => [
-  ...(volumes === undefined ? [] : [...shippedDocuments("manifests/cinder-csi.yaml"), nodeSettings(volumes)]),
-  ...(volumes?.snapshotController === true ? shippedDocuments("manifests/snapshot-controller.yaml") : []),
+export const buildCinderCsi = ({ cloudProvider: { volumes } }: CloudProviderSections): readonly Json[] => [
+  ...(volumes === undefined ? [] : [...readShippedDocuments("manifests/cinder-csi.yaml"), buildNodeSettings(volumes)]),
+  ...(volumes?.snapshotController === true ? readShippedDocuments("manifests/snapshot-controller.yaml") : []),
 ];
 
 /**
  * Settings of the driver on nodes, which needs no credential there. Without `rescan-on-resize`, it reports a file system as resized before the
  * node sees the larger disk.
  */
-const nodeSettings = ({ maxPerNode }: NonNullable<CloudProviderSections["cloudProvider"]["volumes"]>): Json => ({
+const buildNodeSettings = ({ maxPerNode }: NonNullable<CloudProviderSections["cloudProvider"]["volumes"]>): Json => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: "node", namespace: "cinder-csi" },
@@ -27,7 +27,7 @@ const nodeSettings = ({ maxPerNode }: NonNullable<CloudProviderSections["cloudPr
 });
 
 /** StorageClasses, and a class for snapshots, which also works for volumes in use. */
-export function volumeClasses({ cloudProvider: { volumes } }: CloudProviderSections): readonly Json[] {
+export function buildVolumeClasses({ cloudProvider: { volumes } }: CloudProviderSections): readonly Json[] {
   if (volumes === undefined) return [];
   return [
     ...volumes.classes.map((one) => ({

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { Json } from "../../runtime/common/json";
-import { asset } from "../assets";
+import { getAssetPath } from "../assets";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { bundleOf } from "./system-patches";
+import { bundleCertificates } from "./system-patches";
 
 /** Namespace of the backup, and name of its CronJob. */
 const ETCD_BACKUP = "etcd-backup";
@@ -16,7 +16,7 @@ const TRUSTED_CAS = "trusted-cas";
 /**
  * Permission to read snapshots of etcd for pods in the namespace, in addition to the permissions of the shipped patch.
  */
-export const TALOS_ACCESS_OF_BACKUP: Json = {
+export const BACKUP_TALOS_ACCESS: Json = {
   machine: {
     features: {
       kubernetesTalosAPIAccess: {
@@ -29,7 +29,7 @@ export const TALOS_ACCESS_OF_BACKUP: Json = {
 };
 
 /** Environment variables that describe the store to `store.sh`. */
-const storeEnvironment = ({ s3 }: NonNullable<ResolvedClusterConfig["backup"]["etcd"]>) => ({
+const buildStoreEnvironment = ({ s3 }: NonNullable<ResolvedClusterConfig["backup"]["etcd"]>) => ({
   S3_ENDPOINT: s3.endpoint ?? "",
   S3_REGION: s3.region,
   S3_BUCKET: s3.bucket,
@@ -42,7 +42,7 @@ const storeEnvironment = ({ s3 }: NonNullable<ResolvedClusterConfig["backup"]["e
  * A pod has two steps, each with a published image: `talosctl` takes a snapshot from the control plane on which the pod
  * runs, and checks it; `rclone` stores it, reads it back and deletes old ones.
  */
-export function etcdBackup(config: Pick<ResolvedClusterConfig, "backup" | "talos" | "timeouts">): readonly Json[] {
+export function buildEtcdBackup(config: Pick<ResolvedClusterConfig, "backup" | "talos" | "timeouts">): readonly Json[] {
   const { etcd } = config.backup;
   if (etcd === undefined) return [];
   const { version, trustedCAs } = config.talos;
@@ -63,7 +63,7 @@ export function etcdBackup(config: Pick<ResolvedClusterConfig, "backup" | "talos
             apiVersion: "v1",
             kind: "ConfigMap",
             metadata: { name: TRUSTED_CAS, namespace: ETCD_BACKUP },
-            data: { "ca.pem": bundleOf(trustedCAs) },
+            data: { "ca.pem": bundleCertificates(trustedCAs) },
           },
         ]),
     {
@@ -82,8 +82,8 @@ export function etcdBackup(config: Pick<ResolvedClusterConfig, "backup" | "talos
             activeDeadlineSeconds: Math.max(3600, config.timeouts.nodesReady),
             ttlSecondsAfterFinished: 604800,
             template: {
-              spec: pod(version, trustedCAs.length > 0, {
-                ...storeEnvironment(etcd),
+              spec: buildPodSpec(version, trustedCAs.length > 0, {
+                ...buildStoreEnvironment(etcd),
                 S3_CREDENTIALS: "/store/credentials",
                 ENCRYPTION_KEY: etcd.encryptionKeyFile === undefined ? "" : "/store/key",
                 KEEP: String(etcd.keep),
@@ -97,7 +97,7 @@ export function etcdBackup(config: Pick<ResolvedClusterConfig, "backup" | "talos
   ];
 }
 
-function pod(talosVersion: string, hasOwnCAs: boolean, store: Readonly<Record<string, string>>): Json {
+function buildPodSpec(talosVersion: string, hasOwnCAs: boolean, store: Readonly<Record<string, string>>): Json {
   const common = {
     securityContext: {
       allowPrivilegeEscalation: false,
@@ -146,7 +146,7 @@ function pod(talosVersion: string, hasOwnCAs: boolean, store: Readonly<Record<st
         ...common,
         name: "rclone",
         image: RCLONE_IMAGE,
-        command: ["/bin/sh", "-c", storeScript()],
+        command: ["/bin/sh", "-c", readStoreScript()],
         env: Object.entries({ ...store, ...trust }).map(([name, value]) => ({ name, value })),
         volumeMounts: [snapshot, { name: "store", mountPath: "/store" }, ...trusted],
       },
@@ -161,7 +161,7 @@ function pod(talosVersion: string, hasOwnCAs: boolean, store: Readonly<Record<st
 }
 
 /** The script of the pod. */
-const storeScript = (): string =>
+const readStoreScript = (): string =>
   ["store", "store-snapshot"]
-    .map((name) => readFileSync(asset(`constructs/talos/in-cluster/${name}.sh`), "utf8"))
+    .map((name) => readFileSync(getAssetPath(`constructs/talos/in-cluster/${name}.sh`), "utf8"))
     .join("");

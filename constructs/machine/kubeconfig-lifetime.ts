@@ -1,15 +1,15 @@
-import { valueAt } from "../../runtime/common/json";
+import { getValueAt } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { documentsOf } from "./node-patches";
-import { rolePatches, type RoleSections } from "./role-patches";
+import { flattenPatches } from "./node-patches";
+import { buildRolePatches, type RoleSections } from "./role-patches";
 
 const SECONDS = { h: 3600, m: 60, s: 1 } as const;
 
 /** Lifetime of a new kubeconfig in hours: from the shipped patch, or from a later patch in the file. */
-export function kubeconfigHours(config: RoleSections & Pick<ResolvedClusterConfig, "controlPlane">): number {
-  const patches = [...rolePatches(config, "controlplane"), ...documentsOf(config.controlPlane.patches)];
-  const said = patches.map((patch) => valueAt(patch, ["cluster", "adminKubeconfig", "certLifetime"]));
-  const lifetime = said.filter((value) => typeof value === "string").at(-1) ?? "";
+export function getKubeconfigHours(config: RoleSections & Pick<ResolvedClusterConfig, "controlPlane">): number {
+  const patches = [...buildRolePatches(config, "controlplane"), ...flattenPatches(config.controlPlane.patches)];
+  const lifetimes = patches.map((patch) => getValueAt(patch, ["cluster", "adminKubeconfig", "certLifetime"]));
+  const lifetime = lifetimes.filter((value) => typeof value === "string").at(-1) ?? "";
   // Durations in the format of Go: 2160h0m0s.
   const parts = [...lifetime.matchAll(/([\d.]+)([hms])/g)];
   return parts.reduce((sum, [, count, unit]) => sum + Number(count) * SECONDS[unit as keyof typeof SECONDS], 0) / 3600;

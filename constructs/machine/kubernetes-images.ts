@@ -15,16 +15,16 @@ const OPTIONS = {
 
 const COMPONENTS = Object.keys(OPTIONS) as readonly (keyof typeof OPTIONS)[];
 
-const named = ({ kubernetes }: Images) =>
+const listConfiguredImages = ({ kubernetes }: Images) =>
   COMPONENTS.flatMap((component) => {
     const image = kubernetes.images[component];
     return image === undefined ? [] : [{ component, image }];
   });
 
 /** Kubernetes images of the cluster file for a role; workers run only the kubelet. */
-export const kubernetesImages = (config: Images, machineType: MachineType): NodeFacts["images"] =>
-  named(config).filter(({ component }) => machineType === "controlplane" || component === "kubelet");
+export const formatKubernetesImages = (config: Images, machineType: MachineType): NodeFacts["images"] =>
+  listConfiguredImages(config).filter(({ component }) => machineType === "controlplane" || component === "kubelet");
 
 /** The same images as arguments of `talosctl upgrade-k8s`. */
-export const upgradeImages = (config: Images): readonly string[] =>
-  named(config).flatMap(({ component, image }) => [OPTIONS[component], image]);
+export const buildUpgradeImageArgs = (config: Images): readonly string[] =>
+  listConfiguredImages(config).flatMap(({ component, image }) => [OPTIONS[component], image]);

@@ -1,13 +1,13 @@
-import { valueAt } from "../../runtime/common/json";
+import { getValueAt } from "../../runtime/common/json";
 import { isDeletion } from "../config/rules/patch-forms";
-import { deletes, documentsByNode } from "../config/rules/patch-order";
-import { manifestsIn } from "../config/rules/patch-results";
-import { at } from "../config/rules/patches";
+import { deletes, listDocumentsByNode } from "../config/rules/patch-order";
+import { listInlineManifests } from "../config/rules/patch-results";
+import { createViolation } from "../config/rules/patches";
 import { rule } from "../config/rules/rule";
-import { inlineManifests } from "./manifests";
+import { buildInlineManifests } from "./manifests";
 
 /** Keys of the cluster file that remove a shipped manifest, so that its name is free. */
-const WAYS_OUT: Readonly<Record<string, string>> = {
+const OPT_OUT_KEYS: Readonly<Record<string, string>> = {
   "kubelet-serving-cert-approver": "manifests.kubeletServingCertApprover: false",
   "metrics-server": "manifests.metricsServer: false",
   "cilium-install": "cni.cilium.install: false",
@@ -31,15 +31,15 @@ export const manifestNames = rule({
     "patches",
   ],
   *check(config) {
-    const shipped = inlineManifests(config).map((manifest) => valueAt(manifest, ["name"]));
-    for (const documents of documentsByNode(config, "controlplane")) {
+    const shipped = buildInlineManifests(config).map((manifest) => getValueAt(manifest, ["name"]));
+    for (const documents of listDocumentsByNode(config, "controlplane")) {
       if (documents.some((document) => document.isMain && deletes(document, LIST))) continue;
-      const deleted = documents.flatMap(({ content }) => [valueAt(content, LIST)].flat().filter(isDeletion));
-      for (const [{ value, document, path }] of manifestsIn(documents)) {
-        if (!shipped.includes(value) || deleted.some((item) => valueAt(item, ["name"]) === value)) continue;
+      const deleted = documents.flatMap(({ content }) => [getValueAt(content, LIST)].flat().filter(isDeletion));
+      for (const [{ value, document, path }] of listInlineManifests(documents)) {
+        if (!shipped.includes(value) || deleted.some((item) => getValueAt(item, ["name"]) === value)) continue;
         const name = String(value);
-        const advice = `use another name, or set ${WAYS_OUT[name] ?? ""}`;
-        yield at(document, path, `"${name}" is the name of a manifest that this program ships; ${advice}`);
+        const advice = `use another name, or set ${OPT_OUT_KEYS[name] ?? ""}`;
+        yield createViolation(document, path, `"${name}" is the name of a manifest that this program ships; ${advice}`);
       }
     }
   },

@@ -1,29 +1,77 @@
 import { stringify } from "yaml";
 import type { Json } from "../../runtime/common/json";
+import { getHostAndPath, sha256 } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { ciliumInstall, type CiliumSections } from "./cilium";
-import { shippedDocuments } from "./shipped";
+import { buildCiliumInstall, type CiliumSections } from "./cilium";
+import { readShippedDocuments } from "./shipped";
 
 /** Manifests that the control planes apply, as Talos expects them; without comments, to save user data. */
-export function inlineManifests(config: CiliumSections & Pick<ResolvedClusterConfig, "manifests">): Json[] {
+export function buildInlineManifests(config: CiliumSections & Pick<ResolvedClusterConfig, "manifests">): Json[] {
   const { cni, manifests } = config;
   return [
-    ...(manifests.kubeletServingCertApprover ? [shipped("kubelet-serving-cert-approver")] : []),
-    ...(manifests.metricsServer ? [shipped("metrics-server")] : []),
+    ...(manifests.kubeletServingCertApprover ? [buildShippedManifest("kubelet-serving-cert-approver")] : []),
+    ...(manifests.metricsServer ? [buildShippedManifest("metrics-server")] : []),
     ...(cni.kind === "cilium" && cni.cilium.install
-      ? [{ name: "cilium-install", contents: textOf(ciliumInstall(config)) }]
+      ? [{ name: "cilium-install", contents: renderYaml(buildCiliumInstall(config)) }]
       : []),
   ];
 }
 
-const shipped = (name: string): Json => ({ name, contents: textOf(shippedDocuments(`manifests/${name}.yaml`)) });
+const buildShippedManifest = (name: string): Json => ({
+  name,
+  contents: renderYaml(readShippedDocuments(`manifests/${name}.yaml`)),
+});
 
 /** Texts by their data: a check and a synth need the same ones several times, and YAML is slow to write. */
 const texts = new Map<string, string>();
 
-function textOf(documents: readonly Json[]): string {
+function renderYaml(documents: readonly Json[]): string {
   const data = JSON.stringify(documents);
   const text = texts.get(data) ?? documents.map((document) => stringify(document, { lineWidth: 0 })).join("---\n");
   texts.set(data, text);
   return text;
+}
+
+/**
+ * What the cluster file installs in Kubernetes, with version and a short hash, by name. Nothing here is derived from secrets: a hash of a
+ * short one could be guessed.
+ */
+export function getManifestVersions(
+  config: CiliumSections & Pick<ResolvedClusterConfig, "manifests">,
+): Readonly<Record<string, string>> {
+  const { cni, manifests } = config;
+  const found: (readonly [name: string, version: string])[] = [
+    ...(manifests.kubeletServingCertApprover ? [describeShippedManifest("kubelet-serving-cert-approver")] : []),
+    ...(manifests.metricsServer ? [describeShippedManifest("metrics-server")] : []),
+    ...(cni.kind === "cilium" && cni.cilium.install ? [["cilium", describeCiliumVersion(config)] as const] : []),
+    ...manifests.extra.map((url) => describeUrlManifest(url)),
+    ...manifests.pinned.map((pinned) => describeUrlManifest(pinned.url, `sha256 ${pinned.sha256.slice(0, 8)}`)),
+  ];
+  const versions = new Map<string, string>();
+  for (const [name, version] of found) versions.set(name, [versions.get(name) ?? [], version].flat().join("; "));
+  return Object.fromEntries(versions);
+}
+
+function describeShippedManifest(name: string): readonly [string, string] {
+  const text = JSON.stringify(readShippedDocuments(`manifests/${name}.yaml`));
+  // Image: registry.k8s.io/metrics-server/metrics-server:v0.9.1
+  const version = /"image":"[^"]*:([^":@]+)(@[^"]*)?"/.exec(text)?.[1] ?? "";
+  return [name, `${version}, manifest ${sha256(text).slice(0, 8)}`];
+}
+
+/** The Job's name has a hash of everything that it installs. */
+function describeCiliumVersion(config: CiliumSections): string {
+  const [job = ""] = /cilium-install-[0-9a-f]{8}/.exec(JSON.stringify(buildCiliumInstall(config))) ?? [];
+  const { version } = config.cni.cilium;
+  return [...(version === undefined ? [] : [version]), `Job ${job}`].join(", ");
+}
+
+const VERSION = /v?\d+(\.\d+)+(-(alpha|beta|rc)\.?\d+)?/;
+
+/** A URL without its version, which is the value, so that a plan shows another version as a change. */
+function describeUrlManifest(url: string, ...more: readonly string[]): readonly [string, string] {
+  const version = VERSION.exec(new URL(url).pathname)?.[0];
+  const place = getHostAndPath(url);
+  const name = version === undefined ? place : place.replaceAll(version, "*");
+  return [name, [version ?? "unversioned", ...more].join(", ")];
 }

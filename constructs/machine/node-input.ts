@@ -1,14 +1,14 @@
 /** A node's input for steps. The apply, `status` and the validation of patches build it here, each with its own values. */
-import { type Json, valueAt } from "../../runtime/common/json";
+import { getValueAt, type Json } from "../../runtime/common/json";
 import type { MachineConfigInput, NodeFacts, NodeInterface, RunningSettings } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { imageOf, type ResolvedPool } from "../config/nodes";
+import { getPoolImage, type ResolvedPool } from "../config/nodes";
 import type { ResolvedNode } from "../config/sections/pool";
-import { kubernetesImages } from "./kubernetes-images";
-import { nodePatches } from "./node-patches";
-import { rolePatches } from "./role-patches";
-import { talosRelease } from "./talos-release";
-import { maxUserDataBytes } from "./user-data";
+import { formatKubernetesImages } from "./kubernetes-images";
+import { buildNodePatches } from "./node-patches";
+import { buildRolePatches } from "./role-patches";
+import { resolveTalosRelease } from "./talos-release";
+import { getMaxUserDataBytes } from "./user-data";
 
 /** Values that are not in the cluster file: tokens in a stack, values of the state in `status`, stand-ins in a validation. */
 export interface NodeValues extends Pick<MachineConfigInput, "endpoint" | "endpointAddresses" | "sans" | "secrets"> {
@@ -42,11 +42,11 @@ export function buildNodeInput(
   [pool, node]: readonly [ResolvedPool, ResolvedNode],
   values: NodeValues,
   encoding = PLAIN,
-  ofRole: readonly string[] = rolePatches(config, pool.machineType).map(encoding.patch),
+  ofRole: readonly string[] = buildRolePatches(config, pool.machineType).map(encoding.patch),
 ): MachineConfigInput {
   const { machineType } = pool;
   const { talos } = config;
-  const patches = nodePatches(config, pool, node);
+  const patches = buildNodePatches(config, pool, node);
   return {
     node: node.name,
     machineType,
@@ -61,26 +61,27 @@ export function buildNodeInput(
     nodePatches: patches.map(encoding.patch),
     secretPatches: config.patches.secret.map(encoding.path),
     // Only control planes apply manifests.
-    pinnedManifests: machineType === "worker" ? [] : config.manifests.pinned.map(({ sha256, url }) => ({ sha256, url })),
+    pinnedManifests:
+      machineType === "worker" ? [] : config.manifests.pinned.map(({ sha256, url }) => ({ sha256, url })),
     volumes: pool.volumes.flatMap(({ name, filesystem }) =>
       filesystem === undefined ? [] : [{ name, filesystem, id: values.getVolumeId(name) }],
     ),
-    ownAddresses: listOwnAddresses(machineType, values.address, [...rolePatches(config, machineType), ...patches]),
+    ownAddresses: listOwnAddresses(machineType, values.address, [...buildRolePatches(config, machineType), ...patches]),
     interfaces: listInterfaces(pool, values),
-    images: kubernetesImages(config, machineType),
+    images: formatKubernetesImages(config, machineType),
     registryCredentials: config.registries.flatMap(({ host, credentialsFile }) =>
       credentialsFile === undefined ? [] : [{ host, file: encoding.path(credentialsFile) }],
     ),
     encryptsDisks: talos.diskEncryption,
     etcdVolumeGiB: pool.etcdVolume?.sizeGiB,
     blocksMetadata: talos.blocksMetadata,
-    maxBytes: maxUserDataBytes(talos.configDrive),
+    maxBytes: getMaxUserDataBytes(talos.configDrive),
   };
 }
 
 /** Settings for the running nodes of a pool, which keep the versions that the file does not have. */
 export const buildRunningSettings = (config: ResolvedClusterConfig, pool: ResolvedPool): RunningSettings => ({
-  ...talosRelease(config, imageOf(pool, config)),
+  ...resolveTalosRelease(config, getPoolImage(pool, config)),
   metadataService: config.talos.metadataService ?? "",
   followsCluster: config.kubernetes.upgradeTo === undefined,
   ciliumVersion: (config.cni.cilium.version ?? "").replace(/^v/, ""),
@@ -107,10 +108,10 @@ export function listOwnAddresses(
   address: string,
   patches: readonly Json[],
 ): NodeFacts["ownAddresses"] {
-  const isSet = (...path: string[]) => patches.some((patch) => valueAt(patch, path) !== undefined);
+  const isSet = (...path: string[]) => patches.some((patch) => getValueAt(patch, path) !== undefined);
   // KubeNodeConfig is a document of Talos 1.14, which refuses it together with this key of the main document.
   const hasKubelet =
-    isSet("machine", "kubelet", "nodeIP") || patches.some((patch) => valueAt(patch, ["kind"]) === "KubeNodeConfig");
+    isSet("machine", "kubelet", "nodeIP") || patches.some((patch) => getValueAt(patch, ["kind"]) === "KubeNodeConfig");
   const hasEtcd = ["advertisedSubnets", "subnet"].some((key) => isSet("cluster", "etcd", key));
   return [
     ...(hasKubelet ? [] : [{ component: "kubelet", address } as const]),

@@ -2,17 +2,17 @@ import type { Json } from "../../runtime/common/json";
 import type { ResolvedPool } from "../config/nodes";
 import type { ResolvedPatch } from "../config/reader/patches";
 import type { Patched } from "../config/rules/patch-order";
-import { type NodeTaint, taintsOf } from "../config/rules/patch-taints";
+import { mergeTaints, type NodeTaint } from "../config/rules/patch-taints";
 import type { ResolvedNode } from "../config/sections/pool";
 
 /** The documents that Talos gets for patches, in order. */
-export const documentsOf = (patches: readonly ResolvedPatch[]): Json[] =>
+export const flattenPatches = (patches: readonly ResolvedPatch[]): Json[] =>
   patches.flatMap(({ documents, fitted }) => fitted?.flat() ?? documents);
 
 /** Patches of a node after those of its role: its name, the labels, annotations and taints of its pool, and its own. */
-export function nodePatches(config: Patched, pool: ResolvedPool, node: ResolvedNode): Json[] {
-  const metadata = nodeMetadata(pool, taintsOf(config, pool, node));
-  return [hostname(node), ...metadata, ...documentsOf(pool.patches), ...documentsOf(node.patches)];
+export function buildNodePatches(config: Patched, pool: ResolvedPool, node: ResolvedNode): Json[] {
+  const metadata = buildNodeMetadata(pool, mergeTaints(config, pool, node));
+  return [buildHostnameConfig(node), ...metadata, ...flattenPatches(pool.patches), ...flattenPatches(node.patches)];
 }
 
 /**
@@ -20,20 +20,20 @@ export function nodePatches(config: Patched, pool: ResolvedPool, node: ResolvedN
  *
  * `machine.network.hostname` would conflict with the document of this kind that `gen config` writes since 1.12.
  */
-const hostname = (node: ResolvedNode): Json => ({
+const buildHostnameConfig = (node: ResolvedNode): Json => ({
   apiVersion: "v1alpha1",
   kind: "HostnameConfig",
   hostname: node.name,
   auto: "off",
 });
 
-function nodeMetadata(pool: ResolvedPool, taints: readonly NodeTaint[]): Json[] {
+function buildNodeMetadata(pool: ResolvedPool, taints: readonly NodeTaint[]): Json[] {
   // Control planes may change their taints while they run.
   const live = taints.filter(({ isPatched = false }) => isPatched && pool.machineType === "controlplane");
   const nodeTaints = Object.fromEntries(
     live.map(({ key, value, effect }) => [key, value === "" ? effect : `${value}:${effect}`]),
   );
-  const registerWithTaints = taints.filter((one) => !live.includes(one)).map(taint);
+  const registerWithTaints = taints.filter((one) => !live.includes(one)).map(toKubeletTaint);
   const machine: Record<string, Json> = {
     ...(Object.keys(pool.labels).length > 0 ? { nodeLabels: { ...pool.labels } } : {}),
     ...(Object.keys(pool.annotations).length > 0 ? { nodeAnnotations: { ...pool.annotations } } : {}),
@@ -48,7 +48,7 @@ function nodeMetadata(pool: ResolvedPool, taints: readonly NodeTaint[]): Json[] 
  * worker to change its taints, and Talos sends them with labels and annotations in one update, which is then refused
  * completely. https://github.com/siderolabs/talos/issues/6750
  */
-const taint = ({ key, value, effect }: NodeTaint): Json => ({
+const toKubeletTaint = ({ key, value, effect }: NodeTaint): Json => ({
   key,
   ...(value === "" ? {} : { value }),
   effect,

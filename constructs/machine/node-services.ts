@@ -1,6 +1,6 @@
-import { isMapping, type KeyPath, valueAt } from "../../runtime/common/json";
+import { getValueAt, isMapping, type KeyPath } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { allPools } from "../config/nodes";
+import { listPools } from "../config/nodes";
 
 /** Neutron's name of a protocol, or its number as text. */
 export type Protocol = "tcp" | "udp" | "icmp" | "esp" | "vrrp" | `${number}`;
@@ -26,10 +26,10 @@ export type NodeServiceSections = Pick<
  * These are in addition to the ports that are always open for the pod network: if the tunnel of a running cluster is
  * changed, both ports are needed for a while.
  */
-export function nodeServices(config: NodeServiceSections): readonly NodeService[] {
+export function listNodeServices(config: NodeServiceSections): readonly NodeService[] {
   return [
-    ...(config.cni.kind === "cilium" ? ciliumServices(config.cni.cilium.values) : []),
-    ...(usesKubeSpan(config) ? [one("kubespan", "udp", KUBESPAN_PORT)] : []),
+    ...(config.cni.kind === "cilium" ? listCiliumServices(config.cni.cilium.values) : []),
+    ...(usesKubeSpan(config) ? [createPortService("kubespan", "udp", KUBESPAN_PORT)] : []),
     ...config.access.nodes.map(({ port, endPort, protocol }): NodeService => {
       const ports = endPort === undefined ? `${port}` : `${port}-${endPort}`;
       return { name: `own-${protocol}-${ports}`, protocol, ports: [port, endPort ?? port] };
@@ -40,7 +40,7 @@ export function nodeServices(config: NodeServiceSections): readonly NodeService[
 /** https://docs.siderolabs.com/talos/v1.13/networking/kubespan/ */
 const KUBESPAN_PORT = 51820;
 
-const one = (name: string, protocol: "tcp" | "udp", port: number): NodeService => ({
+const createPortService = (name: string, protocol: "tcp" | "udp", port: number): NodeService => ({
   name,
   protocol,
   ports: [port, port],
@@ -52,39 +52,40 @@ const one = (name: string, protocol: "tcp" | "udp", port: number): NodeService =
  * Ports: https://docs.cilium.io/en/stable/operations/system_requirements/#firewall-rules
  * Values and their defaults: https://docs.cilium.io/en/stable/helm-reference/
  */
-export function ciliumServices(values: unknown): readonly NodeService[] {
-  const at = (...path: KeyPath) => valueAt(values, path);
-  const is = (...path: KeyPath) => at(...path) === true;
-  const port = (fallback: number, ...path: KeyPath) => {
-    const given = Number(at(...path));
-    return Number.isInteger(given) && given > 0 && given < 65536 ? given : fallback;
+export function listCiliumServices(values: unknown): readonly NodeService[] {
+  const getValue = (...path: KeyPath) => getValueAt(values, path);
+  const isTrue = (...path: KeyPath) => getValue(...path) === true;
+  const getPort = (fallback: number, ...path: KeyPath) => {
+    const configured = Number(getValue(...path));
+    return Number.isInteger(configured) && configured > 0 && configured < 65536 ? configured : fallback;
   };
   const services: NodeService[] = [];
-  const geneve = at("tunnelProtocol") === "geneve";
-  const tunnel = port(geneve ? 6081 : 8472, "tunnelPort");
-  if (tunnel !== 8472) services.push(one(geneve ? "cilium-geneve" : "cilium-tunnel", "udp", tunnel));
+  const geneve = getValue("tunnelProtocol") === "geneve";
+  const tunnel = getPort(geneve ? 6081 : 8472, "tunnelPort");
+  if (tunnel !== 8472) services.push(createPortService(geneve ? "cilium-geneve" : "cilium-tunnel", "udp", tunnel));
   // IPsec is the default type.
-  if (is("encryption", "enabled")) {
+  if (isTrue("encryption", "enabled")) {
     services.push(
-      at("encryption", "type") === "wireguard"
-        ? one("cilium-wireguard", "udp", 51871)
+      getValue("encryption", "type") === "wireguard"
+        ? createPortService("cilium-wireguard", "udp", 51871)
         : { name: "cilium-ipsec", protocol: "esp" },
     );
   }
-  if (is("authentication", "mutual", "spire", "enabled")) {
-    services.push(one("cilium-authentication", "tcp", port(4250, "authentication", "mutual", "port")));
+  if (isTrue("authentication", "mutual", "spire", "enabled")) {
+    services.push(createPortService("cilium-authentication", "tcp", getPort(4250, "authentication", "mutual", "port")));
   }
   // Requests of a Prometheus in a pod have the address of its node.
-  if (is("prometheus", "enabled")) services.push(one("cilium-metrics", "tcp", port(9962, "prometheus", "port")));
-  if (is("operator", "prometheus", "enabled")) {
-    services.push(one("cilium-operator-metrics", "tcp", port(9963, "operator", "prometheus", "port")));
+  if (isTrue("prometheus", "enabled"))
+    services.push(createPortService("cilium-metrics", "tcp", getPort(9962, "prometheus", "port")));
+  if (isTrue("operator", "prometheus", "enabled")) {
+    services.push(createPortService("cilium-operator-metrics", "tcp", getPort(9963, "operator", "prometheus", "port")));
   }
-  if (is("envoy", "prometheus", "enabled")) {
-    services.push(one("cilium-envoy-metrics", "tcp", port(9964, "envoy", "prometheus", "port")));
+  if (isTrue("envoy", "prometheus", "enabled")) {
+    services.push(createPortService("cilium-envoy-metrics", "tcp", getPort(9964, "envoy", "prometheus", "port")));
   }
-  const metrics = at("hubble", "metrics", "enabled");
+  const metrics = getValue("hubble", "metrics", "enabled");
   if (Array.isArray(metrics) && metrics.length > 0) {
-    services.push(one("hubble-metrics", "tcp", port(9965, "hubble", "metrics", "port")));
+    services.push(createPortService("hubble-metrics", "tcp", getPort(9965, "hubble", "metrics", "port")));
   }
   return services;
 }
@@ -94,12 +95,12 @@ function usesKubeSpan(config: NodeServiceSections): boolean {
   const { global, controlPlane, worker } = config.patches;
   const patches = [
     ...[global, controlPlane, worker].flat(),
-    ...allPools(config).flatMap((pool) => [...pool.patches, ...pool.nodes.flatMap((node) => node.patches)]),
+    ...listPools(config).flatMap((pool) => [...pool.patches, ...pool.nodes.flatMap((node) => node.patches)]),
   ];
   return patches.some(({ documents }) =>
     documents.some(
       (document) =>
-        valueAt(document, ["machine", "network", "kubespan", "enabled"]) === true ||
+        getValueAt(document, ["machine", "network", "kubespan", "enabled"]) === true ||
         (isMapping(document) && document["kind"] === "KubeSpanConfig" && document["enabled"] === true),
     ),
   );

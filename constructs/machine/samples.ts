@@ -2,26 +2,26 @@
 import type { Json } from "../../runtime/common/json";
 import type { PlacedPatches, Samples } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { placeOf, type ResolvedPatch } from "../config/reader/patches";
-import { patchedNodes } from "../config/rules/patch-order";
+import { formatPatchLocation, type ResolvedPatch } from "../config/reader/patches";
+import { listPatchedNodes } from "../config/rules/patch-order";
 import { buildNodeInput, type NodeValues, PLAIN } from "./node-input";
-import { nodePatches } from "./node-patches";
-import { rolePatches } from "./role-patches";
+import { buildNodePatches } from "./node-patches";
+import { buildRolePatches } from "./role-patches";
 
 /** Placeholders for values that only the apply knows. */
 const [ADDRESS, MAC, VOLUME] = ["192.0.2.1", "fa:16:3e:00:00:01", "00000000-0000-4000-8000-000000000000"];
 
 /** True if the cluster file has a patch that a node gets. */
 export const hasPatches = (config: ResolvedClusterConfig): boolean =>
-  config.patches.secret.length > 0 || patchedNodes(config).some(({ documents }) => documents.length > 0);
+  config.patches.secret.length > 0 || listPatchedNodes(config).some(({ documents }) => documents.length > 0);
 
 /** One node for each distinct set of patches. */
-export function samplesOf(config: ResolvedClusterConfig, encoding = PLAIN): Samples {
-  const placed = (all: readonly Json[], written: readonly ResolvedPatch[]): PlacedPatches => ({
+export function buildSamples(config: ResolvedClusterConfig, encoding = PLAIN): Samples {
+  const toPlacedPatches = (all: readonly Json[], written: readonly ResolvedPatch[]): PlacedPatches => ({
     documents: all.map(encoding.patch),
     places: written.flatMap((patch) =>
       patch.documents.flatMap((document, i) =>
-        (patch.fitted?.[i] ?? [document]).map(() => encoding.text(placeOf(patch, i))),
+        (patch.fitted?.[i] ?? [document]).map(() => encoding.text(formatPatchLocation(patch, i))),
       ),
     ),
   });
@@ -40,14 +40,14 @@ export function samplesOf(config: ResolvedClusterConfig, encoding = PLAIN): Samp
     contract: config.talos.contract,
     secretPatches: config.patches.secret.map(encoding.path),
     roles: {
-      controlplane: placed(rolePatches(config, "controlplane"), [...global, ...controlPlane]),
-      worker: placed(rolePatches(config, "worker"), [...global, ...worker]),
+      controlplane: toPlacedPatches(buildRolePatches(config, "controlplane"), [...global, ...controlPlane]),
+      worker: toPlacedPatches(buildRolePatches(config, "worker"), [...global, ...worker]),
     },
-    nodes: patchedNodes(config).map(({ pool, node }) => ({
+    nodes: listPatchedNodes(config).map(({ pool, node }) => ({
       ...buildNodeInput(config, [pool, node], values, encoding, []),
       nodePatches: [],
       registryCredentials: [],
-      patches: placed(nodePatches(config, pool, node), [...pool.patches, ...node.patches]),
+      patches: toPlacedPatches(buildNodePatches(config, pool, node), [...pool.patches, ...node.patches]),
     })),
   };
 }

@@ -1,6 +1,6 @@
 import type { Json } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { fqdnOf } from "../config/names";
+import { formatFqdn } from "../config/names";
 
 /** Sections that describe the environment of the nodes. */
 export type SystemSections = Pick<
@@ -11,35 +11,43 @@ export type SystemSections = Pick<
 /**
  * Patches for time servers, registries, the proxy and similar settings; none for settings that the file does not have.
  */
-export function systemPatches(config: SystemSections): readonly Json[] {
+export function buildSystemPatches(config: SystemSections): readonly Json[] {
   const { timeServers, discovery, trustedCAs, proxy } = config.talos;
   return [
     ...(timeServers.length > 0 ? [{ machine: { time: { servers: [...timeServers] } } }] : []),
     ...(discovery ? [] : [{ cluster: { discovery: { enabled: false } } }]),
-    ...(trustedCAs.length > 0 ? [trustedRoots(trustedCAs)] : []),
-    ...(proxy === undefined ? [] : [{ machine: { env: proxyVariables(config, proxy) } }]),
-    ...config.registries.filter(({ mirrors }) => mirrors.length > 0).map(mirrorsOf),
+    ...(trustedCAs.length > 0 ? [buildTrustedRoots(trustedCAs)] : []),
+    ...(proxy === undefined ? [] : [{ machine: { env: buildProxyVariables(config, proxy) } }]),
+    ...config.registries.filter(({ mirrors }) => mirrors.length > 0).map(buildMirrorConfig),
   ];
 }
 
-const trustedRoots = (texts: readonly string[]): Json => ({
+const buildTrustedRoots = (texts: readonly string[]): Json => ({
   apiVersion: "v1alpha1",
   kind: "TrustedRootsConfig",
   name: "cluster-file",
-  certificates: bundleOf(texts),
+  certificates: bundleCertificates(texts),
 });
 
 /** Certificates of several PEM files as one text. */
-export const bundleOf = (texts: readonly string[]): string => texts.map((text) => `${text.trim()}\n`).join("");
+export const bundleCertificates = (texts: readonly string[]): string =>
+  texts.map((text) => `${text.trim()}\n`).join("");
 
 /** Variables of the proxy, with exceptions for nodes, pods, services and the metadata service. */
-export function proxyVariables(
+export function buildProxyVariables(
   { kubernetes, network, ...names }: SystemSections,
   { http, https, without }: NonNullable<SystemSections["talos"]["proxy"]>,
 ): Readonly<Record<string, string>> {
   const own = [
-    ...["localhost", "127.0.0.0/8", "169.254.169.254", ".svc", ".cluster.local", fqdnOf(names)],
-    ...[kubernetes.podCidr, kubernetes.serviceCidr, ...(network.cidr === undefined ? [] : [network.cidr])],
+    "localhost",
+    "127.0.0.0/8",
+    "169.254.169.254",
+    ".svc",
+    ".cluster.local",
+    formatFqdn(names),
+    kubernetes.podCidr,
+    kubernetes.serviceCidr,
+    ...(network.cidr === undefined ? [] : [network.cidr]),
   ];
   const secure = https ?? http;
   return {
@@ -50,7 +58,7 @@ export function proxyVariables(
 }
 
 /** Talos appends /v2 to the URL of a mirror, unless `overridePath` is set. */
-const mirrorsOf = ({ host, mirrors, fallback }: SystemSections["registries"][number]): Json => ({
+const buildMirrorConfig = ({ host, mirrors, fallback }: SystemSections["registries"][number]): Json => ({
   apiVersion: "v1alpha1",
   kind: "RegistryMirrorConfig",
   name: host,

@@ -1,24 +1,27 @@
-import type { WantedRelease } from "../../runtime/node/spec";
+import type { DesiredRelease } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { oldestKubernetes } from "../config/releases";
+import { getOldestKubernetes } from "../config/releases";
 import type { ResolvedImage } from "../config/sections/image";
 import { schematicId } from "./schematic";
 
 /** Wanted Talos release of running nodes, with its installer. */
-export type TalosRelease = WantedRelease;
+export type TalosRelease = DesiredRelease;
 
 /**
  * Talos release that the cluster file has for running nodes with this image. Nodes keep values that the file does not
  * have, so that a new default of this program upgrades no node; without an installer, nothing is upgraded.
  */
-export function talosRelease({ talos }: Pick<ResolvedClusterConfig, "talos">, image: ResolvedImage): TalosRelease {
+export function resolveTalosRelease(
+  { talos }: Pick<ResolvedClusterConfig, "talos">,
+  image: ResolvedImage,
+): TalosRelease {
   const version = talos.upgradeTo ?? "";
   if (image.kind !== "factory") {
     const installer = talos.installer ?? "";
-    const wanted = installer === "" ? "" : version;
+    const targetVersion = installer === "" ? "" : version;
     return {
-      version: wanted,
-      oldestKubernetes: oldestKubernetes(wanted),
+      version: targetVersion,
+      oldestKubernetes: getOldestKubernetes(targetVersion),
       schematic: "",
       installer,
       imageSchematic: "",
@@ -27,7 +30,7 @@ export function talosRelease({ talos }: Pick<ResolvedClusterConfig, "talos">, im
   const imageSchematic = schematicId(image.schematic);
   return {
     version,
-    oldestKubernetes: oldestKubernetes(version),
+    oldestKubernetes: getOldestKubernetes(version),
     schematic: image.saysSchematic ? imageSchematic : "",
     // Since Talos 1.10 a factory has an installer for each platform: https://github.com/siderolabs/image-factory
     installer: talos.installer ?? `${image.url.replace(/^https?:\/\//i, "")}/openstack-installer`,

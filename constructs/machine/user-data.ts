@@ -1,17 +1,17 @@
 import { gzipSync } from "node:zlib";
 import type { Json } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { allPools, poolPath, type ResolvedPool } from "../config/nodes";
+import { getPoolPath, listPools, type ResolvedPool } from "../config/nodes";
 import { BARE_CONFIG_BYTES } from "../config/releases";
 import { rule } from "../config/rules/rule";
-import { nodePatches } from "./node-patches";
-import { rolePatches, type RoleSections } from "./role-patches";
+import { buildNodePatches } from "./node-patches";
+import { buildRolePatches, type RoleSections } from "./role-patches";
 
 /**
  * Nova allows 65535 characters of user data, but many metadata services only 16384, which is the limit without a config
  * drive.
  */
-export const maxUserDataBytes = (configDrive: boolean): number => (configDrive ? 65535 : 16384);
+export const getMaxUserDataBytes = (configDrive: boolean): number => (configDrive ? 65535 : 16384);
 
 /** The machine configs of each pool must fit into the user data of its servers. */
 export const userDataSize = rule({
@@ -33,18 +33,18 @@ export const userDataSize = rule({
     "patches",
   ],
   *check(config) {
-    for (const pool of allPools(config)) {
-      const message = pool.nodes.length === 0 ? undefined : tooLarge(config, pool);
-      if (message !== undefined) yield { path: poolPath(pool), message };
+    for (const pool of listPools(config)) {
+      const message = pool.nodes.length === 0 ? undefined : checkUserDataSize(config, pool);
+      if (message !== undefined) yield { path: getPoolPath(pool), message };
     }
   },
 });
 
 type MachineSections = RoleSections & Pick<ResolvedClusterConfig, "talos">;
 
-function tooLarge(config: MachineSections, pool: ResolvedPool): string | undefined {
+function checkUserDataSize(config: MachineSections, pool: ResolvedPool): string | undefined {
   const { configDrive } = config.talos;
-  const [bytes, limit] = [largestUserData(config, pool), maxUserDataBytes(configDrive)];
+  const [bytes, limit] = [estimateUserDataBytes(config, pool), getMaxUserDataBytes(configDrive)];
   if (bytes <= limit) return undefined;
   return (
     `the machine config of its nodes will take about ${bytes} bytes of user data; at most ${limit} are possible` +
@@ -55,16 +55,18 @@ function tooLarge(config: MachineSections, pool: ResolvedPool): string | undefin
 }
 
 /** Estimated size, since the secrets of a config do not exist yet. */
-function largestUserData(config: MachineSections, pool: ResolvedPool): number {
-  const role = rolePatches(config, pool.machineType);
-  const sizes = distinctNodes(pool).map((node) => compressed(lines([...role, ...nodePatches(config, pool, node)])));
+function estimateUserDataBytes(config: MachineSections, pool: ResolvedPool): number {
+  const role = buildRolePatches(config, pool.machineType);
+  const sizes = listDistinctNodes(pool).map((node) =>
+    measureCompressed(toJsonLines([...role, ...buildNodePatches(config, pool, node)])),
+  );
   return BARE_CONFIG_BYTES[pool.machineType] + Math.max(...sizes);
 }
 
 /** Nodes of a pool whose configs differ in size: the first one, and those with their own patches. */
-const distinctNodes = ({ nodes }: ResolvedPool) => nodes.filter((node, i) => i === 0 || node.patches.length > 0);
+const listDistinctNodes = ({ nodes }: ResolvedPool) => nodes.filter((node, i) => i === 0 || node.patches.length > 0);
 
-const lines = (patches: readonly Json[]): string => patches.map((patch) => JSON.stringify(patch)).join("\n");
+const toJsonLines = (patches: readonly Json[]): string => patches.map((patch) => JSON.stringify(patch)).join("\n");
 
 /** Size of a text in bytes, compressed and in base64, which needs four bytes for every three. */
-const compressed = (text: string): number => Math.ceil(gzipSync(text, { level: 9 }).length / 3) * 4;
+const measureCompressed = (text: string): number => Math.ceil(gzipSync(text, { level: 9 }).length / 3) * 4;

@@ -31,12 +31,12 @@ export class Cloud extends Construct implements ICloud {
     const credentials = new DataOpenstackIdentityAuthScopeV3(this, "Resource", {
       name: "credentials",
       ...(keystoneRegion === undefined ? {} : { region: keystoneRegion }),
-      ...(project === undefined ? {} : { lifecycle: { postcondition: [isProject(project)] } }),
+      ...(project === undefined ? {} : { lifecycle: { postcondition: [buildProjectCheck(project)] } }),
     });
     this.projectId = credentials.projectId;
     this.projectName = credentials.projectName;
-    const asked = keystoneRegion === undefined ? credentials.fqn : this.addLookup();
-    this.region = new TerraformLocal(this, "region", regionOf(asked, credentials.fqn)).asString;
+    const regionSource = keystoneRegion === undefined ? credentials.fqn : this.addLookup();
+    this.region = new TerraformLocal(this, "region", buildRegionExpression(regionSource, credentials.fqn)).asString;
   }
 
   /** Data sources have the region that they sent their request to, even if they found nothing. */
@@ -45,14 +45,14 @@ export class Cloud extends Construct implements ICloud {
   }
 }
 
-function isProject(project: string) {
-  const wanted = escapeTemplate(project);
+function buildProjectCheck(project: string) {
+  const expected = escapeTemplate(project);
   return {
     condition: `\${contains([self.project_id, self.project_name], ${escapeTemplate(JSON.stringify(project))})}`,
-    errorMessage: `openstack.project is ${wanted}, but the credentials are for project \${self.project_name} (\${self.project_id}): use credentials for ${wanted}, or correct openstack.project`,
+    errorMessage: `openstack.project is ${expected}, but the credentials are for project \${self.project_name} (\${self.project_id}): use credentials for ${expected}, or correct openstack.project`,
   };
 }
 
 /** Region of the requests; if there is none, the region of Nova in the service catalogue. */
-const regionOf = (asked: string, credentials: string): string =>
-  `\${${asked}.region != "" ? ${asked}.region : join(" ", sort(distinct(flatten([for service in ${credentials}.service_catalog : service.endpoints[*].region_id if service.type == "compute"]))))}`;
+const buildRegionExpression = (regionSource: string, credentials: string): string =>
+  `\${${regionSource}.region != "" ? ${regionSource}.region : join(" ", sort(distinct(flatten([for service in ${credentials}.service_catalog : service.endpoints[*].region_id if service.type == "compute"]))))}`;

@@ -4,12 +4,12 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import { DataOpenstackImagesImageV2 } from "@cdktf/provider-openstack/data-openstack-images-image-v2";
 import { ImagesImageV2 } from "@cdktf/provider-openstack/images-image-v2";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY } from "../config/guest-agent";
-import { type Schematic, schematicId, schematicYaml } from "../machine/schematic";
 import type { INodeImage } from "../contracts";
 import { escapeTemplate } from "../core/escape";
-import { keepInCloud } from "../core/keep";
-import { fromStack } from "../core/paths";
+import { toStackPath } from "../core/paths";
+import { keepInCloud } from "../core/refactoring";
 import { step } from "../core/step";
+import { type Schematic, schematicId, schematicYaml } from "../machine/schematic";
 
 /** Settings of an uploaded image. */
 export interface ImageProperties {
@@ -106,7 +106,7 @@ export class NodeImage extends Construct implements INodeImage {
         this.imageId = new DataOpenstackImagesImageV2(this, "Resource", { name: image.name, mostRecent: true }).id;
         break;
       case "file":
-        this.imageId = this.addImage(image, props, { localFilePath: fromStack(this, image.path) }, []).id;
+        this.imageId = this.addImage(image, props, { localFilePath: toStackPath(this, image.path) }, []).id;
         break;
       case "factory":
         this.imageId = this.addFactoryImage(image, props);
@@ -116,9 +116,10 @@ export class NodeImage extends Construct implements INodeImage {
 
   private addFactoryImage(image: FactoryImage, props: NodeImageProps): string {
     const schematic = schematicId(image.schematic);
-    const wanted = image.schematic.extensions.length + image.schematic.kernelArgs.length > 0;
+    const isCustomSchematic = image.schematic.extensions.length + image.schematic.kernelArgs.length > 0;
     // The factory knows the empty schematic; every other one must be registered once.
-    const registered = wanted && image.register ? [this.addRegistration(image.url, schematic, image.schematic)] : [];
+    const registered =
+      isCustomSchematic && image.register ? [this.addRegistration(image.url, schematic, image.schematic)] : [];
     const source = {
       imageSourceUrl: `${image.url}/image/${schematic}/${props.talosVersion}/openstack-${image.architecture}.${image.format}`,
       // The provider unpacks on the machine that runs the apply; Glance itself cannot unpack xz.
@@ -157,7 +158,7 @@ export class NodeImage extends Construct implements INodeImage {
   ): ImagesImageV2 {
     const { visibility, hidden, minDiskGiB, verifyChecksum = true } = image;
     const properties = { os_distro: "talos", os_version: talosVersion, ...image.properties };
-    const kept = keptProperties(image, source.localFilePath);
+    const kept = listKeptProperties(image, source.localFilePath);
     const uploaded = new ImagesImageV2(this, "Resource", {
       name: image.imageName,
       containerFormat: "bare",
@@ -179,7 +180,7 @@ export class NodeImage extends Construct implements INodeImage {
           ...(verifyChecksum ? [] : ["disk_format"]),
           ...kept.map(({ key }) => `properties[${JSON.stringify(key)}]`),
         ],
-        ...(kept.length === 0 ? {} : { postcondition: kept.map((one) => stays(one, properties)) }),
+        ...(kept.length === 0 ? {} : { postcondition: kept.map((one) => buildPropertyCheck(one, properties)) }),
       },
       ...this.check(image, source, diskFormat),
     });
@@ -221,27 +222,27 @@ interface KeptProperty {
  * not send `os_…` properties of an existing image, and uploads a file again only if its path changes.
  * https://github.com/terraform-provider-openstack/terraform-provider-openstack/blob/v3.4.0/openstack/resource_openstack_images_image_v2.go
  */
-const keptProperties = ({ properties }: ImageProperties, path: string | undefined): readonly KeptProperty[] => [
+const listKeptProperties = ({ properties }: ImageProperties, path: string | undefined): readonly KeptProperty[] => [
   ...(path === undefined || "os_version" in properties
     ? []
     : [
         {
           key: "os_version",
-          message: `image.file was uploaded as Talos ${inGlance("os_version")}, and would not be uploaded again: use another path for the disk of another version`,
+          message: `image.file was uploaded as Talos ${lookUpInGlance("os_version")}, and would not be uploaded again: use another path for the disk of another version`,
         },
       ]),
   ...Object.keys(properties)
     .filter((key) => key.startsWith("os_"))
     .map((key) => ({
       key,
-      message: `image.properties.${key} is "${inGlance(key)}" in Glance, where OpenTofu cannot change it: openstack image set --property ${key}="${properties[key] ?? ""}" \${self.id}`,
+      message: `image.properties.${key} is "${lookUpInGlance(key)}" in Glance, where OpenTofu cannot change it: openstack image set --property ${key}="${properties[key] ?? ""}" \${self.id}`,
     })),
 ];
 
-const inGlance = (key: string): string => `\${lookup(self.properties, ${JSON.stringify(key)}, "")}`;
+const lookUpInGlance = (key: string): string => `\${lookup(self.properties, ${JSON.stringify(key)}, "")}`;
 
 /** Fails the plan before anything changes. */
-const stays = ({ key, message }: KeptProperty, properties: Readonly<Record<string, string>>) => ({
+const buildPropertyCheck = ({ key, message }: KeptProperty, properties: Readonly<Record<string, string>>) => ({
   condition: `\${lookup(self.properties, ${JSON.stringify(key)}, "") == ${JSON.stringify(properties[key] ?? "")}}`,
   errorMessage: message,
 });

@@ -2,7 +2,7 @@ import { Construct } from "constructs";
 import type { ICloud, INodeNetwork } from "../contracts";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
-import { providerSettings } from "./provider";
+import { getProviderSettings } from "./provider";
 
 export interface MadeByKubernetesProps {
   /** Name of the cluster. */
@@ -23,7 +23,7 @@ export interface MadeByKubernetesProps {
   /** Timeout for the load balancers, in seconds. */
   readonly timeoutSeconds: number;
   /** Address in the state of a resource that is missing only if the complete cluster is destroyed, see `Members`. */
-  readonly whole: string;
+  readonly clusterMarker: string;
 }
 
 /**
@@ -39,16 +39,16 @@ export class MadeByKubernetes extends Construct {
 
   public constructor(scope: Construct, id: string, props: MadeByKubernetesProps) {
     super(scope, id);
-    const { cluster, cloud, network, whole } = props;
+    const { cluster, cloud, network, clusterMarker } = props;
     const input: Parameters<typeof step<"remove-made-by-kubernetes">>[2] = {
       cluster,
-      whole,
+      clusterMarker,
       // The provider may be created after the cluster.
       get cloud() {
-        return providerSettings(scope).cloud;
+        return getProviderSettings(scope).cloud;
       },
       get endpoints() {
-        return providerSettings(scope).endpoints;
+        return getProviderSettings(scope).endpoints;
       },
       region: "${self.input.region}",
       project: "${self.input.project}",
@@ -57,7 +57,7 @@ export class MadeByKubernetes extends Construct {
       existingNetwork: '${try(self.input.existing_network, "")}',
       group: '${try(self.input.group, "")}',
       keepVolumes: props.keepVolumes,
-      seconds: props.timeoutSeconds,
+      timeoutSeconds: props.timeoutSeconds,
     };
     this.resource = new TerraformData(this, "Resource", {
       input: {

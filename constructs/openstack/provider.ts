@@ -1,20 +1,20 @@
 import { TerraformProvider, TerraformStack, Token } from "cdktf";
-import type { OpenstackProvider } from "@cdktf/provider-openstack/provider";
 import type { IConstruct } from "constructs";
+import type { OpenstackProvider } from "@cdktf/provider-openstack/provider";
 import type { ProviderSettings } from "../contracts";
 
 /**
  * Settings of the stack's provider, when every construct exists. Those that only an apply knows are left out: a step of a destroy
  * cannot get them.
  */
-export function providerSettings(scope: IConstruct): ProviderSettings {
+export function getProviderSettings(scope: IConstruct): ProviderSettings {
   const providers = TerraformStack.of(scope).node.findAll().filter(isOpenstack);
   const provider = providers.find(({ alias }) => alias === undefined) ?? providers[0];
   const { cloudInput: cloud = "", endpointOverridesInput: endpoints = {} } = provider ?? {};
-  const known = ([, value]: readonly [string, string]) => !Token.isUnresolved(value);
+  const isResolved = ([, value]: readonly [string, string]) => !Token.isUnresolved(value);
   return {
     cloud: Token.isUnresolved(cloud) ? "" : cloud,
-    endpoints: Token.isUnresolved(endpoints) ? {} : Object.fromEntries(Object.entries(endpoints).filter(known)),
+    endpoints: Token.isUnresolved(endpoints) ? {} : Object.fromEntries(Object.entries(endpoints).filter(isResolved)),
   };
 }
 

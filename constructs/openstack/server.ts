@@ -1,15 +1,15 @@
 /** Arguments that servers of nodes and of load balancers have in common. */
 import type { ComputeInstanceV2Config } from "@cdktf/provider-openstack/compute-instance-v2";
 import { isUuid } from "../config/texts";
-import { byNameOrId } from "./by-name-or-id";
+import { selectByNameOrId } from "./by-name-or-id";
 
 /** The flavor of a server, by name or ID. */
-export const flavorOf = (flavor: string) => byNameOrId(flavor, "flavorId", "flavorName");
+export const selectFlavor = (flavor: string) => selectByNameOrId(flavor, "flavorId", "flavorName");
 
 /**
  * Further attributes to ignore for a server that keeps its flavor: a change from the name to the ID must not resize it.
  */
-export const ignoredOfFlavor = (flavor: string): readonly string[] => (isUuid(flavor) ? ["flavor_id"] : []);
+export const listIgnoredFlavorAttributes = (flavor: string): readonly string[] => (isUuid(flavor) ? ["flavor_id"] : []);
 
 /** The root disk as a Cinder volume. */
 export interface RootVolume {
@@ -27,18 +27,18 @@ export interface RootVolume {
  *
  * `empty` is an additional blank volume, which is created and deleted with the server, like the root disk.
  */
-export function rootDisk(
+export function buildRootDisk(
   imageId: string,
   volume: RootVolume | undefined,
   empty?: RootVolume,
 ): Pick<ComputeInstanceV2Config, "imageId" | "blockDevice"> {
   const root = { sourceType: "image", uuid: imageId, bootIndex: 0, deleteOnTermination: true };
-  const more = empty === undefined ? [] : [{ sourceType: "blank", bootIndex: -1, ...volumeOf(empty) }];
-  if (volume !== undefined) return { blockDevice: [{ ...root, ...volumeOf(volume) }, ...more] };
+  const more = empty === undefined ? [] : [{ sourceType: "blank", bootIndex: -1, ...toBlockDevice(empty) }];
+  if (volume !== undefined) return { blockDevice: [{ ...root, ...toBlockDevice(volume) }, ...more] };
   return { imageId, ...(more.length > 0 ? { blockDevice: [{ ...root, destinationType: "local" }, ...more] } : {}) };
 }
 
-const volumeOf = ({ sizeGiB, type }: RootVolume) => ({
+const toBlockDevice = ({ sizeGiB, type }: RootVolume) => ({
   destinationType: "volume",
   volumeSize: sizeGiB,
   deleteOnTermination: true,
@@ -62,7 +62,7 @@ export interface Deletion {
 }
 
 /** Arguments for the deletion. The provider reads them from the state, so they apply from the next apply on. */
-export const deletedBy = ({
+export const buildDeletionArguments = ({
   forceDelete = true,
   detachPorts = false,
 }: Deletion): Pick<ComputeInstanceV2Config, "forceDelete" | "vendorOptions"> => ({
@@ -71,5 +71,5 @@ export const deletedBy = ({
 });
 
 /** Arguments for the deletion that an existing server keeps, unless the cluster file has them. */
-export const keptOfDeletion = ({ forceDelete }: Deletion): readonly string[] =>
+export const listIgnoredDeletionAttributes = ({ forceDelete }: Deletion): readonly string[] =>
   forceDelete === undefined ? ["force_delete"] : [];

@@ -2,8 +2,8 @@ import { TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import type { INodeNetwork, IServiceAddress } from "../contracts";
-import { floatingIpPool, newFloatingIp } from "./load-balancer/floating-ip";
-import { ADDRESS_OF_PORT, ipv4Of, portIn } from "./port";
+import { createFloatingIp, resolveFloatingIpPool } from "./load-balancer/floating-ip";
+import { buildIpv4Expression, buildPortArguments, PORT_ADDRESS_ATTRIBUTES } from "./port";
 
 export interface ServiceAddressesProps {
   /** Names of the ports. The last letter is part of the address in the state. */
@@ -30,19 +30,23 @@ export class ServiceAddresses extends Construct {
   public constructor(scope: Construct, id: string, props: ServiceAddressesProps) {
     super(scope, id);
     const { names, network, securityGroupIds, floatingIpPool: external } = props;
-    const pool = external === undefined || names.length === 0 ? undefined : floatingIpPool(this, external);
+    const pool = external === undefined || names.length === 0 ? undefined : resolveFloatingIpPool(this, external);
     this.all = names.map((name) => {
-      const at = new Construct(this, name.slice(-1));
-      const port = new NetworkingPortV2(at, "port", {
-        ...portIn(network),
+      const portScope = new Construct(this, name.slice(-1));
+      const port = new NetworkingPortV2(portScope, "port", {
+        ...buildPortArguments(network),
         name,
         securityGroupIds: [...securityGroupIds],
-        lifecycle: { ignoreChanges: ADDRESS_OF_PORT },
+        lifecycle: { ignoreChanges: PORT_ADDRESS_ATTRIBUTES },
       });
       // In a local, since the port of every worker has it.
-      const address = new TerraformLocal(at, "address", ipv4Of(port)).asString;
+      const address = new TerraformLocal(portScope, "address", buildIpv4Expression(port)).asString;
       if (pool === undefined) return { name, address };
-      return { name, address, floatingIp: newFloatingIp(at, pool, { name, portId: port.id, ready: network.ready }) };
+      return {
+        name,
+        address,
+        floatingIp: createFloatingIp(portScope, pool, { name, portId: port.id, ready: network.ready }),
+      };
     });
   }
 }

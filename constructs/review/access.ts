@@ -1,6 +1,6 @@
-import { loadBalancerName } from "../config/names";
+import { formatLoadBalancerName } from "../config/names";
 import type { GroupName } from "../openstack/firewall/rules";
-import { type PlannedChange, textOf } from "./changes";
+import { type PlannedChange, toText } from "./changes";
 import type { Plan, Values } from "./plan";
 
 /** Clients of a port before and after an apply. */
@@ -24,7 +24,7 @@ const GROUPS: Readonly<Record<GroupName, string>> = {
 };
 
 /** Networks of a rule without a network and a group. */
-const ANYBODY: Readonly<Record<string, string>> = { IPv4: "0.0.0.0/0", IPv6: "::/0" };
+const ANY_ADDRESS: Readonly<Record<string, string>> = { IPv4: "0.0.0.0/0", IPv6: "::/0" };
 
 /** One rule on one side of an apply. */
 interface Opening extends Pick<PortAccess, "of" | "service" | "port"> {
@@ -33,9 +33,16 @@ interface Opening extends Pick<PortAccess, "of" | "service" | "port"> {
 }
 
 /** Clients of all ports before and after an apply, from the rules of security groups and from Octavia's listeners. */
-export function accessOf(plan: Plan, changes: readonly PlannedChange[], cluster: string): readonly PortAccess[] {
+export function collectPortAccess(
+  plan: Plan,
+  changes: readonly PlannedChange[],
+  cluster: string,
+): readonly PortAccess[] {
   const groups = new Groups(plan, changes, cluster);
-  const openings = changes.flatMap((change) => [...ruleOpenings(change, groups), ...listenerOpenings(change, cluster)]);
+  const openings = changes.flatMap((change) => [
+    ...listRuleOpenings(change, groups),
+    ...listListenerOpenings(change, cluster),
+  ]);
   const ports = new Map<string, PortAccess>();
   for (const { side, to, ...port } of openings) {
     const key = Object.values(port).join("\n");
@@ -48,7 +55,7 @@ export function accessOf(plan: Plan, changes: readonly PlannedChange[], cluster:
 /** True if an apply changes the clients of a port. */
 export const differs = ({ before, after }: PortAccess): boolean => before.join() !== after.join();
 
-const sidesOf = ({ before, after }: PlannedChange) =>
+const listSides = ({ before, after }: PlannedChange) =>
   (
     [
       ["before", before],
@@ -56,21 +63,22 @@ const sidesOf = ({ before, after }: PlannedChange) =>
     ] as const
   ).filter(([, values]) => Object.keys(values).length > 0);
 
-function ruleOpenings(change: PlannedChange, groups: Groups): Opening[] {
+function listRuleOpenings(change: PlannedChange, groups: Groups): Opening[] {
   if (change.type !== "openstack_networking_secgroup_rule_v2") return [];
-  return sidesOf(change)
+  return listSides(change)
     .filter(([, values]) => values["direction"] === "ingress")
     .map(([side, values]) => {
       // A plan has the configuration after the apply only.
-      const nameOf = (attribute: string) => groups.nameOf(side === "after" ? change.address : "", attribute, values);
+      const findGroupName = (attribute: string) =>
+        groups.findGroupName(side === "after" ? change.address : "", attribute, values);
       return {
         side,
-        of: nameOf("security_group_id") ?? "a new group",
-        service: textOf(values["description"]) || "a rule without a description",
-        port: portOf(values),
+        of: findGroupName("security_group_id") ?? "a new group",
+        service: toText(values["description"]) || "a rule without a description",
+        port: formatPort(values),
         to:
-          textOf(values["remote_ip_prefix"]) ||
-          (nameOf("remote_group_id") ?? ANYBODY[textOf(values["ethertype"])] ?? "anybody"),
+          toText(values["remote_ip_prefix"]) ||
+          (findGroupName("remote_group_id") ?? ANY_ADDRESS[toText(values["ethertype"])] ?? "anybody"),
       };
     });
 }
@@ -79,25 +87,25 @@ function ruleOpenings(change: PlannedChange, groups: Groups): Opening[] {
  * A listener without networks accepts all clients, or leaves the check to the nodes' rules; so only listeners with
  * networks are shown.
  */
-function listenerOpenings(change: PlannedChange, cluster: string): Opening[] {
-  const cidrsOf = (values: Values) => (values["allowed_cidrs"] ?? []) as readonly string[];
-  if (change.type !== "openstack_lb_listener_v2" || ![change.before, change.after].some((v) => cidrsOf(v).length > 0))
+function listListenerOpenings(change: PlannedChange, cluster: string): Opening[] {
+  const getCidrs = (values: Values) => (values["allowed_cidrs"] ?? []) as readonly string[];
+  if (change.type !== "openstack_lb_listener_v2" || ![change.before, change.after].some((v) => getCidrs(v).length > 0))
     return [];
-  return sidesOf(change).flatMap(([side, values]) => {
-    const cidrs = cidrsOf(values);
-    return (cidrs.length > 0 ? cidrs : [ANYBODY["IPv4"] ?? ""]).map((to) => ({
+  return listSides(change).flatMap(([side, values]) => {
+    const cidrs = getCidrs(values);
+    return (cidrs.length > 0 ? cidrs : [ANY_ADDRESS["IPv4"] ?? ""]).map((to) => ({
       side,
       of: GROUPS["load-balancer"],
-      service: textOf(values["name"]).replace(`${loadBalancerName(cluster)}-`, ""),
+      service: toText(values["name"]).replace(`${formatLoadBalancerName(cluster)}-`, ""),
       port: `tcp ${String(values["protocol_port"])}`,
       to,
     }));
   });
 }
 
-function portOf(values: Values): string {
+function formatPort(values: Values): string {
   const [first, last] = [Number(values["port_range_min"] ?? 0), Number(values["port_range_max"] ?? 0)];
-  const protocol = textOf(values["protocol"]) || "any protocol";
+  const protocol = toText(values["protocol"]) || "any protocol";
   if (first === 0 && last === 0) return protocol;
   return `${protocol} ${first}${first === last ? "" : `-${last}`}`;
 }
@@ -110,19 +118,19 @@ class Groups {
 
   public constructor(plan: Plan, changes: readonly PlannedChange[], cluster: string) {
     this.references = plan.configuration;
-    const words = new Map<string, string>(Object.entries(GROUPS).map(([name, text]) => [`${cluster}-${name}`, text]));
+    const labels = new Map<string, string>(Object.entries(GROUPS).map(([name, text]) => [`${cluster}-${name}`, text]));
     for (const { type, address, before, after } of changes) {
       if (type !== "openstack_networking_secgroup_v2") continue;
-      const name = textOf(after["name"]) || textOf(before["name"]);
-      const said = words.get(name) ?? `group ${name}`;
-      this.byAddress.set(address, said);
-      for (const values of [before, after]) this.byId.set(textOf(values["id"]), said);
+      const name = toText(after["name"]) || toText(before["name"]);
+      const label = labels.get(name) ?? `group ${name}`;
+      this.byAddress.set(address, label);
+      for (const values of [before, after]) this.byId.set(toText(values["id"]), label);
     }
   }
 
   /** Name of the group in an attribute of a rule; undefined if there is none. */
-  public nameOf(rule: string, attribute: string, values: Values): string | undefined {
-    const id = textOf(values[attribute]);
+  public findGroupName(rule: string, attribute: string, values: Values): string | undefined {
+    const id = toText(values[attribute]);
     if (id !== "") return this.byId.get(id) ?? `group ${id}`;
     const block = this.references?.root_module?.resources?.find(({ address }) => address === rule);
     const named = block?.expressions?.[attribute]?.references ?? [];

@@ -24,56 +24,56 @@ export interface PlannedChange {
 }
 
 /** Resources of a plan, without the remains of an earlier replacement, which was approved then. */
-export const changesOf = ({ resource_changes = [] }: Plan): readonly PlannedChange[] =>
-  resource_changes.filter(({ mode, deposed }) => mode === "managed" && deposed === undefined).map(planned);
+export const listPlannedChanges = ({ resource_changes = [] }: Plan): readonly PlannedChange[] =>
+  resource_changes.filter(({ mode, deposed }) => mode === "managed" && deposed === undefined).map(toPlannedChange);
 
 /** Attributes whose values differ, including those that only the apply will know. */
-export const changedKeys = ({ before, after, unknown }: Pick<PlannedChange, "before" | "after" | "unknown">) =>
+export const listChangedKeys = ({ before, after, unknown }: Pick<PlannedChange, "before" | "after" | "unknown">) =>
   [...new Set([...Object.keys(before), ...Object.keys(after), ...Object.keys(unknown)])]
-    .filter((key) => isSet(unknown[key]) || JSON.stringify(before[key]) !== JSON.stringify(after[key]))
+    .filter((key) => hasUnknown(unknown[key]) || JSON.stringify(before[key]) !== JSON.stringify(after[key]))
     .sort();
 
 /** True for an attribute that OpenTofu does not know yet, at least in part. */
-export const isSet = (unknown: unknown): boolean =>
-  unknown === true || (typeof unknown === "object" && unknown !== null && Object.values(unknown).some(isSet));
+export const hasUnknown = (unknown: unknown): boolean =>
+  unknown === true || (typeof unknown === "object" && unknown !== null && Object.values(unknown).some(hasUnknown));
 
 /** Value if it is a text, otherwise empty. */
-export const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
+export const toText = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /** Value if it is a mapping, otherwise empty. */
-export const mappingOf = (value: unknown): Values =>
+export const toMapping = (value: unknown): Values =>
   typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Values) : {};
 
-function planned(resource: ResourceChange): PlannedChange {
+function toPlannedChange(resource: ResourceChange): PlannedChange {
   const { address, type, change, action_reason: reason = "" } = resource;
   return {
     address,
     type,
-    action: actionOf(change.actions),
-    before: mappingOf(change.before),
-    after: mappingOf(change.after),
-    unknown: mappingOf(change.after_unknown),
+    action: toAction(change.actions),
+    before: toMapping(change.before),
+    after: toMapping(change.after),
+    unknown: toMapping(change.after_unknown),
     left: reason.startsWith("delete_because_"),
     isKept: change.actions.includes("forget"),
-    why: whyReplaced(resource),
+    why: describeReplacement(resource),
   };
 }
 
 /** The replacement of a data volume with `keep` is `["forget", "create"]`. */
-function actionOf(actions: readonly string[]): Action {
+function toAction(actions: readonly string[]): Action {
   if (actions.length > 1) return "replace";
   const [action = ""] = actions;
   const known: Readonly<Record<string, Action>> = { delete: "destroy", read: "none", "no-op": "none" };
   return known[action] ?? (action as Action);
 }
 
-function whyReplaced({ change, action_reason: reason = "" }: ResourceChange): string {
+function describeReplacement({ change, action_reason: reason = "" }: ResourceChange): string {
   const paths = (change.replace_paths ?? []).map((path) => path.join("."));
-  const words: Readonly<Record<string, string>> = {
+  const reasons: Readonly<Record<string, string>> = {
     replace_because_tainted: "an earlier apply did not finish it",
     replace_by_request: "requested with -replace",
     replace_by_triggers: "a resource that it depends on is replaced",
     replace_because_cannot_update: `${paths.join(", ")} cannot change in place`,
   };
-  return words[reason] ?? "";
+  return reasons[reason] ?? "";
 }

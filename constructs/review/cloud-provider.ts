@@ -22,7 +22,7 @@ const RESOURCES: readonly (readonly [RegExp, Readonly<Partial<Record<Action, str
 ];
 
 /** What a plan does to load balancers and volumes of Kubernetes; nothing if it destroys the cluster too. */
-export const cloudProviderWords = (changes: readonly PlannedChange[]): readonly string[] =>
+export const describeCloudProviderChanges = (changes: readonly PlannedChange[]): readonly string[] =>
   changes
     .filter(({ action, left }) => action !== "destroy" || left)
     .flatMap(({ address, action }) => RESOURCES.find(([name]) => name.test(address))?.[1][action] ?? []);

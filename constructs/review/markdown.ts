@@ -1,24 +1,27 @@
-import { printable } from "../config/reader/characters";
+import { toPrintable } from "../config/reader/characters";
 import type { PlanReview } from "./review";
-import { headOf, type Table, tablesOf, verdictsOf } from "./tables";
+import { buildTables, formatHeadline, listFindings, type Table } from "./tables";
 
 /** A review for a comment on a change request, in the Markdown of GitHub and GitLab. */
 export const reviewMarkdown = (review: PlanReview): string =>
   [
-    `### Plan of ${headOf(review)}`,
-    verdictsOf(review)
-      .map(({ verdict, about, text, remedy, word }) => {
-        const ways = [plain(remedy), word === null ? "" : `${remedy === "" ? "by" : "to allow it:"} ${code(word)}`];
-        return `- **${verdict}** ${code(about)}: ${plain(text)}<br>${ways.filter(Boolean).join("; ")}`;
+    `### Plan of ${formatHeadline(review)}`,
+    listFindings(review)
+      .map(({ outcome, about, text, remedy, word }) => {
+        const remedies = [
+          escapeText(remedy),
+          word === null ? "" : `${remedy === "" ? "by" : "to allow it:"} ${renderCode(word)}`,
+        ];
+        return `- **${outcome}** ${renderCode(about)}: ${escapeText(text)}<br>${remedies.filter(Boolean).join("; ")}`;
       })
       .join("\n"),
-    ...tablesOf(review).map(table),
+    ...buildTables(review).map(renderTable),
   ]
     .filter((part) => part !== "")
     .join("\n\n");
 
-const table = ({ head, rows }: Table): string =>
-  [head, head.map(() => "---"), ...rows.map((row) => row.map(plain))]
+const renderTable = ({ head, rows }: Table): string =>
+  [head, head.map(() => "---"), ...rows.map((row) => row.map(escapeText))]
     .map((cells) => `| ${cells.join(" | ")} |`)
     .join("\n");
 
@@ -28,8 +31,8 @@ const table = ({ head, rows }: Table): string =>
  */
 const PLAIN = /^(?!.*(?:www\.|:\S|\bGH-))[a-z\d .,:;()/>-]*$/i;
 
-const plain = (text: string): string => (PLAIN.test(text) ? text : code(text));
+const escapeText = (text: string): string => (PLAIN.test(text) ? text : renderCode(text));
 
 /** Text in a code span has no special meaning, except for characters that end the span or the table cell around it. */
-const code = (text: string): string =>
-  `\`${printable(text).replace(/[`|]/g, (sign) => `\\u00${sign.charCodeAt(0).toString(16).toUpperCase()}`)}\``;
+const renderCode = (text: string): string =>
+  `\`${toPrintable(text).replace(/[`|]/g, (sign) => `\\u00${sign.charCodeAt(0).toString(16).toUpperCase()}`)}\``;

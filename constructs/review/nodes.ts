@@ -1,11 +1,39 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { allPools, nodeNames } from "../config/nodes";
-import type { PlannedChange } from "./changes";
-import { manifestChanges } from "./manifests";
+import { listNodeNames, listPools } from "../config/nodes";
+import { type PlannedChange, toMapping, toText } from "./changes";
 import type { Plan } from "./plan";
-import { kubernetesRollout, nodeRollout, notesOf, type PlannedRollout, rolloutOf } from "./rollout";
-import { comparedSettings, differencesInWords } from "./server-settings";
-import { idOf, isControlPlane, isOfNode, LOST, type PlannedServer, type ServerFate } from "./servers";
+import {
+  describeKubernetesRollout,
+  describeNodeRollout,
+  findRollout,
+  listRolloutNotes,
+  type PlannedRollout,
+} from "./rollout";
+import { compareSettings, describeSettingDifferences } from "./server-settings";
+import {
+  formatNodeId,
+  isControlPlane,
+  isNodeConfigAddress,
+  LOST,
+  type PlannedServer,
+  type ServerFate,
+} from "./servers";
+
+/** Changes of what is installed in Kubernetes, from the output `manifests`. Releases up to 60e8eaa had none. */
+export function listManifestChanges({
+  output_changes = {},
+}: Plan): readonly { readonly what: string; readonly why: string }[] {
+  const { before, after } = output_changes["manifests"] ?? {};
+  if (before === undefined || before === null) return [];
+  const [was, is] = [toMapping(before), toMapping(after)];
+  return [...new Set([...Object.keys(was), ...Object.keys(is)])]
+    .filter((name) => was[name] !== is[name])
+    .map((name) => {
+      if (!(name in is)) return { what: `${name} stays as it is`, why: "no longer in the file: yours to manage" };
+      const why = name in was ? `${toText(was[name])} -> ${toText(is[name])}` : toText(is[name]);
+      return { what: `${name} ${name in was ? "changed" : "installed"}`, why };
+    });
+}
 
 /** Change of a node, or of all nodes. */
 export interface NodeChange {
@@ -23,7 +51,7 @@ export interface NodeChange {
   readonly why: string;
 }
 
-const WORDS: Readonly<Record<ServerFate, string>> = {
+const FATE_DESCRIPTIONS: Readonly<Record<ServerFate, string>> = {
   stays: "no change",
   new: "new server",
   changed: "server changed in place",
@@ -35,63 +63,65 @@ const WORDS: Readonly<Record<ServerFate, string>> = {
 };
 
 /** Changes of all nodes, in the order of the apply, and notes about their new versions. */
-export function nodeChanges(
+export function listNodeChanges(
   plan: Plan,
   changes: readonly PlannedChange[],
   servers: readonly PlannedServer[],
   config: ResolvedClusterConfig,
 ): { readonly nodes: readonly NodeChange[]; readonly notes: readonly string[] } {
   const nodes = servers.filter(({ pool }) => pool !== undefined);
-  const order = nodeNames(config);
+  const order = listNodeNames(config);
   // Removed nodes come last, since they are not in the file.
-  const placeOf = ({ name }: PlannedServer) => (order.includes(name) ? order.indexOf(name) : order.length);
-  const rollout = rolloutOf(plan, changes, order);
+  const getPosition = ({ name }: PlannedServer) => (order.includes(name) ? order.indexOf(name) : order.length);
+  const rollout = findRollout(plan, changes, order);
   const rows = [...nodes]
-    .sort((a, b) => placeOf(a) - placeOf(b))
+    .sort((a, b) => getPosition(a) - getPosition(b))
     .flatMap((server) => {
       const found = [
-        ...serverChange(server),
+        ...describeServerChange(server),
         // A new server boots with its config, and a removed one does not need one.
-        ...(begins(server) ? [] : configChange(server, changes, rollout)),
-        ...(begins(server) ? [] : keptServer(server, config)),
+        ...(isNewOrLost(server) ? [] : describeConfigChange(server, changes, rollout)),
+        ...(isNewOrLost(server) ? [] : describeKeptServer(server, config)),
       ];
-      return found.length > 0 ? found : [{ node: server.name, step: null, what: WORDS.stays, why: "" }];
+      return found.length > 0 ? found : [{ node: server.name, step: null, what: FATE_DESCRIPTIONS.stays, why: "" }];
     });
   // In a first apply, nodes boot with their version.
   const upgraded = nodes.some(({ existed }) => existed) ? rollout : undefined;
-  const upgrade = upgraded && kubernetesRollout(upgraded);
-  const last = [...(upgrade === undefined ? [] : [upgrade]), ...manifestChanges(plan)].map((told): NodeChange => ({
-    node: null,
-    step: 4,
-    ...told,
-  }));
+  const upgrade = upgraded && describeKubernetesRollout(upgraded);
+  const last = [...(upgrade === undefined ? [] : [upgrade]), ...listManifestChanges(plan)].map(
+    (description): NodeChange => ({
+      node: null,
+      step: 4,
+      ...description,
+    }),
+  );
   return {
     nodes: [...rows, ...last].sort((a, b) => (a.step ?? 5) - (b.step ?? 5)),
-    notes: upgraded === undefined ? [] : notesOf(upgraded),
+    notes: upgraded === undefined ? [] : listRolloutNotes(upgraded),
   };
 }
 
-const begins = ({ fate }: PlannedServer): boolean => fate === "new" || LOST.includes(fate);
+const isNewOrLost = ({ fate }: PlannedServer): boolean => fate === "new" || LOST.includes(fate);
 
-const serverChange = ({ name: node, fate, why }: PlannedServer): readonly NodeChange[] =>
-  fate === "stays" ? [] : [{ node, step: 1, what: WORDS[fate], why }];
+const describeServerChange = ({ name: node, fate, why }: PlannedServer): readonly NodeChange[] =>
+  fate === "stays" ? [] : [{ node, step: 1, what: FATE_DESCRIPTIONS[fate], why }];
 
-function configChange(
+function describeConfigChange(
   server: PlannedServer,
   changes: readonly PlannedChange[],
   rollout: PlannedRollout | undefined,
 ): readonly NodeChange[] {
   const { name: node, pool = "" } = server;
-  const config = changes.find(({ address }) => isOfNode(address, idOf(pool, node)));
-  const told = rollout && nodeRollout(rollout, node, config);
-  return told === undefined ? [] : [{ node, step: isControlPlane(server) ? 2 : 3, ...told }];
+  const config = changes.find(({ address }) => isNodeConfigAddress(address, formatNodeId(pool, node)));
+  const description = rollout && describeNodeRollout(rollout, node, config);
+  return description === undefined ? [] : [{ node, step: isControlPlane(server) ? 2 : 3, ...description }];
 }
 
 /** Settings such as the flavor apply to new servers only, so a plan does not show that they changed. */
-function keptServer(server: PlannedServer, config: ResolvedClusterConfig): readonly NodeChange[] {
-  const pool = allPools(config).find(({ name }) => name === server.pool);
+function describeKeptServer(server: PlannedServer, config: ResolvedClusterConfig): readonly NodeChange[] {
+  const pool = listPools(config).find(({ name }) => name === server.pool);
   const node = pool?.nodes.find(({ name }) => name === server.name);
-  const kept = pool && node ? differencesInWords(comparedSettings(server, pool, node)) : [];
+  const kept = pool && node ? describeSettingDifferences(compareSettings(server, pool, node)) : [];
   return kept.length === 0
     ? []
     : [{ node: server.name, step: null, what: "server does not change", why: kept.join("; ") }];

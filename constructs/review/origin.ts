@@ -6,11 +6,11 @@ import type { Plan } from "./plan";
 export const FILE_VARIABLE = "cluster_file_sha256";
 
 /** Hash of a resolved cluster file, including defaults and patches, without the settings of the review. */
-export const hashOf = ({ config, settings }: ResolvedFile): string =>
+export const hashClusterFile = ({ config, settings }: ResolvedFile): string =>
   sha256(JSON.stringify({ config: { ...config, review: undefined }, settings }));
 
 /**
  * Hash of the cluster file of a plan; undefined if the plan has none. It is the default, since -var can set any value.
  */
-export const originOf = ({ configuration }: Plan): unknown =>
+export const getPlanFileHash = ({ configuration }: Plan): unknown =>
   configuration?.root_module?.variables?.[FILE_VARIABLE]?.default;

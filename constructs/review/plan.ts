@@ -58,17 +58,17 @@ export interface Plan {
   };
 }
 
-const WAY = "tofu show -json plan > plan.json";
+const SHOW_COMMAND = "tofu show -json plan > plan.json";
 
 /**
  * Checks that data is a plan that can be reviewed.
  *
  * Throws an `Error` with a remedy for other data, and for the plan of a failed `tofu plan`.
  */
-export function checkedPlan(data: unknown): Plan {
+export function requirePlan(data: unknown): Plan {
   const plan = data as Partial<Plan> | null | undefined;
   if (typeof plan !== "object" || typeof plan?.format_version !== "string" || plan.configuration === undefined) {
-    throw new Error(`this is not a plan in JSON; create one from a saved plan: ${WAY}`);
+    throw new Error(`this is not a plan in JSON; create one from a saved plan: ${SHOW_COMMAND}`);
   }
   if (!plan.format_version.startsWith("1.")) {
     throw new Error(`the plan has the format ${plan.format_version}, but this program reads 1.x; use OpenTofu 1.12`);

@@ -1,10 +1,10 @@
 import { isWithin } from "../config/ip";
-import { patchSecrets } from "../config/rules/patch-secrets";
+import { findPatchSecrets } from "../config/rules/patch-secrets";
 import type { PortAccess } from "./access";
-import { mappingOf, type PlannedChange, textOf } from "./changes";
-import { hashOf, originOf } from "./origin";
+import { type PlannedChange, toMapping, toText } from "./changes";
+import { getPlanFileHash, hashClusterFile } from "./origin";
 import type { Policy } from "./policy";
-import { markedIn, secretsIn } from "./secrets";
+import { findSecrets, findSensitiveValues } from "./secrets";
 import { isControlPlane, LOST } from "./servers";
 
 /** A server is replaced, rebuilt, resized, stopped or destroyed, although the file does not ask for it. */
@@ -25,13 +25,13 @@ const controlPlanes: Policy = {
   *check({ servers, config }) {
     const before = servers.filter((server) => isControlPlane(server) && server.existed);
     // An existing control plane with a new server was deleted outside OpenTofu, so it is unavailable too.
-    const away = before.filter(({ fate }) => fate === "new" || LOST.includes(fate)).length;
-    if (away < Math.min(2, before.length)) return;
+    const unavailable = before.filter(({ fate }) => fate === "new" || LOST.includes(fate)).length;
+    if (unavailable < Math.min(2, before.length)) return;
     for (const { name, fate, asked } of before.filter(({ fate }) => LOST.includes(fate))) {
       // With a number in `replace`, they are replaced one at a time.
-      const isMeant = fate === "destroyed" ? !config.protect : asked;
-      if (!isMeant)
-        yield { about: name, text: `${fate}; then ${away} of ${before.length} control planes are unavailable` };
+      const isIntended = fate === "destroyed" ? !config.protect : asked;
+      if (!isIntended)
+        yield { about: name, text: `${fate}; then ${unavailable} of ${before.length} control planes are unavailable` };
     }
   },
 };
@@ -43,7 +43,7 @@ const volumes: Policy = {
   *check({ changes, config }) {
     for (const { type, action, before, why, isKept } of changes) {
       if (type !== "openstack_blockstorage_volume_v3") continue;
-      const about = textOf(before["name"]);
+      const about = toText(before["name"]);
       if (action === "replace")
         yield { about, text: `replaced by an empty one${isKept ? ", and kept in Cinder" : ""}; ${why}` };
       if (action === "destroy" && config.protect) yield { about, text: "destroyed with its data" };
@@ -65,14 +65,14 @@ const apis: Policy = {
     if (!servers.some((server) => isControlPlane(server) && server.existed)) return;
     for (const [api, number] of APIS) {
       const rows = access.filter(({ port }) => includes(port, number));
-      const before = networks(rows, "before");
-      const added = networks(rows, "after").filter((cidr) => !before.some((known) => isWithin(cidr, known)));
+      const before = listNetworks(rows, "before");
+      const added = listNetworks(rows, "after").filter((cidr) => !before.some((known) => isWithin(cidr, known)));
       for (const about of added) yield { about, text: `gets access to ${api} (port ${number})` };
     }
   },
 };
 
-const networks = (rows: readonly PortAccess[], side: "before" | "after"): readonly string[] => [
+const listNetworks = (rows: readonly PortAccess[], side: "before" | "after"): readonly string[] => [
   ...new Set(rows.flatMap((row) => row[side]).filter((to) => to.includes("/"))),
 ];
 
@@ -83,7 +83,7 @@ function includes(port: string, api: number): boolean {
   return first === undefined || (api >= Number(first) && api <= Number(last));
 }
 
-const GONE: readonly string[] = ["destroy", "replace"];
+const DELETING_ACTIONS: readonly string[] = ["destroy", "replace"];
 
 /** A DNS record is removed. */
 const records: Policy = {
@@ -91,21 +91,23 @@ const records: Policy = {
   remedy: "set dns back, or the networks of access that the record is for",
   *check({ changes }) {
     for (const change of changes) {
-      const [name, type] = recordOf(change);
-      if (name === "" || !GONE.includes(change.action)) continue;
+      const [name, type] = getDnsRecord(change);
+      if (name === "" || !DELETING_ACTIONS.includes(change.action)) continue;
       const what = change.action === "destroy" ? "removed" : "removed, and created again";
       // A name may lose one family, and keep the other.
-      const stays = changes.some((other) => recordOf(other)[0] === name && !GONE.includes(other.action));
+      const stays = changes.some(
+        (other) => getDnsRecord(other)[0] === name && !DELETING_ACTIONS.includes(other.action),
+      );
       yield { about: name, text: stays ? `its ${type} record is ${what}` : what };
     }
   },
 };
 
 /** Name and type of a DNS record, in Designate or created by a step; empty for other resources. */
-function recordOf({ type, before }: PlannedChange): readonly [name: string, type: string] {
-  if (type === "openstack_dns_recordset_v2") return [textOf(before["name"]).replace(/\.$/, ""), textOf(before["type"])];
-  const input = mappingOf(before["input"]);
-  return type === "terraform_data" && "ZONE" in input ? [textOf(input["NAME"]), textOf(input["TYPE"])] : ["", ""];
+function getDnsRecord({ type, before }: PlannedChange): readonly [name: string, type: string] {
+  if (type === "openstack_dns_recordset_v2") return [toText(before["name"]).replace(/\.$/, ""), toText(before["type"])];
+  const input = toMapping(before["input"]);
+  return type === "terraform_data" && "ZONE" in input ? [toText(input["NAME"]), toText(input["TYPE"])] : ["", ""];
 }
 
 /** A secret is in the plan, or in the JSON of its stack. */
@@ -114,8 +116,13 @@ const secrets: Policy = {
   remedy:
     "move it to a file in patches.secret, and create a new secret, since everybody with the plan can read this one",
   *check({ plan, stack, config }) {
-    const patches = Array.from(patchSecrets(config), ([about, place]) => ({ about, place }));
-    for (const { about, place } of [...patches, ...markedIn(plan), ...secretsIn(plan), ...secretsIn(stack)]) {
+    const patches = Array.from(findPatchSecrets(config), ([about, place]) => ({ about, place }));
+    for (const { about, place } of [
+      ...patches,
+      ...findSensitiveValues(plan),
+      ...findSecrets(plan),
+      ...findSecrets(stack),
+    ]) {
       yield { about, text: `contains text that looks like a secret, at ${place}` };
     }
   },
@@ -126,9 +133,9 @@ const file: Policy = {
   id: "file",
   remedy: "run npm run synth and plan again; this cannot be allowed",
   *check({ plan, file, config }) {
-    if (file === undefined || originOf(plan) === hashOf(file)) return;
+    if (file === undefined || getPlanFileHash(plan) === hashClusterFile(file)) return;
     const text =
-      originOf(plan) === undefined
+      getPlanFileHash(plan) === undefined
         ? "the plan does not contain the hash of its cluster file"
         : "the plan was made from another cluster file";
     yield { about: config.name, text };

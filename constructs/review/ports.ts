@@ -1,7 +1,7 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { portName } from "../config/names";
-import { allPools } from "../config/nodes";
-import { isSet, mappingOf, type PlannedChange, textOf } from "./changes";
+import { formatPortName } from "../config/names";
+import { listPools } from "../config/nodes";
+import { hasUnknown, type PlannedChange, toMapping, toText } from "./changes";
 import type { Plan } from "./plan";
 
 /** What a port gets or loses, besides rules of the cluster's own security groups. */
@@ -17,32 +17,33 @@ const ADDED_GROUPS = "openstack_networking_port_secgroup_associate_v2";
 const GROUP = "openstack_networking_secgroup_v2";
 
 /** Changes of the security groups and of the addresses that ports may use. A plan does not have the rules of other groups. */
-export function portChanges(
+export function listPortChanges(
   plan: Plan,
   changes: readonly PlannedChange[],
   config: ResolvedClusterConfig,
 ): readonly PortChange[] {
-  const own = new Set(changes.filter(({ type }) => type === GROUP).flatMap(idsOf));
-  const groups = namesOfGroups(plan);
-  const idOf = (group: string) => [...groups].find(([, name]) => name === group)?.[0] ?? group;
+  const own = new Set(changes.filter(({ type }) => type === GROUP).flatMap(listIds));
+  const groups = mapGroupNames(plan);
+  const findGroupId = (group: string) => [...groups].find(([, name]) => name === group)?.[0] ?? group;
   const found = changes.flatMap((change) => {
-    const port = portOf(plan, changes, change);
+    const port = findPort(plan, changes, change);
     if (port === undefined || port.action === "destroy") return [];
-    const name = textOf(port.after["name"]) || textOf(port.before["name"]);
-    const added = differing(change, "security_group_ids", textsIn);
-    const pairs = differing(change, "allowed_address_pairs", (value) =>
-      listOf(value).map((pair) => textOf(mappingOf(pair)["ip_address"])),
+    const name = toText(port.after["name"]) || toText(port.before["name"]);
+    const added = diffList(change, "security_group_ids", toTexts);
+    const pairs = diffList(change, "allowed_address_pairs", (value) =>
+      toList(value).map((pair) => toText(toMapping(pair)["ip_address"])),
     );
-    const ofFile = change.type === ADDED_GROUPS && added.isUnknown ? groupsInFile(config, name).map(idOf) : [];
+    const fromFile =
+      change.type === ADDED_GROUPS && added.isUnknown ? listGroupsInFile(config, name).map(findGroupId) : [];
     // A group of the port may be new in one resource only.
-    const had = [port.before["all_security_group_ids"], change.before["security_group_ids"]].flatMap(textsIn);
+    const had = [port.before["all_security_group_ids"], change.before["security_group_ids"]].flatMap(toTexts);
     const group = (id: string) => `security group ${groups.get(id) ?? id}`;
-    const others = (ids: readonly string[]) => ids.filter((id) => !own.has(id));
+    const excludeOwn = (ids: readonly string[]) => ids.filter((id) => !own.has(id));
     return [
-      ...others([...added.got, ...ofFile])
+      ...excludeOwn([...added.got, ...fromFile])
         .filter((id) => !had.includes(id))
         .map((id) => `gets ${group(id)}, whose rules are not in this plan`),
-      ...others(added.lost).map((id) => `loses ${group(id)}`),
+      ...excludeOwn(added.lost).map((id) => `loses ${group(id)}`),
       ...pairs.got.map((address) => `may use the address ${address}, and counts as it in rules for its groups`),
       ...pairs.lost.map((address) => `may no longer use the address ${address}`),
     ].map((what) => ({ port: name, what }));
@@ -52,9 +53,9 @@ export function portChanges(
 }
 
 /** Differences of a list. A plan has nothing of it if a single value is known only after the apply. */
-function differing(change: PlannedChange, key: string, textsOf: (value: unknown) => readonly string[]) {
-  const [before, after] = [textsOf(change.before[key]), textsOf(change.after[key])];
-  const isUnknown = isSet(change.unknown[key]);
+function diffList(change: PlannedChange, key: string, extractTexts: (value: unknown) => readonly string[]) {
+  const [before, after] = [extractTexts(change.before[key]), extractTexts(change.after[key])];
+  const isUnknown = hasUnknown(change.unknown[key]);
   return {
     isUnknown,
     got: after.filter((one) => !before.includes(one)),
@@ -63,31 +64,31 @@ function differing(change: PlannedChange, key: string, textsOf: (value: unknown)
 }
 
 /** Existing security groups that the file gives to a port, by name or ID. */
-const groupsInFile = (config: ResolvedClusterConfig, port: string): readonly string[] =>
-  allPools(config).find(({ nodes, networks }) =>
-    nodes.some(({ name }) => [name, ...networks.map((network) => portName(name, network.name))].includes(port)),
+const listGroupsInFile = (config: ResolvedClusterConfig, port: string): readonly string[] =>
+  listPools(config).find(({ nodes, networks }) =>
+    nodes.some(({ name }) => [name, ...networks.map((network) => formatPortName(name, network.name))].includes(port)),
   )?.securityGroups ?? [];
 
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-const textsIn = (value: unknown): readonly string[] => listOf(value).filter((one) => typeof one === "string");
+const toList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const toTexts = (value: unknown): readonly string[] => toList(value).filter((one) => typeof one === "string");
 
-const idsOf = ({ before, after }: PlannedChange): readonly string[] =>
-  [before, after].map(({ id }) => textOf(id)).filter((id) => id !== "");
+const listIds = ({ before, after }: PlannedChange): readonly string[] =>
+  [before, after].map(({ id }) => toText(id)).filter((id) => id !== "");
 
 /** The port that a change is about. New ones have no ID yet, but the configuration has their address. */
-function portOf(plan: Plan, changes: readonly PlannedChange[], change: PlannedChange): PlannedChange | undefined {
+function findPort(plan: Plan, changes: readonly PlannedChange[], change: PlannedChange): PlannedChange | undefined {
   if (change.type === PORT) return change;
   if (change.type !== ADDED_GROUPS) return undefined;
-  const id = textOf(change.after["port_id"]) || textOf(change.before["port_id"]);
+  const id = toText(change.after["port_id"]) || toText(change.before["port_id"]);
   const block = plan.configuration?.root_module?.resources?.find(({ address }) => address === change.address);
   const named = block?.expressions?.["port_id"]?.references ?? [];
-  return changes.find((port) => port.type === PORT && (idsOf(port).includes(id) || named.includes(port.address)));
+  return changes.find((port) => port.type === PORT && (listIds(port).includes(id) || named.includes(port.address)));
 }
 
 /** Names of security groups by ID, also of those that were only looked up. */
-const namesOfGroups = ({ prior_state: state }: Plan): ReadonlyMap<string, string> =>
+const mapGroupNames = ({ prior_state: state }: Plan): ReadonlyMap<string, string> =>
   new Map(
     (state?.values?.root_module?.resources ?? [])
       .filter(({ type }) => type === GROUP)
-      .map(({ values = {} }) => [textOf(values["id"]), textOf(values["name"])]),
+      .map(({ values = {} }) => [toText(values["id"]), toText(values["name"])]),
   );

@@ -1,13 +1,13 @@
 import type { ResolvedClusterConfig, ResolvedFile } from "../config/cluster";
-import { accessOf, differs, type PortAccess } from "./access";
-import { changesOf, type PlannedChange } from "./changes";
-import { cloudProviderWords } from "./cloud-provider";
-import { type NodeChange, nodeChanges } from "./nodes";
-import { checkedPlan, type Plan } from "./plan";
-import { type PortChange, portChanges } from "./ports";
+import { collectPortAccess, differs, type PortAccess } from "./access";
+import { listPlannedChanges, type PlannedChange } from "./changes";
+import { describeCloudProviderChanges } from "./cloud-provider";
+import { listNodeChanges, type NodeChange } from "./nodes";
+import { type Plan, requirePlan } from "./plan";
 import { REVIEW_POLICIES } from "./policies";
 import type { Objection, Policy, ReviewedPlan } from "./policy";
-import { serversOf } from "./servers";
+import { listPortChanges, type PortChange } from "./ports";
+import { listPlannedServers } from "./servers";
 
 /** Objection of a policy, with a remedy. */
 export interface Refusal extends Objection {
@@ -75,61 +75,62 @@ export function reviewPlan(
   { policies = REVIEW_POLICIES, stack }: ReviewOptions = {},
 ): PlanReview {
   const { config } = reviewed;
-  const read = checkedPlan(plan);
-  const changes = changesOf(read);
-  const servers = serversOf(read, changes, config);
-  const access = accessOf(read, changes, config.name);
+  const validPlan = requirePlan(plan);
+  const changes = listPlannedChanges(validPlan);
+  const servers = listPlannedServers(validPlan, changes, config);
+  const access = collectPortAccess(validPlan, changes, config.name);
   const file = "settings" in reviewed ? reviewed : undefined;
-  const objections = refusals(policies, { plan: read, config, file, stack, changes, servers, access });
-  const words = Object.entries(config.review.allow).flatMap(([policy, names]) =>
+  const objections = collectRefusals(policies, { plan: validPlan, config, file, stack, changes, servers, access });
+  const allowEntries = Object.entries(config.review.allow).flatMap(([policy, names]) =>
     names.map((name) => `${policy}: ${name}`),
   );
-  const wordOf = ({ policy, about }: Refusal) => `${policy}: ${about}`;
-  const refused = objections.filter((refusal) => !words.includes(wordOf(refusal)));
+  const formatAllowEntry = ({ policy, about }: Refusal) => `${policy}: ${about}`;
+  const refused = objections.filter((refusal) => !allowEntries.includes(formatAllowEntry(refusal)));
   return {
     format: 1,
     cluster: config.name,
     status: refused.length > 0 ? "attention" : "well",
-    changes: countsOf(read),
-    ...nodeChanges(read, changes, servers, config),
-    cloudProvider: cloudProviderWords(changes),
+    changes: countChanges(validPlan),
+    ...listNodeChanges(validPlan, changes, servers, config),
+    cloudProvider: describeCloudProviderChanges(changes),
     access: access.filter(differs),
-    ports: portChanges(read, changes, config),
+    ports: listPortChanges(validPlan, changes, config),
     lost: changes
       .filter((change) => isLost(change) && !servers.some(({ name }) => name === change.before["name"]))
       .map(({ address, action, isKept }) => ({ address, action: isKept ? "forget" : action })),
     refused,
     allowed: objections.filter((refusal) => !refused.includes(refusal)),
-    unused: words.filter((word) => !objections.some((refusal) => wordOf(refusal) === word)),
+    unused: allowEntries.filter((word) => !objections.some((refusal) => formatAllowEntry(refusal) === word)),
   };
 }
 
 /** One refusal for each object, even if a policy finds several reasons. */
-function refusals(policies: readonly Policy[], reviewed: ReviewedPlan): readonly Refusal[] {
+function collectRefusals(policies: readonly Policy[], reviewed: ReviewedPlan): readonly Refusal[] {
   const { allow } = reviewed.config.review;
   return policies.flatMap(({ id, remedy, check }) => {
     const found = [...check(reviewed)];
     const first = found.filter(({ about }, i) => found.findIndex((other) => other.about === about) === i);
-    const wordOf = (about: string) => (Object.hasOwn(allow, id) ? wordFor(id, [about]) : null);
-    return first.map(({ about, text }) => ({ policy: id, about, text, remedy, word: wordOf(about) }));
+    const formatAllowEntry = (about: string) => (Object.hasOwn(allow, id) ? formatAllowLine(id, [about]) : null);
+    return first.map(({ about, text }) => ({ policy: id, about, text, remedy, word: formatAllowEntry(about) }));
   });
 }
 
 /** Line of the cluster file that allows these objects. */
-export const wordFor = (policy: string, names: readonly string[]): string =>
-  `review.allow.${policy}: [${names.map(yaml).join(", ")}]`;
+export const formatAllowLine = (policy: string, names: readonly string[]): string =>
+  `review.allow.${policy}: [${names.map(quoteYaml).join(", ")}]`;
 
 /** Name as YAML text; most need no quotes. */
-const yaml = (name: string): string => (/^([a-z]\w*([-.]\w+)+|[\d.]+\/\d+)$/i.test(name) ? name : JSON.stringify(name));
+const quoteYaml = (name: string): string =>
+  /^([a-z]\w*([-.]\w+)+|[\d.]+\/\d+)$/i.test(name) ? name : JSON.stringify(name);
 
 /** Numbers of changes, as OpenTofu counts them. */
-function countsOf({ resource_changes: changes = [] }: Plan): PlanReview["changes"] {
+function countChanges({ resource_changes: changes = [] }: Plan): PlanReview["changes"] {
   const count = (action: string) => changes.filter(({ change }) => change.actions.includes(action)).length;
   return { add: count("create"), change: count("update"), destroy: count("delete") };
 }
 
 /** Types that other parts of the review cover. */
-const TOLD = /_(instance|secgroup_rule|recordset)_v2$/;
+const COVERED_TYPES = /_(instance|secgroup_rule|recordset)_v2$/;
 
 const isLost = ({ type, action }: PlannedChange): boolean =>
-  type.startsWith("openstack_") && !TOLD.test(type) && ["destroy", "replace", "forget"].includes(action);
+  type.startsWith("openstack_") && !COVERED_TYPES.test(type) && ["destroy", "replace", "forget"].includes(action);

@@ -1,4 +1,4 @@
-import { mappingOf } from "./changes";
+import { toMapping } from "./changes";
 import type { Plan } from "./plan";
 
 /**
@@ -8,7 +8,7 @@ const SECRET =
   /-----BEGIN|PRIVATE KEY|LS0tLS1CRUdJTi|\b(?=[a-z.]*\d)[a-z0-9]{6}\.[a-z0-9]{16}\b|\beyJ[\w-]{10,}\.|password"\s*:|secret_key|application_credential/i;
 
 /** Certificates of `talos.trustedCAs`, which are not secret: nodes get them, and pods that call other servers. */
-const TRUSTED = /"kind":"TrustedRootsConfig".*|"ca\.pem":"[^"]*"|"trustedCAs" = "[^"]*"/g;
+const TRUSTED = /"kind":"TrustedRootsConfig".*|"ca\.pem"(:| = )"[^"]*"|"trustedCAs" = "[^"]*"/g;
 
 /** Input of a step, in which documents are quoted twice: see `step` in constructs/core. */
 const STEP_INPUT = /^\$\{base64gzip\(jsonencode\(/;
@@ -23,14 +23,15 @@ export interface FoundSecret {
 
 /** True if a text looks like a secret. */
 export function isSecret(text: string): boolean {
+  // Each patch gets its own line, since `TRUSTED` hides the rest of a line.
   const plain = STEP_INPUT.test(text)
-    ? text.replace(/\\(.)/g, (_, sign: string) => (sign === "n" ? "\n" : sign))
+    ? text.replace(/\\(.)/g, (_, sign: string) => (sign === "n" ? "\n" : sign)).replaceAll('}", "{', "}\n{")
     : text;
   return SECRET.test(plain.replace(TRUSTED, ""));
 }
 
 /** Places of texts in a document that look like secrets, without the texts. */
-export const secretsIn = (document: unknown): readonly FoundSecret[] => [...search(document, "", [])];
+export const findSecrets = (document: unknown): readonly FoundSecret[] => [...search(document, "", [])];
 
 function* search(value: unknown, about: string, path: readonly string[]): Iterable<FoundSecret> {
   if (typeof value === "string") {
@@ -46,21 +47,23 @@ function* search(value: unknown, about: string, path: readonly string[]): Iterab
 }
 
 /** Values that OpenTofu has marked as sensitive, but which are readable in the JSON of a plan. */
-export function markedIn({ resource_changes = [], output_changes = {} }: Plan): readonly FoundSecret[] {
+export function findSensitiveValues({ resource_changes = [], output_changes = {} }: Plan): readonly FoundSecret[] {
   const outputs = Object.entries(output_changes).map(([name, change]) => ({ address: `output.${name}`, change }));
   return [...resource_changes, ...outputs].flatMap(({ address, change }) =>
     [
-      ...marked(change.before, change.before_sensitive, ["before"]),
-      ...marked(change.after, change.after_sensitive, ["after"]),
+      ...findSensitivePaths(change.before, change.before_sensitive, ["before"]),
+      ...findSensitivePaths(change.after, change.after_sensitive, ["after"]),
     ].map((path) => ({ about: address, place: path.join(".") })),
   );
 }
 
-function marked(value: unknown, mark: unknown, path: readonly string[]): (readonly string[])[] {
+function findSensitivePaths(value: unknown, mark: unknown, path: readonly string[]): (readonly string[])[] {
   if (mark === true) return value === null || value === undefined || value === "" ? [] : [path];
   if (Array.isArray(mark))
-    return mark.flatMap((inner, i) => marked((value as unknown[] | null)?.[i], inner, [...path, String(i)]));
-  return Object.entries(mappingOf(mark)).flatMap(([key, inner]) =>
-    marked(mappingOf(value)[key], inner, [...path, key]),
+    return mark.flatMap((inner, i) =>
+      findSensitivePaths((value as unknown[] | null)?.[i], inner, [...path, String(i)]),
+    );
+  return Object.entries(toMapping(mark)).flatMap(([key, inner]) =>
+    findSensitivePaths(toMapping(value)[key], inner, [...path, key]),
   );
 }

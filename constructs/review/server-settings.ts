@@ -1,7 +1,7 @@
 /** Settings that a running server keeps when the file changes. */
 import type { ResolvedPool } from "../config/nodes";
 import type { ResolvedNode } from "../config/sections/pool";
-import { textOf } from "./changes";
+import { toText } from "./changes";
 import type { Values } from "./plan";
 
 /** Settings of a server that only a new one changes. */
@@ -14,18 +14,18 @@ export interface MadeServer {
 }
 
 /** Settings of a server, from its attributes in a state or a plan. */
-export function settingsOf(server: Values): MadeServer {
-  const disk = rootVolumeOf(server);
+export function readServerSettings(server: Values): MadeServer {
+  const disk = findRootVolume(server);
   return {
-    flavor: textOf(server["flavor_name"]),
-    flavorId: textOf(server["flavor_id"]),
-    zone: textOf(server["availability_zone"]),
+    flavor: toText(server["flavor_name"]),
+    flavorId: toText(server["flavor_id"]),
+    zone: toText(server["availability_zone"]),
     ...(disk === undefined ? {} : { rootVolumeGiB: Number(disk["volume_size"]) }),
   };
 }
 
 /** The volume that a server boots from; undefined if it has a disk of its flavor. */
-export const rootVolumeOf = (server: Values): Values | undefined =>
+export const findRootVolume = (server: Values): Values | undefined =>
   ((server["block_device"] ?? []) as readonly Values[]).find(
     (one) => one["source_type"] !== "blank" && one["destination_type"] !== "local",
   );
@@ -34,20 +34,20 @@ export const rootVolumeOf = (server: Values): Values | undefined =>
 export type ComparedSetting = readonly [what: string, has: string | null | undefined, wanted: string | undefined];
 
 /** Settings that change only with a new server, with those in the file. */
-export const comparedSettings = (
+export const compareSettings = (
   { flavor, flavorId, zone, rootVolumeGiB }: MadeServer,
   pool: Pick<ResolvedPool, "flavor" | "rootVolume">,
   node: Pick<ResolvedNode, "zone">,
 ): readonly ComparedSetting[] => [
   ["flavor", flavorId === pool.flavor ? pool.flavor : flavor, pool.flavor],
   ["zone", zone, node.zone],
-  ["root disk", disk(rootVolumeGiB), disk(pool.rootVolume?.sizeGiB)],
+  ["root disk", describeDisk(rootVolumeGiB), describeDisk(pool.rootVolume?.sizeGiB)],
 ];
 
 /** Texts about the settings that differ. */
-export const differencesInWords = (rows: readonly ComparedSetting[]): readonly string[] =>
-  rows.flatMap(([what, has, wanted]) =>
-    has && wanted && has !== wanted ? [`${what} ${has}; the file says ${wanted} for new nodes`] : [],
+export const describeSettingDifferences = (rows: readonly ComparedSetting[]): readonly string[] =>
+  rows.flatMap(([what, actual, desired]) =>
+    actual && desired && actual !== desired ? [`${what} ${actual}; the file says ${desired} for new nodes`] : [],
   );
 
-const disk = (size: number | undefined) => (size === undefined ? "of the flavor" : `of ${size} GiB`);
+const describeDisk = (size: number | undefined) => (size === undefined ? "of the flavor" : `of ${size} GiB`);

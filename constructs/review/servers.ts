@@ -1,8 +1,8 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { CONTROL_PLANE } from "../config/names";
-import { changedKeys, mappingOf, type PlannedChange, textOf } from "./changes";
-import { type MadeServer, settingsOf } from "./server-settings";
+import { listChangedKeys, type PlannedChange, toMapping, toText } from "./changes";
 import type { Plan } from "./plan";
+import { type MadeServer, readServerSettings } from "./server-settings";
 
 /** Planned change of a server. */
 export type ServerFate = "stays" | "new" | "changed" | "replaced" | "rebuilt" | "resized" | "stopped" | "destroyed";
@@ -32,7 +32,7 @@ const IN_PLACE: readonly (readonly [fate: ServerFate, keys: readonly string[], w
 export const LOST: readonly ServerFate[] = ["replaced", "rebuilt", "destroyed"];
 
 /** The servers of a plan. */
-export function serversOf(
+export function listPlannedServers(
   plan: Plan,
   changes: readonly PlannedChange[],
   { name: cluster }: ResolvedClusterConfig,
@@ -44,14 +44,14 @@ export function serversOf(
     .map((change) => {
       const { before, after, left } = change;
       const now = Object.keys(after).length > 0 ? after : before;
-      const metadata = mappingOf(now["metadata"]);
-      const name = textOf(now["name"]);
-      const pool = metadata["cluster"] === cluster ? textOf(metadata["pool"]) || undefined : undefined;
-      const number = pool === undefined ? undefined : newNumber(changes, idOf(pool, name));
+      const metadata = toMapping(now["metadata"]);
+      const name = toText(now["name"]);
+      const pool = metadata["cluster"] === cluster ? toText(metadata["pool"]) || undefined : undefined;
+      const number = pool === undefined ? undefined : describeNewGeneration(changes, formatNodeId(pool, name));
       const isGone = gone.has(change.address);
-      const [fate, why] = fateOf(change, number, isGone);
+      const [fate, why] = classifyChange(change, number, isGone);
       return {
-        ...settingsOf(now),
+        ...readServerSettings(now),
         name,
         pool,
         fate,
@@ -65,7 +65,7 @@ export function serversOf(
 /** Whether a server is a control plane. */
 export const isControlPlane = ({ pool }: Pick<PlannedServer, "pool">): boolean => pool === CONTROL_PLANE;
 
-function fateOf(
+function classifyChange(
   change: PlannedChange,
   number: string | undefined,
   isGone: boolean,
@@ -78,7 +78,7 @@ function fateOf(
     case "destroy":
       return ["destroyed", change.left ? "removed from the file" : "destroyed, although the file has it"];
     case "update": {
-      const changed = changedKeys(change);
+      const changed = listChangedKeys(change);
       // `all_metadata` and the like follow from others.
       const own = changed.filter((key) => !key.startsWith("all_"));
       const keys = own.length > 0 ? own : changed;
@@ -91,20 +91,20 @@ function fateOf(
 }
 
 /** New number of a node in the file's `replace`: it is among the triggers of the machine config. */
-function newNumber(changes: readonly PlannedChange[], node: string): string | undefined {
-  const config = changes.find(({ address }) => isOfNode(address, node));
-  const [before, after] = [mappingOf(config?.before["triggers"]), mappingOf(config?.after["triggers"])];
+function describeNewGeneration(changes: readonly PlannedChange[], node: string): string | undefined {
+  const config = changes.find(({ address }) => isNodeConfigAddress(address, node));
+  const [before, after] = [toMapping(config?.before["triggers"]), toMapping(config?.after["triggers"])];
   const key = Object.keys(after).find((key) => key.startsWith("replace_") && after[key] !== before[key]);
   return key === undefined
     ? undefined
-    : `replace in the file: ${textOf(before[key]) || "none"} -> ${textOf(after[key])}`;
+    : `replace in the file: ${toText(before[key]) || "none"} -> ${toText(after[key])}`;
 }
 
 /** Name of a node in addresses: `<pool>_<index>`. */
-export const idOf = (pool: string, name: string): string => `${pool}_${name.split("-").pop() ?? ""}`;
+export const formatNodeId = (pool: string, name: string): string => `${pool}_${name.split("-").pop() ?? ""}`;
 
 /** Machine configs. Addresses are a contract: `__tests__/addresses.test.ts`. */
 const CONFIG = /^null_resource\.(?:.*_)?configs_([a-z0-9-]+_\d+)_[0-9A-F]{8}$/;
 
 /** Whether an address is that of a node's machine config; `node` as `idOf` has it. */
-export const isOfNode = (address: string, node: string): boolean => CONFIG.exec(address)?.[1] === node;
+export const isNodeConfigAddress = (address: string, node: string): boolean => CONFIG.exec(address)?.[1] === node;

@@ -1,4 +1,4 @@
-import { type PlanReview, type Refusal, wordFor } from "./review";
+import { formatAllowLine, type PlanReview, type Refusal } from "./review";
 
 /** Table for the review's output. */
 export interface Table {
@@ -7,13 +7,13 @@ export interface Table {
 }
 
 /** Tables of a review, without empty ones: its nodes, notes about their versions, the clients of ports, what ports get or lose, and other destroyed resources. */
-export const tablesOf = ({ nodes, notes, cloudProvider, access, ports, lost }: PlanReview): readonly Table[] =>
+export const buildTables = ({ nodes, notes, cloudProvider, access, ports, lost }: PlanReview): readonly Table[] =>
   [
     {
       head: ["Step", "Node", "What", "Why"],
-      rows: grouped(nodes, ({ step, what, why }) => [step, what, why]).map((alike) => {
-        const [{ step, what, why }] = alike;
-        return [String(step ?? "-"), namesOf(alike.map(({ node }) => node ?? "all nodes")), what, why];
+      rows: groupBy(nodes, ({ step, what, why }) => [step, what, why]).map((group) => {
+        const [{ step, what, why }] = group;
+        return [String(step ?? "-"), formatNames(group.map(({ node }) => node ?? "all nodes")), what, why];
       }),
     },
     { head: ["Before this upgrade"], rows: notes.map((note) => [note]) },
@@ -28,19 +28,19 @@ export const tablesOf = ({ nodes, notes, cloudProvider, access, ports, lost }: P
     },
     {
       head: ["Ports of", "Change"],
-      rows: grouped(ports, ({ what }) => [what]).map((alike) => [
-        namesOf(alike.map(({ port }) => port)),
-        alike[0].what,
+      rows: groupBy(ports, ({ what }) => [what]).map((group) => [
+        formatNames(group.map(({ port }) => port)),
+        group[0].what,
       ]),
     },
     {
       head: ["Other resource", "Change"],
-      rows: lost.map(({ address, action }) => [address, HOW[action] ?? action]),
+      rows: lost.map(({ address, action }) => [address, ACTION_LABELS[action] ?? action]),
     },
   ].filter(({ rows }) => rows.length > 0);
 
 /** Names of nodes; consecutive ones are combined: `demo-general-0 to 4`. */
-function namesOf(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   const runs: { readonly name: string; readonly pool: string; readonly first: number; last: number }[] = [];
   for (const name of names) {
     const [, pool = name, number = "0"] = /^(.*-)(\d+)$/.exec(name) ?? [];
@@ -51,17 +51,17 @@ function namesOf(names: readonly string[]): string {
   return runs.map(({ name, first, last }) => (first === last ? name : `${name} to ${last}`)).join(", ");
 }
 
-const HOW: Readonly<Record<string, string>> = {
+const ACTION_LABELS: Readonly<Record<string, string>> = {
   destroy: "destroyed",
   replace: "replaced",
   forget: "kept in the cloud, and removed from the state",
 };
 
 /** Groups rows with the same content. */
-function grouped<T>(all: readonly T[], keyOf: (one: T) => readonly unknown[]): readonly (readonly [T, ...T[]])[] {
+function groupBy<T>(all: readonly T[], getKey: (one: T) => readonly unknown[]): readonly (readonly [T, ...T[]])[] {
   const groups = new Map<string, [T, ...T[]]>();
   for (const one of all) {
-    const key = JSON.stringify(keyOf(one));
+    const key = JSON.stringify(getKey(one));
     const known = groups.get(key);
     if (known === undefined) groups.set(key, [one]);
     else known.push(one);
@@ -70,8 +70,8 @@ function grouped<T>(all: readonly T[], keyOf: (one: T) => readonly unknown[]): r
 }
 
 /** Finding in the review's output. */
-interface Verdict {
-  readonly verdict: string;
+interface ReviewFinding {
+  readonly outcome: string;
   readonly about: string;
   readonly text: string;
   /** Remedy, in addition to the line of the file that allows it. */
@@ -79,19 +79,25 @@ interface Verdict {
   readonly word: string | null;
 }
 
-const together = (verdict: string, refusals: readonly Refusal[]): readonly Verdict[] =>
-  grouped(refusals, ({ policy, text }) => [policy, text]).map((alike) => {
-    const [{ policy, text, remedy, word }] = alike;
-    const names = alike.map(({ about }) => about);
-    return { verdict, about: namesOf(names), text, remedy, word: word === null ? null : wordFor(policy, names) };
+const groupFindings = (outcome: string, refusals: readonly Refusal[]): readonly ReviewFinding[] =>
+  groupBy(refusals, ({ policy, text }) => [policy, text]).map((group) => {
+    const [{ policy, text, remedy, word }] = group;
+    const names = group.map(({ about }) => about);
+    return {
+      outcome,
+      about: formatNames(names),
+      text,
+      remedy,
+      word: word === null ? null : formatAllowLine(policy, names),
+    };
   });
 
 /** Findings of a review; the lines that allow accepted ones are in the file already. */
-export const verdictsOf = ({ refused, allowed, unused }: PlanReview): readonly Verdict[] => [
-  ...together("refused", refused),
-  ...together("allowed", allowed).map((verdict) => ({ ...verdict, remedy: "" })),
+export const listFindings = ({ refused, allowed, unused }: PlanReview): readonly ReviewFinding[] => [
+  ...groupFindings("refused", refused),
+  ...groupFindings("allowed", allowed).map((finding) => ({ ...finding, remedy: "" })),
   ...unused.map((word) => ({
-    verdict: "unused",
+    outcome: "unused",
     about: `review.allow.${word}`,
     text: "this plan does not need it",
     remedy: "remove it",
@@ -100,5 +106,5 @@ export const verdictsOf = ({ refused, allowed, unused }: PlanReview): readonly V
 ];
 
 /** Summary of a plan, in one line. */
-export const headOf = ({ cluster, status, changes: { add, change, destroy } }: PlanReview): string =>
+export const formatHeadline = ({ cluster, status, changes: { add, change, destroy } }: PlanReview): string =>
   `${cluster}: ${status === "well" ? "nothing is refused" : "refused"}; ${add} to add, ${change} to change, ${destroy} to destroy`;

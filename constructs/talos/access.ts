@@ -1,13 +1,13 @@
 import { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import type { Resource } from "@cdktf/provider-null/lib/resource";
-import { addressOf } from "../core/expression";
+import { getStateAddress } from "../core/expression";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
-import { clusterInput, type IClusterApi } from "./cluster-api";
+import { getClusterInput, type IClusterApi } from "./cluster-api";
 
 /** `cluster.adminKubeconfig.certLifetime` of patches/controlplane.yaml, and the lifetime of each talosconfig. */
-const USUAL_HOURS = 90 * 24;
+const DEFAULT_LIFETIME_HOURS = 90 * 24;
 
 export interface AccessProps {
   readonly api: IClusterApi;
@@ -34,29 +34,29 @@ export class Access extends Construct {
 
   public constructor(scope: Construct, id: string, props: AccessProps) {
     super(scope, id);
-    const { api, files, bootstrap, kubeconfigHours = USUAL_HOURS } = props;
+    const { api, files, bootstrap, kubeconfigHours = DEFAULT_LIFETIME_HOURS } = props;
     // The lifetime of a talosconfig is always this long, see OPERATOR_HOURS in runtime/cluster/cluster.ts.
-    const hours = Math.min(kubeconfigHours, USUAL_HOURS);
+    const hours = Math.min(kubeconfigHours, DEFAULT_LIFETIME_HOURS);
     const days = hours / 24;
     this.done = new TerraformData(this, "Resource", {
       input: { made: "${plantimestamp()}" },
-      lifecycle: { ignoreChanges: ["input"], replaceTriggeredBy: [addressOf("null_resource", bootstrap)] },
+      lifecycle: { ignoreChanges: ["input"], replaceTriggeredBy: [getStateAddress("null_resource", bootstrap)] },
       provisioners: [
         step(this, "restore-access", {
-          ...clusterInput(api),
+          ...getClusterInput(api),
           talosconfig: files.talosconfigPath,
           kubeconfig: files.kubeconfigPath,
         }),
       ],
       dependsOn: [bootstrap],
     });
-    const address = addressOf("terraform_data", this.done);
+    const address = getStateAddress("terraform_data", this.done);
     const made = `${address}.input.made`;
     TerraformStack.of(this).addOverride(`check.access_${api.cluster}`, {
       assert: [
         {
           condition: `\${timecmp(plantimestamp(), timeadd(${made}, "${Math.ceil((hours * 2) / 3)}h")) < 0}`,
-          error_message: `talosconfig and kubeconfig of ${api.cluster} were created at \${${made}}, and the ${kubeconfigHours > USUAL_HOURS ? "talosconfig" : "kubeconfig"} expires after ${days >= 2 ? `${Math.floor(days)} days` : `${hours} hours`}. To create new ones: tofu apply -replace=${address}`,
+          error_message: `talosconfig and kubeconfig of ${api.cluster} were created at \${${made}}, and the ${kubeconfigHours > DEFAULT_LIFETIME_HOURS ? "talosconfig" : "kubeconfig"} expires after ${days >= 2 ? `${Math.floor(days)} days` : `${hours} hours`}. To create new ones: tofu apply -replace=${address}`,
         },
       ],
     });

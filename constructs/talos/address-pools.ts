@@ -2,9 +2,9 @@ import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { IServiceAddress } from "../contracts";
-import { addressOf } from "../core/expression";
+import { getStateAddress } from "../core/expression";
 import { step } from "../core/step";
-import { clusterInput, type IClusterApi } from "./cluster-api";
+import { getClusterInput, type IClusterApi } from "./cluster-api";
 
 export interface AddressPoolsProps {
   readonly api: IClusterApi;
@@ -33,12 +33,12 @@ export class AddressPools extends Construct {
           [address, ...(floatingIp ? [floatingIp] : [])].join(" "),
         ]),
       ),
-      lifecycle: { replaceTriggeredBy: [addressOf("null_resource", props.bootstrap)] },
+      lifecycle: { replaceTriggeredBy: [getStateAddress("null_resource", props.bootstrap)] },
       provisioners: [
         step(this, "address-pools", {
-          ...clusterInput(api),
+          ...getClusterInput(api),
           addresses: addresses.map(({ floatingIp = "", ...one }) => ({ ...one, floatingIp })),
-          seconds: props.timeoutSeconds,
+          timeoutSeconds: props.timeoutSeconds,
         }),
       ],
       dependsOn: [...props.dependsOn],

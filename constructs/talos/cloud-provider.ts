@@ -5,18 +5,18 @@ import type { Json } from "../../runtime/common/json";
 import { fingerprint } from "../../runtime/common/text";
 import type { StepInput } from "../../steps";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { allNodes, poolZones } from "../config/nodes";
+import { listNodes, listPoolZones } from "../config/nodes";
 import type { ICloud, INode, ProviderSettings } from "../contracts";
 import { escapeJson, escapeTemplate } from "../core/escape";
-import { addressOf } from "../core/expression";
-import { fromStack } from "../core/paths";
+import { getStateAddress } from "../core/expression";
+import { toStackPath } from "../core/paths";
 import { step } from "../core/step";
-import { cinderCsi, cloudController, volumeClasses } from "../machine/cloud-provider";
-import { bundleOf } from "../machine/system-patches";
-import { clusterInput, type IClusterApi } from "./cluster-api";
+import { buildCinderCsi, buildCloudController, buildVolumeClasses } from "../machine/cloud-provider";
+import { bundleCertificates } from "../machine/system-patches";
+import { getClusterInput, type IClusterApi } from "./cluster-api";
 
 /** Version of the rights in `runtime/openstack/consumers.ts`: with a higher one, every cluster tests its credentials again. */
-const RIGHTS = 2;
+const RIGHTS_VERSION = 2;
 
 export interface CloudProviderProps {
   readonly api: IClusterApi;
@@ -44,17 +44,17 @@ export class CloudProvider extends Construct {
     super(scope, id);
     const { config, cloud, provider } = props;
     const { loadBalancers, volumes, renewal } = config.cloudProvider;
-    const path = (file = "") => (file === "" ? "" : escapeTemplate(fromStack(this, file)));
-    const list = (items: readonly Json[]) => items.map(escapeJson);
-    type Wanted = "loadBalancers" | "volumes" | "rights" | "renewal" | "trustedCAs";
-    const wanted: Pick<StepInput<"cloud-provider">, Wanted> = {
-      rights: RIGHTS,
+    const toEscapedPath = (file = "") => (file === "" ? "" : escapeTemplate(toStackPath(this, file)));
+    const renderList = (items: readonly Json[]) => items.map(escapeJson);
+    type DesiredKeys = "loadBalancers" | "volumes" | "rights" | "renewal" | "trustedCAs";
+    const desired: Pick<StepInput<"cloud-provider">, DesiredKeys> = {
+      rights: RIGHTS_VERSION,
       renewal,
-      trustedCAs: escapeTemplate(bundleOf(config.talos.trustedCAs)),
+      trustedCAs: escapeTemplate(bundleCertificates(config.talos.trustedCAs)),
       ...(loadBalancers && {
         loadBalancers: {
-          objects: list(cloudController(config)),
-          credentialsFile: path(loadBalancers.credentialsFile),
+          objects: renderList(buildCloudController(config)),
+          credentialsFile: toEscapedPath(loadBalancers.credentialsFile),
           floatingIpPool: loadBalancers.floatingIpPool ?? "",
           floatingSubnet: loadBalancers.floatingSubnet ?? "",
           provider: loadBalancers.provider,
@@ -64,26 +64,26 @@ export class CloudProvider extends Construct {
       }),
       ...(volumes && {
         volumes: {
-          objects: list(cinderCsi(config)),
-          credentialsFile: path(volumes.credentialsFile),
-          classes: list(volumeClasses(config)),
+          objects: renderList(buildCinderCsi(config)),
+          credentialsFile: toEscapedPath(volumes.credentialsFile),
+          classes: renderList(buildVolumeClasses(config)),
           isPaired: volumes.classes.some(({ nodeZones }) => nodeZones !== undefined),
         },
       }),
     };
     // The step compares them with the zones of Cinder.
-    const zones = volumes && [...new Set(allNodes(config).flatMap(({ zone }) => zone ?? []))].sort();
+    const zones = volumes && [...new Set(listNodes(config).flatMap(({ zone }) => zone ?? []))].sort();
     // The hash in states is of a text that has these lists as JSON inside JSON.
-    const text = JSON.stringify({ ...wanted, zones }, (key, value: unknown) =>
+    const text = JSON.stringify({ ...desired, zones }, (key, value: unknown) =>
       ["objects", "classes"].includes(key) ? JSON.stringify(value) : value,
     );
     this.done = new Resource(this, "Resource", {
       triggers: { wanted: fingerprint(text) },
-      lifecycle: { replaceTriggeredBy: [addressOf("null_resource", props.bootstrap)] },
+      lifecycle: { replaceTriggeredBy: [getStateAddress("null_resource", props.bootstrap)] },
       provisioners: [
         step(this, "cloud-provider", {
-          ...clusterInput(props.api),
-          ...wanted,
+          ...getClusterInput(props.api),
+          ...desired,
           get cloud() {
             return provider().cloud;
           },
@@ -93,8 +93,8 @@ export class CloudProvider extends Construct {
           region: cloud.region,
           project: cloud.projectId,
           port: props.node.portId,
-          poolZones: poolZones(config).map(escapeTemplate),
-          seconds: config.timeouts.nodesReady,
+          poolZones: listPoolZones(config).map(escapeTemplate),
+          timeoutSeconds: config.timeouts.nodesReady,
         }),
       ],
       dependsOn: [...props.dependsOn],

@@ -1,7 +1,7 @@
 import { Construct } from "constructs";
 import type { ClusterInput } from "../../runtime/cluster/cluster";
 import type { INode } from "../contracts";
-import { bare, toLocal } from "../core/expression";
+import { stripBraces, toLocal } from "../core/expression";
 import { parseTable } from "./tables";
 import type { ITalosSecrets } from "./talos-secrets";
 
@@ -64,7 +64,7 @@ export class ClusterApi extends Construct implements IClusterApi {
       API_ENDPOINT: props.endpoint,
       SECRETS: props.secrets.file,
       TALOS_CONTRACT: props.contract,
-      NODES: `\${join("\\n", [for node in ${bare(input.nodes)} : ${row}])}`,
+      NODES: `\${join("\\n", [for node in ${stripBraces(input.nodes)} : ${row}])}`,
       POD_NETWORK: String(props.podNetwork),
       ...(props.shared ? { SHARED_ADDRESS: "true" } : {}),
     };
@@ -76,7 +76,7 @@ export class ClusterApi extends Construct implements IClusterApi {
 const INPUTS = new WeakMap<IClusterApi, ClusterInput>();
 
 /** Input of steps about a cluster. An `IClusterApi` of another program has it in its variables. */
-export const clusterInput = (api: IClusterApi): ClusterInput =>
+export const getClusterInput = (api: IClusterApi): ClusterInput =>
   INPUTS.get(api) ?? {
     cluster: api.environment["CLUSTER"] ?? "",
     endpoint: api.environment["API_ENDPOINT"] ?? "",

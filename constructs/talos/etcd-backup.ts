@@ -4,11 +4,11 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { escapeJson, escapeTemplate } from "../core/escape";
-import { addressOf } from "../core/expression";
-import { fromStack } from "../core/paths";
+import { getStateAddress } from "../core/expression";
+import { toStackPath } from "../core/paths";
 import { step } from "../core/step";
-import { etcdBackup } from "../machine/etcd-backup";
-import { clusterInput, type IClusterApi } from "./cluster-api";
+import { buildEtcdBackup } from "../machine/etcd-backup";
+import { getClusterInput, type IClusterApi } from "./cluster-api";
 
 export interface EtcdBackupProps {
   readonly api: IClusterApi;
@@ -32,21 +32,22 @@ export class EtcdBackup extends Construct {
   public constructor(scope: Construct, id: string, props: EtcdBackupProps) {
     super(scope, id);
     const { etcd } = props.config.backup;
-    const objects = etcdBackup(props.config).map(escapeJson);
+    const objects = buildEtcdBackup(props.config).map(escapeJson);
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
-    const path = (file: string | undefined) => (file === undefined ? "" : escapeTemplate(fromStack(this, file)));
-    const [credentials, key] = [path(etcd?.s3.credentialsFile), path(etcd?.encryptionKeyFile)];
+    const toEscapedPath = (file: string | undefined) =>
+      file === undefined ? "" : escapeTemplate(toStackPath(this, file));
+    const [credentials, key] = [toEscapedPath(etcd?.s3.credentialsFile), toEscapedPath(etcd?.encryptionKeyFile)];
     this.done = new Resource(this, "Resource", {
       // Only the names of the files: a password could be found by its hash, and not every machine has the files.
       triggers: { wanted: objects.length === 0 ? "none" : fingerprint([list, credentials, key].join("\n")) },
-      lifecycle: { replaceTriggeredBy: [addressOf("null_resource", props.bootstrap)] },
+      lifecycle: { replaceTriggeredBy: [getStateAddress("null_resource", props.bootstrap)] },
       provisioners: [
         step(this, "etcd-backup", {
-          ...clusterInput(props.api),
+          ...getClusterInput(props.api),
           objects,
           credentials,
           encryptionKey: key,
-          seconds: props.config.timeouts.nodesReady,
+          timeoutSeconds: props.config.timeouts.nodesReady,
         }),
       ],
       dependsOn: [...props.dependsOn],

@@ -2,15 +2,15 @@ import { type ITerraformDependable, Lazy, TerraformLocal, Token } from "cdktf";
 import { Construct } from "constructs";
 import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { allPools } from "../config/nodes";
+import { listPools } from "../config/nodes";
 import type { MachineType } from "../config/sections/pool";
 import type { INode } from "../contracts";
 import { escapeTemplate, renderJson } from "../core/escape";
 import { toLocal } from "../core/expression";
-import { fromStack } from "../core/paths";
-import { kubeconfigHours } from "../machine/kubeconfig-lifetime";
+import { toStackPath } from "../core/paths";
+import { getKubeconfigHours } from "../machine/kubeconfig-lifetime";
 import { buildNodeInput, type Encoding, type NodeValues } from "../machine/node-input";
-import { rolePatches } from "../machine/role-patches";
+import { buildRolePatches } from "../machine/role-patches";
 import { addNodeConfig, type NodeConfig } from "./node-config";
 import { formatTables } from "./tables";
 import type { ITalosSecrets } from "./talos-secrets";
@@ -28,7 +28,7 @@ export interface MachineConfigsProps {
    * Returns the nodes, which are created later, since their servers need the configs. The configs contain data about
    * their volumes and ports.
    */
-  readonly nodes: () => readonly NodeLater[];
+  readonly listNodes: () => readonly DeferredNode[];
   /**
    * IPv4 address that the control planes share; may be a token.
    *
@@ -45,7 +45,7 @@ interface FirstBoot extends Pick<NodeConfig, "userData" | "replacedBy"> {
 }
 
 /** Settings of a node that only the apply knows. */
-type NodeLater = Pick<INode, "name" | "volumeIds" | "address" | "portId" | "macAddress" | "furtherMacAddresses">;
+type DeferredNode = Pick<INode, "name" | "volumeIds" | "address" | "portId" | "macAddress" | "furtherMacAddresses">;
 
 /** Machine configs of all nodes; the JSON contains the patches of a role only once. */
 export class MachineConfigs extends Construct {
@@ -56,44 +56,44 @@ export class MachineConfigs extends Construct {
   public constructor(scope: Construct, id: string, props: MachineConfigsProps) {
     super(scope, id);
     const { config } = props;
-    this.kubeconfigHours = kubeconfigHours(config);
+    this.kubeconfigHours = getKubeconfigHours(config);
     const encoding = encodeFor(this);
     const sans = [...new Set([...props.certificateNames, ...config.talos.certificateNames])];
     const values = {
-      endpoint: this.once("endpoint-host", props.endpointHost),
+      endpoint: this.shareExpression("endpoint-host", props.endpointHost),
       endpointAddresses: toLocal(this, "list_endpoint-addresses", props.endpointAddresses),
       sans: toLocal(this, "list_sans", sans),
       secrets: props.secrets.file,
       sharedAddress: props.sharedAddress,
     };
     const texts = {
-      endpointAddress: this.once("endpoint-address", props.endpointAddresses.join(" ")),
-      sans: this.once("sans", sans.join(",")),
+      endpointAddress: this.shareExpression("endpoint-address", props.endpointAddresses.join(" ")),
+      sans: this.shareExpression("sans", sans.join(",")),
       metadataService: config.talos.metadataService ?? "",
     };
     // Nodes are created after their configs, and there may be a thousand, so they are listed only once.
-    const laterByName = new Map<string, NodeLater>();
-    const nodeLater = (name: string): NodeLater | undefined => {
-      if (!laterByName.has(name)) for (const made of props.nodes()) laterByName.set(made.name, made);
-      return laterByName.get(name);
+    const deferredByName = new Map<string, DeferredNode>();
+    const findDeferredNode = (name: string): DeferredNode | undefined => {
+      if (!deferredByName.has(name)) for (const created of props.listNodes()) deferredByName.set(created.name, created);
+      return deferredByName.get(name);
     };
     const roles = { controlplane: this.addRole(config, "controlplane"), worker: this.addRole(config, "worker") };
-    for (const pool of allPools(config)) {
+    for (const pool of listPools(config)) {
       const namespace = new Construct(this, pool.name);
       for (const node of pool.nodes) {
-        const later = (what: (made: NodeLater) => string | undefined): string =>
+        const deferValue = (select: (created: DeferredNode) => string | undefined): string =>
           Lazy.stringValue({
             produce: () => {
-              const made = nodeLater(node.name);
-              return made === undefined ? undefined : what(made);
+              const created = findDeferredNode(node.name);
+              return created === undefined ? undefined : select(created);
             },
           });
         const ofNode: NodeValues = {
           ...values,
-          address: later(({ address }) => address),
-          macAddress: later(({ macAddress }) => macAddress),
-          getMacAddress: (network) => later(({ furtherMacAddresses }) => furtherMacAddresses[network]),
-          getVolumeId: (volume) => later(({ volumeIds }) => volumeIds[volume]),
+          address: deferValue(({ address }) => address),
+          macAddress: deferValue(({ macAddress }) => macAddress),
+          getMacAddress: (network) => deferValue(({ furtherMacAddresses }) => furtherMacAddresses[network]),
+          getVolumeId: (volume) => deferValue(({ volumeIds }) => volumeIds[volume]),
         };
         const { patches, rolePatchesHash } = roles[pool.machineType];
         const input = buildNodeInput(config, [pool, node], ofNode, encoding, patches);
@@ -101,7 +101,7 @@ export class MachineConfigs extends Construct {
           input,
           texts: { ...input, ...texts, ...formatTables(input), rolePatchesHash },
           directory: props.directory,
-          portId: later(({ portId }) => portId),
+          portId: deferValue(({ portId }) => portId),
           generation: node.generation,
           secretsDone: props.secrets.done,
         });
@@ -115,25 +115,25 @@ export class MachineConfigs extends Construct {
    *
    * @throws Error if the cluster has no such node.
    */
-  public of(node: string): NodeConfig {
+  public getConfig(node: string): NodeConfig {
     const found = this.byNode.get(node);
     if (found === undefined) throw new Error(`the cluster has no node ${node}`);
     return found;
   }
 
   /** User data of a node's server, for its first boot. */
-  public userDataOf(node: string): FirstBoot {
-    const { userData, done, replacedBy } = this.of(node);
+  public getUserData(node: string): FirstBoot {
+    const { userData, done, replacedBy } = this.getConfig(node);
     return { userData, dependsOn: [done], replacedBy };
   }
 
   /** An expression that all nodes use, which OpenTofu parses and evaluates only once. No pool has an underscore in its name. */
-  private once(id: string, text: string): string {
+  private shareExpression(id: string, text: string): string {
     return Token.isUnresolved(text) ? new TerraformLocal(this, `all_${id}`, text).asString : text;
   }
 
   private addRole(config: ResolvedClusterConfig, machineType: MachineType) {
-    const patches = rolePatches(config, machineType).map(renderJson);
+    const patches = buildRolePatches(config, machineType).map(renderJson);
     return {
       // A pool may have the name of a role, so the locals are not in the scope of the pools.
       patches: toLocal(new Construct(this, `role-patches-${machineType}`), "Resource", patches),
@@ -145,6 +145,6 @@ export class MachineConfigs extends Construct {
 /** Encoding of the inputs in a stack. */
 export const encodeFor = (scope: Construct): Encoding => ({
   patch: renderJson,
-  path: (path) => escapeTemplate(fromStack(scope, path)),
+  path: (path) => escapeTemplate(toStackPath(scope, path)),
   text: escapeTemplate,
 });

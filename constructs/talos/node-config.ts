@@ -4,8 +4,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import { fingerprint } from "../../runtime/common/text";
 import type { MachineConfigInput } from "../../runtime/node/spec";
 import type { ResolvedNode } from "../config/sections/pool";
-import { deferredFile } from "../core/deferred-file";
-import { addressOf, bare } from "../core/expression";
+import { getStateAddress, readFileAtApply, stripBraces } from "../core/expression";
 import { step } from "../core/step";
 
 /** The parts of a node's input that its triggers have as text; see tables.ts. */
@@ -49,12 +48,12 @@ export function addNodeConfig(scope: Construct, props: NodeConfigInputs): NodeCo
     // not one: a machine without it must see no difference.
     triggers: { ...inputs, kubernetes: input.kubernetesVersion, ...Object.fromEntries(generation) },
     // The address is no trigger, since nodes of existing clusters do not have it in theirs. A port keeps its address.
-    ...(portId === undefined ? {} : { lifecycle: { replaceTriggeredBy: [bare(portId)] } }),
+    ...(portId === undefined ? {} : { lifecycle: { replaceTriggeredBy: [stripBraces(portId)] } }),
     provisioners: [step(scope, "render-machine-config", { ...input, output: `${directory}/${file}` })],
     dependsOn: [props.secretsDone],
   });
-  const replacedBy = generation.map(([key]) => `${addressOf("null_resource", done)}.triggers["${key}"]`);
-  return { scope, input, inputs, done, replacedBy, userData: deferredFile(directory, file, RESTORE) };
+  const replacedBy = generation.map(([key]) => `${getStateAddress("null_resource", done)}.triggers["${key}"]`);
+  return { scope, input, inputs, done, replacedBy, userData: readFileAtApply(directory, file, RESTORE) };
 }
 
 function buildTriggers(input: MachineConfigInput, texts: TriggerTexts): Readonly<Record<string, string>> {
@@ -65,7 +64,14 @@ function buildTriggers(input: MachineConfigInput, texts: TriggerTexts): Readonly
   // Only the names of the files: a password could be found by its hash, and not every machine has the files.
   const { metadataService, secretPatches, pinnedManifests, registryCredentials, images, volumes, interfaces } = texts;
   const optional = [metadataService, ...secretPatches, pinnedManifests, registryCredentials, images].filter(Boolean);
-  const hashed = [input.cluster, host, input.contract, texts.rolePatchesHash, texts.nodePatches.join("\n"), ...optional];
+  const hashed = [
+    input.cluster,
+    host,
+    input.contract,
+    texts.rolePatchesHash,
+    texts.nodePatches.join("\n"),
+    ...optional,
+  ];
   return {
     inputs: fingerprint(hashed.join("\n")),
     sans: texts.sans,

@@ -4,7 +4,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { StepInput } from "../../steps";
 import { toLocal } from "../core/expression";
 import { step } from "../core/step";
-import { clusterInput, type IClusterApi } from "./cluster-api";
+import { getClusterInput, type IClusterApi } from "./cluster-api";
 import { parseTable } from "./tables";
 
 export interface NodesReadyProps {
@@ -62,12 +62,11 @@ export class NodesReady extends Construct {
       },
       provisioners: [
         step(this, "nodes-ready", {
-          ...clusterInput(props.api),
+          ...getClusterInput(props.api),
           cni: props.cni,
-          zones: nodeZones.length > 0
- ? toLocal(this, "zones", nodeZones) : parseTable("zones", zones.join("\n")),
+          zones: nodeZones.length > 0 ? toLocal(this, "zones", nodeZones) : parseTable("zones", zones.join("\n")),
           talosconfig: props.talosconfigPath,
-          seconds: props.timeoutSeconds,
+          timeoutSeconds: props.timeoutSeconds,
           rolloutFollows: props.rolloutFollows ?? false,
         }),
       ],

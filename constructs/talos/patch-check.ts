@@ -5,7 +5,7 @@ import { fingerprint } from "../../runtime/common/text";
 import type { PlacedPatches, Samples } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { step } from "../core/step";
-import { hasPatches, samplesOf } from "../machine/samples";
+import { buildSamples, hasPatches } from "../machine/samples";
 import { encodeFor } from "./machine-configs";
 import { formatTable } from "./tables";
 import type { TalosSecrets } from "./talos-secrets";
@@ -24,7 +24,7 @@ export class PatchCheck extends Construct {
 
   private constructor(cluster: Construct, id: string, config: ResolvedClusterConfig, { done }: TalosSecrets) {
     super(cluster, id);
-    const samples = samplesOf(config, encodeFor(this));
+    const samples = buildSamples(config, encodeFor(this));
     const check = step(this, "check-patches", samples, { isLong: true });
     const patches = hashSamples(config, samples);
     // After the secrets, so that a first apply reports an error once.

@@ -1,6 +1,7 @@
-import type { ITerraformDependable } from "cdktf";
+import { Fn, type ITerraformDependable, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
+import type { INode } from "../contracts";
 import { step } from "../core/step";
 
 export interface StateCheckpointProps {
@@ -30,4 +31,17 @@ export class StateCheckpoint extends Construct {
       dependsOn: [...props.dependsOn],
     });
   }
+}
+
+/**
+ * Short value that changes with any server. OpenTofu computes the hash, since cdktf is slow with a thousand tokens in
+ * one text.
+ */
+export function hashServerIds(scope: Construct, id: string, nodes: readonly INode[]): string {
+  const ids = new TerraformLocal(
+    scope,
+    id,
+    nodes.map(({ serverId }) => serverId),
+  );
+  return Fn.sha256(Fn.join(" ", ids.asList));
 }

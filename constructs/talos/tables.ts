@@ -4,8 +4,8 @@
  */
 import { Lazy } from "cdktf";
 import type { MachineConfigInput } from "../../runtime/node/spec";
-import { resolved } from "../core/expression";
-import { nativeValue } from "../core/native";
+import { resolveText } from "../core/expression";
+import { toNativeValue } from "../core/native";
 
 /** The columns of each table. */
 const COLUMNS = {
@@ -51,10 +51,13 @@ export const parseList = (separator: " " | "," | "\n", text = ""): readonly stri
 /** Matches in a text, as objects if the pattern has named groups. Only OpenTofu can search a text that has expressions. */
 function matchAll<T>(text: string, pattern: string): readonly T[] {
   if (!/(?<!\$)\$\{/.test(text)) {
-    return Array.from(text.matchAll(new RegExp(pattern, "gm")), (match) => (match.groups ? { ...match.groups } : match[0]) as T);
+    return Array.from(
+      text.matchAll(new RegExp(pattern, "gm")),
+      (match) => (match.groups ? { ...match.groups } : match[0]) as T,
+    );
   }
-  const inGo = nativeValue(`(?m)${pattern.replaceAll("(?<", "(?P<")}`);
+  const inGo = toNativeValue(`(?m)${pattern.replaceAll("(?<", "(?P<")}`);
   return Lazy.anyValue({
-    produce: ({ scope }) => `\${regexall(${inGo}, ${nativeValue(resolved(scope, text))})}`,
+    produce: ({ scope }) => `\${regexall(${inGo}, ${toNativeValue(resolveText(scope, text))})}`,
   }) as unknown as readonly T[];
 }

@@ -1,9 +1,9 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import { bare } from "../core/expression";
+import { stripBraces } from "../core/expression";
 import { step } from "../core/step";
-import { clusterInput, type IClusterApi } from "./cluster-api";
+import { getClusterInput, type IClusterApi } from "./cluster-api";
 
 export interface TalosBootstrapProps {
   readonly api: IClusterApi;
@@ -41,13 +41,13 @@ export class TalosBootstrap extends Construct {
       // A cluster is bootstrapped once, and again when all its control planes, including the first one, have new
       // servers, so that none of them runs etcd. As long as any of them is a member of etcd, the step does not change
       // etcd.
-      lifecycle: { replaceTriggeredBy: [bare(props.firstServerId)] },
+      lifecycle: { replaceTriggeredBy: [stripBraces(props.firstServerId)] },
       provisioners: [
         step(this, "bootstrap", {
-          ...clusterInput(api),
+          ...getClusterInput(api),
           loadBalancer: props.loadBalancerAddress,
           talosconfig: props.talosconfigPath,
-          whole: props.whole ?? "",
+          clusterMarker: props.whole ?? "",
           talosApiSeconds: timeouts.talosApi,
           kubernetesApiSeconds: timeouts.kubernetesApi,
         }),

@@ -1,7 +1,7 @@
-import type { ITerraformDependable } from "cdktf";
-import { Construct } from "constructs";
+import { Annotations, type ITerraformDependable } from "cdktf";
+import { Construct, type IConstruct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import { addressOf, operand } from "../core/expression";
+import { getStateAddress, toOperand } from "../core/expression";
 import { step } from "../core/step";
 
 /** The long-lived secrets of a cluster: a local file, which is in no state and no plan. */
@@ -44,16 +44,33 @@ export class TalosSecrets extends Construct implements ITalosSecrets {
     });
     // Unknown until the file has been created, so that no plan uses the result for a missing file; `late` is unknown in
     // every plan.
-    const made = `substr(${addressOf("null_resource", this.done)}.id, 0, 0)`;
+    const emptyOnceCreated = `substr(${getStateAddress("null_resource", this.done)}.id, 0, 0)`;
     this.caFingerprint = {
-      now: fingerprintOf(props.directory, made),
-      late: fingerprintOf(props.directory, `"\${${made}}\${substr(timestamp(), 0, 0)}"`),
+      now: buildFingerprintExpression(props.directory, emptyOnceCreated),
+      late: buildFingerprintExpression(props.directory, `"\${${emptyOnceCreated}}\${substr(timestamp(), 0, 0)}"`),
     };
   }
 }
 
 /** Expression for the hash of a certificate only, which is public. */
-function fingerprintOf(directory: string, nothing: string): string {
-  const file = `file(format("%s/secrets.yaml%s", ${operand(directory)}, ${nothing}))`;
+function buildFingerprintExpression(directory: string, emptySuffix: string): string {
+  const file = `file(format("%s/secrets.yaml%s", ${toOperand(directory)}, ${emptySuffix}))`;
   return `\${try(sha256(base64decode(yamldecode(${file}).certs.os.crt)), "")}`;
+}
+
+/** Clusters of each program, by the directory of their secrets.yaml. */
+const CLUSTERS = new WeakMap<IConstruct, Map<string, IConstruct>>();
+
+/** Warns if another cluster of the program has the same directory: both would have the same keys. */
+export function warnOfSharedSecrets(cluster: IConstruct, directory: string): void {
+  const { root } = cluster.node;
+  const clusters = CLUSTERS.get(root) ?? new Map<string, IConstruct>();
+  CLUSTERS.set(root, clusters);
+  const other = clusters.get(directory);
+  if (other === undefined) clusters.set(directory, cluster);
+  else {
+    Annotations.of(cluster).addWarning(
+      `this cluster has the same directory of secrets.yaml as ${other.node.path}, so both have the same keys: set talosconfigDir, or directories.talosconfig`,
+    );
+  }
 }

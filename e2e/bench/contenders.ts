@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import { renderJson } from "../../constructs/core/escape";
 import { parseFile } from "../../constructs/load";
-import { rolePatches } from "../../constructs/machine/role-patches";
+import { buildRolePatches } from "../../constructs/machine/role-patches";
 import { schematicYaml } from "../../constructs/machine/schematic";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
@@ -36,10 +36,10 @@ const WAITING = [/^a_records$/, /^apply_haproxy_config$/, /^cluster_checkpoint_/
 const BEFORE_THE_SERVERS = /^(talos_secrets|cluster_(image_schematic|patches)_.*|cluster_configs_.*_\d+_[0-9A-F]{8})$/;
 
 /** This program, synthesized and initialized. */
-export async function thisProgram(project: LabProject, file: LargeCluster): Promise<Contender> {
+export async function prepareThisProgram(project: LabProject, file: LargeCluster): Promise<Contender> {
   const checkout = new Checkout(project, "program-at-work");
   await checkout.prepare(file);
-  const nulls = Object.keys(synthesized(checkout.stack).resource["null_resource"] ?? {});
+  const nulls = Object.keys(readSynthesized(checkout.stack).resource["null_resource"] ?? {});
   const excluded = WAITING.map((pattern) => {
     const id = nulls.find((name) => pattern.test(name));
     if (id === undefined) throw new Error(`the program has no null_resource ${String(pattern)} to leave out`);
@@ -58,11 +58,15 @@ export async function thisProgram(project: LabProject, file: LargeCluster): Prom
 }
 
 /** The module of ./module, with the variables that say the same as the cluster file, initialized with the same kind of state. */
-export async function handWritten(project: LabProject, file: LargeCluster, rival: Contender): Promise<Contender> {
+export async function prepareHandWritten(
+  project: LabProject,
+  file: LargeCluster,
+  rival: Contender,
+): Promise<Contender> {
   const directory = join(project.directory, "hand-written");
   cpSync(join(__dirname, "module"), directory, { recursive: true });
   writeVariables(directory, file);
-  const { s3 } = synthesized(rival.directory).terraform.backend;
+  const { s3 } = readSynthesized(rival.directory).terraform.backend;
   const backend = "backend.tfbackend.json";
   writeFileSync(join(directory, backend), JSON.stringify({ ...s3, key: "hand-written/terraform.tfstate" }));
   await project.commands.run("tofu", ["init", "-no-color", "-input=false", `-backend-config=${backend}`], {
@@ -83,12 +87,17 @@ export async function handWritten(project: LabProject, file: LargeCluster, rival
 
 const exclude = (id: string) => `-exclude=null_resource.${id}`;
 
-const synthesized = (stack: string): Synthesized =>
+const readSynthesized = (stack: string): Synthesized =>
   JSON.parse(readFileSync(join(stack, "cdk.tf.json"), "utf8")) as Synthesized;
 
 type Pool = LargeCluster["controlPlane"] | LargeCluster["workers"]["general"];
 
-const pool = (role: string, { count, flavor, serverGroupPolicy: policy }: Pool) => ({ role, count, flavor, policy });
+const toPoolVariables = (role: string, { count, flavor, serverGroupPolicy: policy }: Pool) => ({
+  role,
+  count,
+  flavor,
+  policy,
+});
 
 /** Patches are data, not a part of the comparison: both contenders get the same. */
 function writeVariables(directory: string, file: LargeCluster): void {
@@ -96,7 +105,7 @@ function writeVariables(directory: string, file: LargeCluster): void {
   for (const role of ["controlplane", "worker"] as const) {
     const patches = join(directory, "patches", role);
     mkdirSync(patches, { recursive: true });
-    for (const [index, patch] of rolePatches(config, role).entries()) {
+    for (const [index, patch] of buildRolePatches(config, role).entries()) {
       writeFileSync(join(patches, `${String(index).padStart(2, "0")}.yaml`), renderJson(patch));
     }
   }
@@ -129,8 +138,12 @@ function writeVariables(directory: string, file: LargeCluster): void {
     },
     dns: { zone: file.dns.zone, ttl: file.dns.ttl },
     pools: {
-      "control-plane": pool("controlplane", controlPlane),
-      general: { ...pool("worker", workers.general), labels: workers.general.labels, taints: workers.general.taints },
+      "control-plane": toPoolVariables("controlplane", controlPlane),
+      general: {
+        ...toPoolVariables("worker", workers.general),
+        labels: workers.general.labels,
+        taints: workers.general.taints,
+      },
     },
   };
   writeFileSync(join(directory, "terraform.tfvars.json"), JSON.stringify(variables, undefined, 2));

@@ -2,15 +2,23 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { LabProject } from "../lab/project";
-import { addressOf, floatingIp, groupNames, type Port, ports, routerAddress, rules } from "../support/neutron";
-import { serverGroups, servers, userData } from "../support/nova";
+import {
+  getPortAddress,
+  getFloatingIp,
+  listGroupNames,
+  type Port,
+  ports,
+  getRouterAddress,
+  listRules,
+} from "../support/neutron";
+import { listServerGroups, servers, readUserData } from "../support/nova";
 import type { Cloud } from "../support/openstack";
-import { needles } from "../lab/secrets";
+import { extractNeedles } from "../lab/secrets";
 
 /** What the cloud has for a cluster, by kind: a line each, sorted. Equal if two programs made the same. */
 export type Footprint = Readonly<Record<string, readonly string[]>>;
 
-interface Thing {
+interface Resource {
   readonly id: string;
   readonly name: string;
   readonly description?: string;
@@ -23,17 +31,18 @@ type Properties = Readonly<Record<string, unknown>>;
  * What the OpenStack APIs show of the cluster, in lines that do not depend on what the cloud assigned: addresses are
  * replaced by names, and the values of secrets.yaml by their paths.
  */
-export async function footprint(project: LabProject, secrets: string): Promise<Footprint> {
+export async function readFootprint(project: LabProject, secrets: string): Promise<Footprint> {
   const { cloud } = project;
-  const neutron = <T = Thing>(path: string) => list<T>(cloud, "network", `/v2.0/${path}?project_id=${cloud.projectId}`);
-  const plain = withoutAssigned(await assigned(cloud), readFileSync(secrets, "utf8"));
-  const tagged = ({ name, tags }: Thing, ...more: unknown[]) => [name, ...more, `tags=${tags.join(",")}`].join(" ");
+  const neutron = <T = Resource>(path: string) =>
+    list<T>(cloud, "network", `/v2.0/${path}?project_id=${cloud.projectId}`);
+  const plain = createNormalizer(await nameAssignedAddresses(cloud), readFileSync(secrets, "utf8"));
+  const tagged = ({ name, tags }: Resource, ...more: unknown[]) => [name, ...more, `tags=${tags.join(",")}`].join(" ");
 
-  const groups = await groupNames(cloud);
-  const allPorts = await neutron<Port & Thing & { device_owner: string }>("ports");
+  const groups = await listGroupNames(cloud);
+  const allPorts = await neutron<Port & Resource & { device_owner: string }>("ports");
   const found: Record<string, string[]> = {
     networks: (await neutron("networks")).map((network) => tagged(network)),
-    subnets: (await neutron<Thing & { cidr: string; dns_nameservers: string[] }>("subnets")).map((subnet) =>
+    subnets: (await neutron<Resource & { cidr: string; dns_nameservers: string[] }>("subnets")).map((subnet) =>
       tagged(subnet, subnet.cidr, ...subnet.dns_nameservers),
     ),
     routers: (await neutron("routers")).map((router) => tagged(router)),
@@ -43,7 +52,7 @@ export async function footprint(project: LabProject, secrets: string): Promise<F
     "security groups": (await neutron("security-groups"))
       .filter(({ name }) => name !== "default")
       .map((group) => tagged(group, group.description)),
-    "security group rules": await rules(cloud),
+    "security group rules": await listRules(cloud),
     ports: allPorts
       .filter(({ name }) => name !== "")
       .map((port) => tagged(port, ...port.security_groups.map((id) => groups.get(id)).sort())),
@@ -51,16 +60,16 @@ export async function footprint(project: LabProject, secrets: string): Promise<F
       [description, ...tags].join(" "),
     ),
     "server groups": Array.from(
-      await serverGroups(cloud),
+      await listServerGroups(cloud),
       ([name, { policy, members }]) => `${name} ${policy} ${members.length}`,
     ),
-    images: (await list<Thing & Properties>(cloud, "image", `/v2/images?owner=${cloud.projectId}`))
+    images: (await list<Resource & Properties>(cloud, "image", `/v2/images?owner=${cloud.projectId}`))
       .filter(({ tags }) => tags.length > 0) // the load balancer's was there before
       .map((image) =>
         tagged(image, image["disk_format"], image["os_version"], image["lab_machine"], image["os_hash_value"]),
       ),
     "DNS records": await records(cloud),
-    ...(await serverLines(project, plain)),
+    ...(await describeServers(project, plain)),
   };
   return Object.fromEntries(Object.entries(found).map(([kind, lines]) => [kind, lines.map(plain).sort()]));
 }
@@ -71,10 +80,10 @@ async function list<T>(cloud: Cloud, service: string, path: string): Promise<rea
 }
 
 async function records(cloud: Cloud): Promise<string[]> {
-  const zones = await list<Thing>(cloud, "dns", "/v2/zones");
+  const zones = await list<Resource>(cloud, "dns", "/v2/zones");
   const all = await Promise.all(
     zones.map(({ id }) =>
-      list<Thing & { type: string; ttl: number; records: string[] }>(cloud, "dns", `/v2/zones/${id}/recordsets`),
+      list<Resource & { type: string; ttl: number; records: string[] }>(cloud, "dns", `/v2/zones/${id}/recordsets`),
     ),
   );
   return all
@@ -83,12 +92,12 @@ async function records(cloud: Cloud): Promise<string[]> {
     .map(({ name, type, ttl, records: values }) => [name, type, ttl, ...values].join(" "));
 }
 
-async function serverLines({ cloud, admin }: LabProject, plain: (text: string) => string) {
+async function describeServers({ cloud, admin }: LabProject, plain: (text: string) => string) {
   const all = Array.from((await servers(cloud)).values());
   const groups = new Map(
-    Array.from(await serverGroups(cloud), ([name, { members }]) => members.map((id) => [id, name] as const)).flat(),
+    Array.from(await listServerGroups(cloud), ([name, { members }]) => members.map((id) => [id, name] as const)).flat(),
   );
-  const images = new Map((await list<Thing>(cloud, "image", "/v2/images")).map(({ id, name }) => [id, name]));
+  const images = new Map((await list<Resource>(cloud, "image", "/v2/images")).map(({ id, name }) => [id, name]));
   const tags = async (id: string) => (await list<string>(cloud, "compute", `/servers/${id}/tags`)).join(",");
   const line = async ({ id, ...server }: (typeof all)[number]) =>
     [
@@ -103,7 +112,7 @@ async function serverLines({ cloud, admin }: LabProject, plain: (text: string) =
       await tags(id),
     ].join(" ");
   const firstBoot = async ({ id, name }: (typeof all)[number]) => {
-    const text = plain(decoded(await userData(admin, id)));
+    const text = plain(normalizeUserData(await readUserData(admin, id)));
     return `${name} ${createHash("sha256").update(text).digest("hex").slice(0, 16)}`;
   };
   return {
@@ -113,7 +122,7 @@ async function serverLines({ cloud, admin }: LabProject, plain: (text: string) =
 }
 
 /** User data of a load balancer with its file as text, and with what YAML leaves to the writer made equal. */
-function decoded(text: string): string {
+function normalizeUserData(text: string): string {
   if (!text.startsWith("#cloud-config")) return text;
   return JSON.stringify(parse(text), (key, value: unknown) => {
     if (key === "content" && typeof value === "string") return Buffer.from(value, "base64").toString();
@@ -123,16 +132,16 @@ function decoded(text: string): string {
 }
 
 /** Names of the addresses that the cloud assigned. */
-async function assigned(cloud: Cloud): Promise<Map<string, string>> {
+async function nameAssignedAddresses(cloud: Cloud): Promise<Map<string, string>> {
   return new Map([
-    ...Array.from(await ports(cloud), ([name, port]) => [addressOf(port), name] as const),
-    [await floatingIp(cloud), "floating IP"],
-    [await routerAddress(cloud), "router"],
+    ...Array.from(await ports(cloud), ([name, port]) => [getPortAddress(port), name] as const),
+    [await getFloatingIp(cloud), "floating IP"],
+    [await getRouterAddress(cloud), "router"],
   ]);
 }
 
-function withoutAssigned(addresses: ReadonlyMap<string, string>, secrets: string): (text: string) => string {
-  const values = needles(secrets).filter(({ what }) => !/ in base64$|^line /.test(what));
+function createNormalizer(addresses: ReadonlyMap<string, string>, secrets: string): (text: string) => string {
+  const values = extractNeedles(secrets).filter(({ what }) => !/ in base64$|^line /.test(what));
   return (text) =>
     values
       .reduce((rest, secret) => rest.replaceAll(secret.text, secret.what), text)

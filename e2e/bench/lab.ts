@@ -9,18 +9,18 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { startImageServer } from "../lab/image-server";
 import { createProject, type LabProject } from "../lab/project";
-import { type Contender, handWritten, thisProgram } from "./contenders";
-import { addLoadBalancerImage, type LargeCluster, largeCluster } from "./large-cluster";
-import { noResult, type Result, takeTurn } from "./measure";
-import { compare, counts, write } from "./report";
+import { type Contender, prepareHandWritten, prepareThisProgram } from "./contenders";
+import { addLoadBalancerImage, type LargeCluster, buildLargeCluster } from "./large-cluster";
+import { createEmptyResult, type Result, measureRound } from "./measure";
+import { compare, formatCounts, write } from "./report";
 
-async function race(project: LabProject, file: LargeCluster, rounds: number): Promise<readonly [Result, Result]> {
-  const program = await thisProgram(project, file);
-  const module = await handWritten(project, file, program);
-  assert.equal(lockFile(program), lockFile(module), "the two do not use the same providers");
-  const results = [noResult(program), noResult(module)] as const;
+async function runRounds(project: LabProject, file: LargeCluster, rounds: number): Promise<readonly [Result, Result]> {
+  const program = await prepareThisProgram(project, file);
+  const module = await prepareHandWritten(project, file, program);
+  assert.equal(readLockFile(program), readLockFile(module), "the two do not use the same providers");
+  const results = [createEmptyResult(program), createEmptyResult(module)] as const;
   for (let round = 0; round < rounds; round++) {
-    for (const result of round % 2 === 0 ? results : [...results].reverse()) await takeTurn(project, result);
+    for (const result of round % 2 === 0 ? results : [...results].reverse()) await measureRound(project, result);
     const [ours, theirs] = results;
     assert.deepEqual(ours.footprint, theirs.footprint);
     assert.equal(ours.resources, theirs.resources, "the two applies did not make the same number of resources");
@@ -28,11 +28,11 @@ async function race(project: LabProject, file: LargeCluster, rounds: number): Pr
   return results;
 }
 
-const lockFile = ({ directory }: Contender) => readFileSync(join(directory, ".terraform.lock.hcl"), "utf8");
+const readLockFile = ({ directory }: Contender) => readFileSync(join(directory, ".terraform.lock.hcl"), "utf8");
 
 function report([ours, theirs]: readonly [Result, Result], file: LargeCluster, rounds: number): void {
   const { text, missed } = compare(ours, theirs);
-  console.log(`\n${text}\n\n${counts(ours)}\n`);
+  console.log(`\n${text}\n\n${formatCounts(ours)}\n`);
   if (missed.length > 0) {
     console.log(`bench:lab missed a bound: ${missed.join("; ")}`);
     process.exitCode = 1;
@@ -47,10 +47,10 @@ async function main(rounds: number): Promise<void> {
   const project = await createProject();
   const images = await startImageServer();
   let results: readonly [Result, Result] | undefined;
-  const file = largeCluster(project, images.url);
+  const file = buildLargeCluster(project, images.url);
   try {
     await addLoadBalancerImage(project);
-    results = await race(project, file, rounds);
+    results = await runRounds(project, file, rounds);
   } finally {
     images.close();
     project.delete(results === undefined);

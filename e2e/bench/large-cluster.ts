@@ -1,5 +1,5 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { clusterFile } from "../lab/cluster";
+import { buildClusterFile } from "../lab/cluster";
 import { addImage, type LabProject } from "../lab/project";
 
 /** The load balancer's image: one that the lab makes a server of, and no machine. */
@@ -10,8 +10,8 @@ export const addLoadBalancerImage = ({ cloud }: LabProject): Promise<void> =>
   addImage(cloud, { name: IMAGE, lab_machine: "none" });
 
 /** Three control planes and twenty workers, otherwise what the end-to-end tests apply, with the pod network of the shipped file. */
-export function largeCluster(project: LabProject, factoryUrl: string) {
-  const file = clusterFile(project, factoryUrl);
+export function buildLargeCluster(project: LabProject, factoryUrl: string) {
+  const file = buildClusterFile(project, factoryUrl);
   return {
     ...file,
     image: { ...file.image, properties: { lab_machine: "none" } },
@@ -25,4 +25,4 @@ export function largeCluster(project: LabProject, factoryUrl: string) {
 }
 
 /** The cluster file of the measurement. */
-export type LargeCluster = ReturnType<typeof largeCluster>;
+export type LargeCluster = ReturnType<typeof buildLargeCluster>;

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import type { LabProject } from "../lab/project";
 import type { Contender } from "./contenders";
-import { type Footprint, footprint } from "./footprint";
+import { type Footprint, readFootprint } from "./footprint";
 
 /** What is measured, in the order of a turn. */
 export const MEASURES = ["first plan", "apply up to the servers", "plan of the cluster"] as const;
@@ -17,10 +17,10 @@ export interface Result {
 }
 
 /** Plans are short: each turn measures several. */
-export const PLANS_A_TURN = 2;
+export const PLANS_PER_ROUND = 2;
 
 /** A contender that has had no turn yet. */
-export const noResult = (contender: Contender): Result => ({
+export const createEmptyResult = (contender: Contender): Result => ({
   contender,
   seconds: { "first plan": [], "apply up to the servers": [], "plan of the cluster": [] },
   footprint: {},
@@ -28,7 +28,7 @@ export const noResult = (contender: Contender): Result => ({
 });
 
 /** One turn: from nothing to the servers, and back to nothing. */
-export async function takeTurn(project: LabProject, result: Result): Promise<void> {
+export async function measureRound(project: LabProject, result: Result): Promise<void> {
   const { contender } = result;
   const tofu = async (command: string, ...args: readonly string[]) =>
     project.commands.run("tofu", [command, "-no-color", "-input=false", ...args], { cwd: contender.directory });
@@ -42,17 +42,17 @@ export async function takeTurn(project: LabProject, result: Result): Promise<voi
   };
 
   contender.forget();
-  for (let plan = 0; plan < PLANS_A_TURN; plan++) await measured("first plan", "plan");
+  for (let plan = 0; plan < PLANS_PER_ROUND; plan++) await measured("first plan", "plan");
   const applied = await measured("apply up to the servers", "apply", "-auto-approve", ...contender.upToTheServers);
-  result.resources = resourcesAdded(contender, applied);
-  result.footprint = await footprint(project, contender.secrets);
-  for (let plan = 0; plan < PLANS_A_TURN; plan++) {
+  result.resources = countAddedResources(contender, applied);
+  result.footprint = await readFootprint(project, contender.secrets);
+  for (let plan = 0; plan < PLANS_PER_ROUND; plan++) {
     expectNothingNew(contender, await measured("plan of the cluster", "plan"));
   }
   await tofu("destroy", "-auto-approve");
 }
 
-function resourcesAdded({ name }: Contender, applied: string): number {
+function countAddedResources({ name }: Contender, applied: string): number {
   const added = /Resources: (\d+) added, 0 changed, 0 destroyed/.exec(applied)?.[1];
   assert(added !== undefined, `${name}: the apply does not end with what it added:\n${applied}`);
   // The module remembers nothing in the state, and does not check patches.

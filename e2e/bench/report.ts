@@ -2,15 +2,15 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import { versionsOf } from "../lab/versions";
+import { resolveVersions } from "../lab/versions";
 import type { LargeCluster } from "./large-cluster";
-import { type Measure, MEASURES, PLANS_A_TURN, type Result } from "./measure";
+import { type Measure, MEASURES, PLANS_PER_ROUND, type Result } from "./measure";
 
 const ROOT = join(__dirname, "..", "..");
 const FILE = join(__dirname, "lab.md");
 
 /** What this program may take, against the hand-written module; the first plan of a cluster is also its only one. */
-const BOUNDS: Readonly<Record<Measure, number>> = {
+const MAX_RATIOS: Readonly<Record<Measure, number>> = {
   "first plan": 1.5,
   "apply up to the servers": 1.15,
   "plan of the cluster": 1.15,
@@ -27,27 +27,27 @@ export interface Comparison {
 
 /** What decides is the fastest run of each: it was disturbed least. */
 export function compare(ours: Result, theirs: Result): Comparison {
-  const ratio = (measure: Measure) => least(ours.seconds[measure]) / least(theirs.seconds[measure]);
+  const ratio = (measure: Measure) => findFastest(ours.seconds[measure]) / findFastest(theirs.seconds[measure]);
   return {
-    text: table(
+    text: formatTable(
       ["measure", "this program", "hand-written", "ratio", "bound"],
       MEASURES.map((measure) => [
         measure,
-        time(ours.seconds[measure]),
-        time(theirs.seconds[measure]),
+        formatTime(ours.seconds[measure]),
+        formatTime(theirs.seconds[measure]),
         ratio(measure).toFixed(2),
-        BOUNDS[measure],
+        MAX_RATIOS[measure],
       ]),
     ),
-    missed: MEASURES.filter((measure) => !(ratio(measure) <= BOUNDS[measure])).map(
+    missed: MEASURES.filter((measure) => !(ratio(measure) <= MAX_RATIOS[measure])).map(
       (measure) => `${measure} takes ${ratio(measure).toFixed(2)} times as long as the hand-written module's`,
     ),
   };
 }
 
 /** How many there are of each kind, the same for both. */
-export const counts = ({ footprint, resources }: Result): string =>
-  table(
+export const formatCounts = ({ footprint, resources }: Result): string =>
+  formatTable(
     ["what both made", "number"],
     [
       ...Object.entries(footprint).map(([kind, lines]) => [kind, lines.length]),
@@ -67,13 +67,13 @@ module as one writes it by hand, [\`e2e/bench/module\`](module): \`for_each\` ov
 \`talosctl gen config\` per node, commands in \`null_resource\` as in the post that this program comes from, and no waits.`,
     times,
     `The fastest run decides, since it was disturbed least. In each of ${rounds} rounds both have a turn, from nothing to \
-the servers and back, with ${PLANS_A_TURN} plans of either kind. ${cpus().length} cores, shared with the OpenStack \
-itself; OpenStack provider ${versionsOf(file).openstack}.`,
+the servers and back, with ${PLANS_PER_ROUND} plans of either kind. ${cpus().length} cores, shared with the OpenStack \
+itself; OpenStack provider ${resolveVersions(file).openstack}.`,
     "## What is the same",
     `Cloud, project, names, providers (the lock files are equal), parallelism, kind of state (S3 with a lock), patches. \
 After every apply the run reads from the APIs what there is, and fails unless it is the same for both: names, tags, \
 rules, members of groups, metadata, and the servers' user data, text for text but for keys and assigned addresses.`,
-    counts(ours),
+    formatCounts(ours),
     "## What is measured",
     `- **First plan**: nothing exists. Everything is planned, also the null resources after the servers: \
 ${ours.contender.leftOut} of this program, ${theirs.contender.leftOut} of the module, which has no checkpoint of the state. \
@@ -90,18 +90,18 @@ waits 21 seconds; and so all that depends on them: bootstrap, nodes Ready, chang
 }
 
 /** The fastest of several runs, which was disturbed least. */
-export const least = (seconds: readonly number[]): number => Math.min(...seconds);
+export const findFastest = (seconds: readonly number[]): number => Math.min(...seconds);
 
 /** How long several runs took. */
-export const time = (seconds: readonly number[]): string =>
-  `${least(seconds).toFixed(1)} s (median ${median(seconds).toFixed(1)} s)`;
+export const formatTime = (seconds: readonly number[]): string =>
+  `${findFastest(seconds).toFixed(1)} s (median ${computeMedian(seconds).toFixed(1)} s)`;
 
-function median(values: readonly number[]): number {
+function computeMedian(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;
   return ((sorted[Math.floor(middle)] ?? NaN) + (sorted[Math.ceil(middle)] ?? NaN)) / 2;
 }
 
 /** A table in Markdown; prettier aligns it. */
-export const table = (head: Row, rows: readonly Row[]): string =>
+export const formatTable = (head: Row, rows: readonly Row[]): string =>
   [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");

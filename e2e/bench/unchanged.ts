@@ -10,16 +10,16 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { withoutWaiting } from "../edits/at-once";
+import { stubWaitingSteps } from "../edits/stub-waits";
 import { Checkout } from "../lab/checkout";
 import { startImageServer } from "../lab/image-server";
 import { createProject, type LabProject } from "../lab/project";
-import { addLoadBalancerImage, largeCluster } from "./large-cluster";
-import { table, time } from "./report";
+import { addLoadBalancerImage, buildLargeCluster } from "./large-cluster";
+import { formatTable, formatTime } from "./report";
 
 const ROOT = join(__dirname, "..", "..");
 const FILE = join(__dirname, "unchanged.md");
-const BOUND = 1.1;
+const MAX_RATIO = 1.1;
 const WORKERS = [20, 100];
 const ROUNDS = 3;
 
@@ -31,9 +31,9 @@ function checkOut(commit: string, directory: string): void {
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
 }
 
-const total = (seconds: readonly number[]) => seconds.reduce((sum, one) => sum + one, 0);
+const sumSeconds = (seconds: readonly number[]) => seconds.reduce((sum, one) => sum + one, 0);
 
-const stateOf = ({ directory }: Checkout) => join(directory, "applied.tfstate");
+const getStatePath = ({ directory }: Checkout) => join(directory, "applied.tfstate");
 
 /** A program, and the seconds of its applies by number of workers. */
 interface Contender {
@@ -42,17 +42,17 @@ interface Contender {
   readonly seconds: Map<number, number[]>;
 }
 
-const keepState = async ({ checkout }: Contender) => {
-  writeFileSync(stateOf(checkout), await checkout.state("pull"), { mode: 0o600 });
+const saveState = async ({ checkout }: Contender) => {
+  writeFileSync(getStatePath(checkout), await checkout.state("pull"), { mode: 0o600 });
 };
 
 /** The bucket has one state for both programs: what the other one knows would be a change. */
-const useState = ({ checkout }: Contender) => checkout.state("push", "-force", stateOf(checkout));
+const useState = ({ checkout }: Contender) => checkout.state("push", "-force", getStatePath(checkout));
 
 async function apply(contender: Contender, file: ClusterFile): Promise<void> {
   await contender.checkout.prepare(file);
   await contender.checkout.tofu("apply", "-input=false", "-auto-approve");
-  await keepState(contender);
+  await saveState(contender);
 }
 
 /**
@@ -62,16 +62,16 @@ async function apply(contender: Contender, file: ClusterFile): Promise<void> {
 async function refresh(contender: Contender): Promise<void> {
   await useState(contender);
   await contender.checkout.tofu("apply", "-refresh-only", "-input=false", "-auto-approve");
-  await keepState(contender);
+  await saveState(contender);
 }
 
 /** Nova looks after its servers once a minute, which takes seconds: every run begins at the same second of a minute. */
-const nextMinute = () => new Promise((resolve) => setTimeout(resolve, 60_000 - (Date.now() % 60_000)));
+const waitForNextMinute = () => new Promise((resolve) => setTimeout(resolve, 60_000 - (Date.now() % 60_000)));
 
 async function measure(contender: Contender): Promise<number> {
   const { name, checkout } = contender;
   await useState(contender);
-  await nextMinute();
+  await waitForNextMinute();
   const start = performance.now();
   const text = await checkout.tofu("apply", "-input=false", "-auto-approve");
   const seconds = (performance.now() - start) / 1000;
@@ -79,7 +79,11 @@ async function measure(contender: Contender): Promise<number> {
   return seconds;
 }
 
-async function race(project: LabProject, factoryUrl: string, commit: string): Promise<readonly [Contender, Contender]> {
+async function runRounds(
+  project: LabProject,
+  factoryUrl: string,
+  commit: string,
+): Promise<readonly [Contender, Contender]> {
   const contender = (name: string, sources: string): Contender => ({
     name,
     checkout: new Checkout(project, name, undefined, sources),
@@ -89,11 +93,11 @@ async function race(project: LabProject, factoryUrl: string, commit: string): Pr
   checkOut(commit, sources);
   const before = contender("before", sources);
   const now = contender("now", ROOT);
-  const file = largeCluster(project, factoryUrl);
+  const file = buildLargeCluster(project, factoryUrl);
   for (const workers of WORKERS) {
     const sized = { ...file, workers: { general: { ...file.workers.general, count: workers } } };
     await apply(before, sized);
-    now.checkout.takeSecretsOf(before.checkout);
+    now.checkout.copySecretsFrom(before.checkout);
     await apply(now, sized);
     for (const contender of [before, now]) await refresh(contender);
     // In turns, since the answers of a cloud take longer at one time than at another.
@@ -104,7 +108,7 @@ async function race(project: LabProject, factoryUrl: string, commit: string): Pr
       }
     }
     for (const { name, seconds } of [before, now]) {
-      console.log(`${name}, ${workers} workers: ${time(seconds.get(workers) ?? [])}`);
+      console.log(`${name}, ${workers} workers: ${formatTime(seconds.get(workers) ?? [])}`);
     }
   }
   await now.checkout.tofu("destroy", "-input=false", "-auto-approve");
@@ -113,19 +117,19 @@ async function race(project: LabProject, factoryUrl: string, commit: string): Pr
 
 function report([before, now]: readonly [Contender, Contender], commit: string): void {
   const of = ({ seconds }: Contender, workers: number) => seconds.get(workers) ?? [];
-  const ratio = (workers: number) => total(of(now, workers)) / total(of(before, workers));
-  const times = table(
+  const ratio = (workers: number) => sumSeconds(of(now, workers)) / sumSeconds(of(before, workers));
+  const times = formatTable(
     ["nodes", `at ${commit}`, "now", "ratio", "bound"],
     WORKERS.map((workers) => [
       `3 + ${workers}`,
-      time(of(before, workers)),
-      time(of(now, workers)),
+      formatTime(of(before, workers)),
+      formatTime(of(now, workers)),
       ratio(workers).toFixed(2),
-      BOUND,
+      MAX_RATIO,
     ]),
   );
   console.log(`\n${times}\n`);
-  if (WORKERS.some((workers) => !(ratio(workers) <= BOUND))) {
+  if (WORKERS.some((workers) => !(ratio(workers) <= MAX_RATIO))) {
     console.log("bench:apply missed its bound");
     process.exitCode = 1;
     return;
@@ -143,13 +147,13 @@ function report([before, now]: readonly [Contender, Contender], commit: string):
 
 async function main(commit: string | undefined): Promise<void> {
   assert(commit !== undefined, "name the commit to compare with: npm run bench:apply -- COMMIT");
-  const undo = withoutWaiting();
+  const undo = stubWaitingSteps();
   const project = await createProject();
   const images = await startImageServer();
   let result: readonly [Contender, Contender] | undefined;
   try {
     await addLoadBalancerImage(project);
-    result = await race(project, images.url, commit);
+    result = await runRounds(project, images.url, commit);
   } finally {
     undo();
     images.close();

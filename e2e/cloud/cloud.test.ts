@@ -1,10 +1,10 @@
 import { isReady } from "../support/kubernetes";
-import { story } from "../support/story";
-import { leftOf, Trial } from "./trial";
+import { createScenario } from "../support/scenario";
+import { findLeftovers, Trial } from "./trial";
 
 describe(`a small cluster on the cloud ${process.env["OS_CLOUD"] ?? ""}`, () => {
-  const tale = story();
-  const { step } = tale;
+  const scenario = createScenario();
+  const { step } = scenario;
   let trial: Trial;
 
   const readyNodes = async () => {
@@ -48,12 +48,12 @@ describe(`a small cluster on the cloud ${process.env["OS_CLOUD"] ?? ""}`, () => 
   });
 
   afterAll(() => {
-    if (tale.passed()) trial.removeFiles();
-    else process.stderr.write(`\n${trial.farewell()}\n`);
+    if (scenario.passed()) trial.removeFiles();
+    else process.stderr.write(`\n${trial.describeCleanup()}\n`);
   });
 });
 
 test("a cluster's leftovers are the resources whose name or tags contain the cluster's name", () => {
   const found = { servers: ["e2e-1-lb", "other"], "floating IPs": ["192.0.2.7 cluster=e2e-1"], images: ["debian-12"] };
-  expect(leftOf(found, "e2e-1")).toEqual({ servers: ["e2e-1-lb"], "floating IPs": ["192.0.2.7 cluster=e2e-1"] });
+  expect(findLeftovers(found, "e2e-1")).toEqual({ servers: ["e2e-1-lb"], "floating IPs": ["192.0.2.7 cluster=e2e-1"] });
 });

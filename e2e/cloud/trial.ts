@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { parse, stringify } from "yaml";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { Commands } from "../support/commands";
-import { type Inventory, inventory } from "../support/inventory";
+import { type Inventory, takeInventory } from "../support/inventory";
 import { ClusterClient } from "../support/kubernetes";
 import { type Cloud, connect } from "../support/openstack";
 
@@ -90,7 +90,7 @@ export class Trial {
 
   /** What the cloud has by the cluster's name. */
   public async leftovers(): Promise<Inventory> {
-    return leftOf(await inventory(this.cloud), this.name);
+    return findLeftovers(await takeInventory(this.cloud), this.name);
   }
 
   /** Removes what the run wrote on this machine. */
@@ -100,7 +100,7 @@ export class Trial {
   }
 
   /** What to do with a failed run. */
-  public farewell(): string {
+  public describeCleanup(): string {
     return [
       `The run failed; its state, credentials and log are in ${this.directory}`,
       `(all that was run and said: ${this.commands.log}). To look for the cause, then to remove what it made:`,
@@ -127,7 +127,7 @@ export class Trial {
 }
 
 /** The part of an inventory that carries a cluster's name. */
-export function leftOf(found: Inventory, name: string): Inventory {
+export function findLeftovers(found: Inventory, name: string): Inventory {
   const ours = Object.entries(found).map(([kind, things]) => [kind, things.filter((thing) => thing.includes(name))]);
   return Object.fromEntries(ours.filter(([, things]) => things?.length !== 0)) as Inventory;
 }

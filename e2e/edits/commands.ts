@@ -3,12 +3,12 @@ import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import type { Run } from "../lab/run";
 import { STATE_KEY } from "../lab/state";
-import type { Story } from "../support/story";
-import type { Planned } from "./plan";
+import type { Scenario } from "../support/scenario";
 import type { EditedFile } from "./cluster";
+import type { Planned } from "./plan";
 
 /** What checks of a story share. */
-export interface EditsStory {
+export interface EditsContext {
   /** The file that is applied. */
   readonly file: () => EditedFile;
   readonly planned: (file: ClusterFile, args?: readonly string[]) => Promise<Planned>;
@@ -17,7 +17,7 @@ export interface EditsStory {
 }
 
 /** Looks at plans that are asked for on the command line, and at a state from before the memory. */
-export function commandChecks({ check }: Story, run: Run, { file, planned, other }: EditsStory): void {
+export function registerCommandChecks({ check }: Scenario, run: Run, { file, planned, other }: EditsContext): void {
   check("-replace=terraform_data.facts accepts a new domain, and removes only the DNS record", async () => {
     const moved = { ...file(), domain: "moved.example", dns: { kind: "external" as const } };
     const { passes, lost } = await planned(moved, ["-replace=terraform_data.facts"]);

@@ -19,7 +19,7 @@ export const isProtected: Outcome = { is: "protected" };
 /** Ends with a sentence. */
 export const refused = (by: RegExp): Outcome => ({ is: "refused", by });
 /** Refused by the protection; without it, so many things stay in the cloud. */
-export const twice = (keeps: number): Outcome => ({ is: "asked for twice", keeps });
+export const requireConfirmation = (keeps: number): Outcome => ({ is: "asked for twice", keeps });
 
 type Loose = Record<string, never>;
 /** Sets a key by its path; undefined removes it. */
@@ -31,16 +31,17 @@ export const set = (path: string, value: unknown) => (file: Loose) => {
   else at[last] = value;
 };
 /** Several edits at once. */
-export const all =
+export const combineEdits =
   (...edits: ((file: Loose) => void)[]) =>
   (file: Loose) => {
     for (const edit of edits) edit(file);
   };
 /** Renames a pool. */
-export const renamed = (from: string, to: string) => (file: Loose) => {
+export const renamePool = (from: string, to: string) => (file: Loose) => {
   const workers = file["workers"] as unknown as Record<string, unknown>;
   workers[to] = workers[from];
   Reflect.deleteProperty(workers, from);
 };
 /** Changes the data volume of the pool that has one. */
-export const data = (changes: object) => set("workers.db.volumes", [{ name: "data", sizeGiB: 1, ...changes }]);
+export const editDataVolume = (changes: object) =>
+  set("workers.db.volumes", [{ name: "data", sizeGiB: 1, ...changes }]);

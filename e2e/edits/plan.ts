@@ -16,7 +16,8 @@ export interface Planned {
   readonly text: string;
 }
 
-const addresses = (text: string, pattern: RegExp) => Array.from(text.matchAll(pattern), ([, address]) => address ?? "");
+const matchAddresses = (text: string, pattern: RegExp) =>
+  Array.from(text.matchAll(pattern), ([, address]) => address ?? "");
 
 /** Writes the file and plans; `environment` is added to the operator's. */
 export async function plan(
@@ -30,16 +31,19 @@ export async function plan(
   const { code, text } = await project.commands.attempt(
     "tofu",
     ["plan", "-no-color", "-input=false", "-lock=false", ...args],
-    { cwd: checkout.stackOf(file.name), env: environment },
+    { cwd: checkout.getStackDirectory(file.name), env: environment },
   );
   return {
     passes: code === 0,
     lost: [
-      ...addresses(text, /^ {2}# (openstack_\S+) (?:will be destroyed|must be replaced|will be replaced[^\n]*)$/gm),
-      ...addresses(text, /^ {2}# (openstack_\S+) has been deleted$/gm),
+      ...matchAddresses(
+        text,
+        /^ {2}# (openstack_\S+) (?:will be destroyed|must be replaced|will be replaced[^\n]*)$/gm,
+      ),
+      ...matchAddresses(text, /^ {2}# (openstack_\S+) has been deleted$/gm),
     ],
-    kept: addresses(text, /^ {2}# (openstack_\S+) [^\n]*not be destroyed/gm),
-    made: addresses(text, /^ {2}# (\S+(?:\[[^\]]*\])?) will be created$/gm),
+    kept: matchAddresses(text, /^ {2}# (openstack_\S+) [^\n]*not be destroyed/gm),
+    made: matchAddresses(text, /^ {2}# (\S+(?:\[[^\]]*\])?) will be created$/gm),
     text: text.replace(/[│╷╵]/g, " ").replace(/\s+/g, " "),
   };
 }

@@ -4,7 +4,7 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import type { PlanReview } from "../../constructs/review/review";
 import { CLUSTER } from "../lab/cluster";
 import type { Run } from "../lab/run";
-import type { Story } from "../support/story";
+import type { Scenario } from "../support/scenario";
 import type { EditedFile } from "./cluster";
 
 /** An edit, what of it is refused, and which nodes something happens to. */
@@ -47,7 +47,7 @@ const REVIEWED: readonly Reviewed[] = [
 ];
 
 /** Looks at what `npm run review` says of real plans. */
-export function reviewChecks({ check }: Story, run: Run, file: () => EditedFile): void {
+export function registerReviewChecks({ check }: Scenario, run: Run, file: () => EditedFile): void {
   for (const { what, make = (same: EditedFile) => same, refused = [], touched = [] } of REVIEWED) {
     check(`npm run review reports the expected refusals and affected nodes for ${what}`, async () => {
       const { first, project } = run;

@@ -18,12 +18,12 @@ interface Endpoint {
   readonly region: string;
   readonly region_id: string;
 }
-interface Answer {
+interface TokenResponse {
   readonly token?: { readonly catalog?: { endpoints: Endpoint[] }[] };
 }
 
 /** Starts a Keystone on loopback that passes everything on to the lab's, and names each endpoint in a second region too. */
-export async function secondRegion(project: LabProject): Promise<TwoRegions> {
+export async function serveSecondRegion(project: LabProject): Promise<TwoRegions> {
   const clouds = parse(readFileSync(project.cloudsFile, "utf8")) as {
     clouds: Record<string, { auth: { auth_url: string } }>;
   };
@@ -34,9 +34,13 @@ export async function secondRegion(project: LabProject): Promise<TwoRegions> {
     const chunks: Buffer[] = [];
     request.on("data", (chunk: Buffer) => chunks.push(chunk));
     request.on("end", () => {
-      void passOn(keystone, request.method ?? "GET", request.url ?? "/", request.headers, Buffer.concat(chunks)).then(
-        ({ status, headers, text }) => response.writeHead(status, headers).end(text),
-      );
+      void forwardRequest(
+        keystone,
+        request.method ?? "GET",
+        request.url ?? "/",
+        request.headers,
+        Buffer.concat(chunks),
+      ).then(({ status, headers, text }) => response.writeHead(status, headers).end(text));
     });
   });
   cloud.auth.auth_url = `${url}/v3`;
@@ -45,7 +49,7 @@ export async function secondRegion(project: LabProject): Promise<TwoRegions> {
   return { environment: { OS_CLIENT_CONFIG_FILE: own }, close };
 }
 
-async function passOn(
+async function forwardRequest(
   keystone: string,
   method: string,
   path: string,
@@ -56,26 +60,26 @@ async function passOn(
     const value = headers[name];
     return typeof value === "string" ? [[name, value] as const] : [];
   });
-  const answer = await fetch(`${keystone}${path}`, {
+  const result = await fetch(`${keystone}${path}`, {
     method,
     headers: Object.fromEntries(kept),
     ...(body.length === 0 ? {} : { body }),
   });
-  const subject = answer.headers.get("x-subject-token");
+  const subject = result.headers.get("x-subject-token");
   return {
-    status: answer.status,
+    status: result.status,
     headers: { "content-type": "application/json", ...(subject === null ? {} : { "x-subject-token": subject }) },
-    text: inTwoRegions(await answer.text()),
+    text: addSecondRegion(await result.text()),
   };
 }
 
-function inTwoRegions(text: string): string {
+function addSecondRegion(text: string): string {
   if (!text.startsWith("{")) return text;
-  const answer = JSON.parse(text) as Answer;
-  for (const service of answer.token?.catalog ?? []) {
+  const result = JSON.parse(text) as TokenResponse;
+  for (const service of result.token?.catalog ?? []) {
     service.endpoints.push(
       ...service.endpoints.map((e) => ({ ...e, region: SECOND_REGION, region_id: SECOND_REGION })),
     );
   }
-  return JSON.stringify(answer);
+  return JSON.stringify(result);
 }

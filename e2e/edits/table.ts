@@ -1,50 +1,64 @@
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
-import { later } from "../lab/versions";
-import { all, data, type Edit, isProtected, refused, renamed, set, twice } from "./edit";
+import { bumpVersion } from "../lab/versions";
+import {
+  combineEdits,
+  editDataVolume,
+  type Edit,
+  isProtected,
+  refused,
+  renamePool,
+  set,
+  requireConfirmation,
+} from "./edit";
 
 /** Every edit, in the order of the report. */
 export const EDITS: readonly Edit[] = [
   {
     edit: "`controlPlane.count` 3 to 1",
     make: set("controlPlane.count", 1),
-    outcome: twice(0),
+    outcome: requireConfirmation(0),
     plan: "two control planes leave etcd, and go",
   },
   { edit: "`controlPlane.count` 3 to 5", make: set("controlPlane.count", 5), outcome: isProtected, plan: "adds two" },
   {
     edit: "a pool with volumes renamed",
-    make: renamed("db", "store"),
-    outcome: twice(2),
+    make: renamePool("db", "store"),
+    outcome: requireConfirmation(2),
     plan: "other nodes; the old volumes stay in Cinder",
   },
-  { edit: "a pool without volumes renamed", make: renamed("general", "web"), outcome: twice(0), plan: "other nodes" },
+  {
+    edit: "a pool without volumes renamed",
+    make: renamePool("general", "web"),
+    outcome: requireConfirmation(0),
+    plan: "other nodes",
+  },
   {
     edit: "workers with volumes, `count` 2 to 1",
     make: set("workers.db.count", 1),
-    outcome: twice(1),
+    outcome: requireConfirmation(1),
     plan: "the last node goes, its volume stays in Cinder",
   },
   {
     edit: "workers, `count` 2 to 0",
     make: set("workers.general.count", 0),
-    outcome: twice(0),
+    outcome: requireConfirmation(0),
     plan: "the nodes go; they hold no data",
   },
   {
     edit: "`domain`",
-    make: all(set("domain", "other.example"), set("dns", { kind: "external" })),
+    make: combineEdits(set("domain", "other.example"), set("dns", { kind: "external" })),
     outcome: refused(/has the domain \S+, the only one in its certificates, but the file has other\.example/),
     plan: "would bring configs through a name that no certificate has",
   },
   {
     edit: "`network.create` to `network.name`, the same network",
-    make: all(set("network", { name: "e2e" }), set("loadBalancer.floatingIpPool", "external")),
+    make: combineEdits(set("network", { name: "e2e" }), set("loadBalancer.floatingIpPool", "external")),
     outcome: refused(/has the network made with 10\.77\.0\.0\/24/),
     plan: "would delete the network that the nodes are in",
   },
   {
     edit: "`network.create` to another network",
-    make: all(set("network", { name: "external" }), set("loadBalancer.floatingIpPool", "external")),
+    make: combineEdits(set("network", { name: "external" }), set("loadBalancer.floatingIpPool", "external")),
     outcome: refused(/has the network made with 10\.77\.0\.0\/24/),
     plan: "the same",
   },
@@ -70,7 +84,7 @@ export const EDITS: readonly Edit[] = [
   {
     edit: "`serverGroupPolicy: none`",
     make: set("controlPlane.serverGroupPolicy", "none"),
-    outcome: twice(0),
+    outcome: requireConfirmation(0),
     plan: "would delete the group of running nodes",
   },
   {
@@ -81,7 +95,7 @@ export const EDITS: readonly Edit[] = [
   },
   {
     edit: "`flavor`, `rootVolume`, `zones`, `talos.configDrive` of nodes",
-    make: all(
+    make: combineEdits(
       set("controlPlane.flavor", "l2.c2r4.20"),
       set("controlPlane.rootVolume", { sizeGiB: 20 }),
       set("controlPlane.zones", ["nova"]),
@@ -92,7 +106,7 @@ export const EDITS: readonly Edit[] = [
   },
   {
     edit: "`talos.version`, a patch release",
-    make: set("talos.version", later(NEW_CLUSTERS.talos, "patch")),
+    make: set("talos.version", bumpVersion(NEW_CLUSTERS.talos, "patch")),
     outcome: isProtected,
     plan: "a new image, the old one stays in Glance; nodes are upgraded one by one",
   },
@@ -104,7 +118,7 @@ export const EDITS: readonly Edit[] = [
   },
   {
     edit: "`kubernetes.version`",
-    make: set("kubernetes.version", later(NEW_CLUSTERS.kubernetes, "patch")),
+    make: set("kubernetes.version", bumpVersion(NEW_CLUSTERS.kubernetes, "patch")),
     outcome: isProtected,
     plan: "configs of new nodes; the cluster is upgraded",
   },
@@ -128,7 +142,7 @@ export const EDITS: readonly Edit[] = [
   },
   {
     edit: "`loadBalancer`: `flavor`, `image`, `keyPair`, `zone`",
-    make: all(
+    make: combineEdits(
       set("loadBalancer.flavor", "l2.c2r4.20"),
       set("loadBalancer.image", "debian-12"),
       set("loadBalancer.zone", "nova"),
@@ -157,17 +171,27 @@ export const EDITS: readonly Edit[] = [
   {
     edit: "a volume renamed",
     make: set("workers.db.volumes", [{ name: "more", sizeGiB: 1 }]),
-    outcome: twice(2),
+    outcome: requireConfirmation(2),
     plan: "new volumes; the old ones are detached and stay in Cinder",
   },
   {
     edit: "a volume removed",
     make: set("workers.db.volumes", []),
-    outcome: twice(2),
+    outcome: requireConfirmation(2),
     plan: "detached, and stays in Cinder",
   },
-  { edit: "a volume's `sizeGiB` 1 to 2", make: data({ sizeGiB: 2 }), outcome: isProtected, plan: "grows in place" },
-  { edit: "a volume's `type`", make: data({ type: "fast" }), outcome: isProtected, plan: "nothing: new volumes only" },
+  {
+    edit: "a volume's `sizeGiB` 1 to 2",
+    make: editDataVolume({ sizeGiB: 2 }),
+    outcome: isProtected,
+    plan: "grows in place",
+  },
+  {
+    edit: "a volume's `type`",
+    make: editDataVolume({ type: "fast" }),
+    outcome: isProtected,
+    plan: "nothing: new volumes only",
+  },
   {
     edit: "`access.kubernetesApi` emptied",
     make: set("access.kubernetesApi", []),

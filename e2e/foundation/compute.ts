@@ -1,17 +1,17 @@
 import { createHash } from "node:crypto";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import { CLUSTER, CONTROL_PLANES, NODES, TALOS_IMAGE, WORKERS } from "../lab/cluster";
+import type { Run } from "../lab/run";
+import type { Scenario } from "../support/scenario";
 import * as neutron from "../support/neutron";
 import * as nova from "../support/nova";
-import type { Run } from "../lab/run";
-import type { Story } from "../support/story";
 
 /** Looks at image, servers and server groups through the cloud's own APIs. */
-export function computeChecks({ check }: Story, run: Run): void {
+export function registerComputeChecks({ check }: Scenario, run: Run): void {
   check("the Talos image is downloaded once and stored unpacked in Glance", async () => {
     const { images, project } = run;
     expect(images.fetched).toEqual([expect.stringMatching(/\/openstack-amd64\.raw\.xz$/)]);
-    const content = images.contentOf(images.fetched[0] ?? "");
+    const content = images.getContent(images.fetched[0] ?? "");
     const { images: found } = await project.cloud.get<{ images: Record<string, unknown>[] }>(
       "image",
       `/v2/images?name=${TALOS_IMAGE}`,
@@ -51,7 +51,7 @@ export function computeChecks({ check }: Story, run: Run): void {
 
   check("each server group contains the servers of its pool", async () => {
     const servers = await nova.servers(run.project.cloud);
-    const groups = await nova.serverGroups(run.project.cloud);
+    const groups = await nova.listServerGroups(run.project.cloud);
     const ids = (names: readonly string[]) => names.map((name) => servers.get(name)?.id).sort();
     const actual = Array.from(groups.values(), ({ name, policy, members }) => [name, policy, [...members].sort()]);
     expect(actual.sort()).toEqual([

@@ -2,15 +2,15 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
-import { CLUSTER, CONTROL_PLANES, fqdnOf, NODES, registryMirrors } from "../lab/cluster";
+import { CLUSTER, CONTROL_PLANES, getFqdn, NODES, readMirrorPatch } from "../lab/cluster";
+import type { Run } from "../lab/run";
+import type { Scenario } from "../support/scenario";
 import * as neutron from "../support/neutron";
 import * as nova from "../support/nova";
-import type { Run } from "../lab/run";
-import type { Story } from "../support/story";
 
 /** Looks at the user data that Nova holds: what the nodes will boot with. */
-export function machineConfigChecks({ check }: Story, run: Run): void {
-  const configs = new Map<string, ReturnType<typeof nova.machineConfig>>();
+export function registerMachineConfigChecks({ check }: Scenario, run: Run): void {
+  const configs = new Map<string, ReturnType<typeof nova.parseMachineConfig>>();
   const config = (name: string) => {
     const found = configs.get(name);
     if (found === undefined) throw new Error(`the user data of ${name} is no machine config`);
@@ -20,11 +20,11 @@ export function machineConfigChecks({ check }: Story, run: Run): void {
   check("the user data of every node is a machine config that talosctl accepts", async () => {
     const servers = await nova.servers(run.project.cloud);
     for (const name of NODES) {
-      const text = await nova.userData(run.project.admin, servers.get(name)?.id ?? "");
+      const text = await nova.readUserData(run.project.admin, servers.get(name)?.id ?? "");
       const path = join(run.project.directory, `${name}.yaml`);
       writeFileSync(path, text, { mode: 0o600 });
       await run.project.commands.run("talosctl", ["validate", "--mode", "cloud", "--config", path]);
-      configs.set(name, nova.machineConfig(text));
+      configs.set(name, nova.parseMachineConfig(text));
     }
   });
 
@@ -42,17 +42,17 @@ export function machineConfigChecks({ check }: Story, run: Run): void {
         },
         sysctls: { "user.max_user_namespaces": "11255" },
       });
-      expect(main.machine.registries.mirrors).toEqual(registryMirrors().machine.registries.mirrors);
+      expect(main.machine.registries.mirrors).toEqual(readMirrorPatch().machine.registries.mirrors);
       expect(main.cluster).toMatchObject({
         id: bundle.cluster.id,
         clusterName: CLUSTER,
-        controlPlane: { endpoint: `https://${fqdnOf(run.project)}:6443` },
+        controlPlane: { endpoint: `https://${getFqdn(run.project)}:6443` },
       });
     }
   });
 
   check("every machine config lists the floating IP and the cluster's DNS name in certSANs", async () => {
-    const names = [await neutron.floatingIp(run.project.cloud), fqdnOf(run.project)];
+    const names = [await neutron.getFloatingIp(run.project.cloud), getFqdn(run.project)];
     for (const name of NODES) {
       const { machine, cluster } = config(name).main;
       expect(machine.certSANs).toEqual(expect.arrayContaining(names));

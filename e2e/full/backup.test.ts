@@ -4,26 +4,26 @@ import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CONTROL_PLANES, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { Bucket, credentialsFile, ec2Credential } from "../lab/s3";
+import { Bucket, ensureEc2Credential, renderCredentialsFile } from "../lab/s3";
 import { isReady } from "../support/kubernetes";
 import { deleteServers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { apply, applyWell, complaints } from "./support/apply";
+import { apply, expectApply, listErrors } from "./support/apply";
 import { listObjects, makeObjects } from "./support/objects";
 import { report, secondsSince } from "./support/report";
-import { openStore, type StoreDoor } from "./support/store-door";
+import { startStoreProxy, type StoreProxy } from "./support/store-proxy";
 import { Watchers } from "./support/watchers";
 
 const KEEP = 3;
 const NODES = { controlPlanes: CONTROL_PLANES.slice(0, 1), workers: WORKERS.slice(0, 1) };
 
 describe("a cluster keeps its objects when it loses all its control planes", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: [string, string, number][] = [];
-  let store: StoreDoor;
+  let store: StoreProxy;
   let bucket: Bucket;
   let file: ClusterFile;
   let objects: string[];
@@ -33,11 +33,11 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
   });
 
   step("the first apply of a cluster with etcd backups stores a backup and reads it back", async () => {
-    const credential = await ec2Credential(run.project.cloud);
+    const credential = await ensureEc2Credential(run.project.cloud);
     bucket = new Bucket(`${run.project.name}-backups`, credential);
     bucket.create();
-    store = await openStore();
-    writeKey("backup.ini", credentialsFile(credential));
+    store = await startStoreProxy();
+    writeKey("backup.ini", renderCredentialsFile(credential));
     writeKey("backup.key", randomBytes(24).toString("base64"));
     file = {
       ...run.file,
@@ -60,7 +60,7 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
       },
     };
     await run.first.prepare(file);
-    const { text } = await applyWell(run.project, run.first);
+    const { text } = await expectApply(run.project, run.first);
     expect(text).toMatch(/etcd_backup \(local-exec\): stored and read back etcd-\S+\.snapshot\.encrypted/);
   });
 
@@ -90,18 +90,18 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
 
   step("after the last backup, etcd's revision advances, and the worker still sees new pods and Services", async () => {
     await suspendBackups(true);
-    await new Watchers(run.project, run.first.client(), NODES.workers[0] ?? "").goAhead();
+    await new Watchers(run.project, run.first.client(), NODES.workers[0] ?? "").advanceRevision();
   });
 
   step("with all control planes deleted, an apply refuses to bootstrap an empty etcd", async () => {
     await deleteServers(run.project.cloud, NODES.controlPlanes);
     const refused = await apply(run.project, run.first);
-    expect(complaints(refused)).toEqual([
+    expect(listErrors(refused)).toEqual([
       expect.stringMatching(/keeps its server, the Kubernetes API does not answer: .*npm run restore/),
     ]);
     rows.push(["`tofu apply`", "makes no server: there is no cluster that the old one could leave", refused.seconds]);
     const forced = await apply(run.project, run.first, [], undefined, { FORCE_NODES: NODES.controlPlanes.join(" ") });
-    expect(complaints(forced)).toEqual([
+    expect(listErrors(forced)).toEqual([
       expect.stringMatching(/^no control plane has data of etcd, but the cluster had an etcd before.*npm run restore/),
     ]);
     rows.push(["the same with `FORCE_NODES`", "makes new servers, and stops: which snapshot?", forced.seconds]);
@@ -120,12 +120,12 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
       120,
       async () => [...(await run.first.client().nodes()).values()].every(isReady) || undefined,
     );
-    const told = Date.now();
-    await new Watchers(run.project, run.first.client(), NODES.workers[0] ?? "").hearOf("after");
+    const probeStart = Date.now();
+    await new Watchers(run.project, run.first.client(), NODES.workers[0] ?? "").expectUpdatesSeen("after");
     rows.push([
       "a pod and a service for the worker that lived on",
       "its kubelet and kube-proxy hear",
-      secondsSince(told),
+      secondsSince(probeStart),
     ]);
     await suspendBackups(false);
     const restored = new Date().toISOString().replaceAll(":", "-");

@@ -1,13 +1,13 @@
 import type { Json } from "../../runtime/common/json";
-import { CLUSTER, clusterFile, imageOf } from "../lab/cluster";
+import { buildClusterFile, buildImageConfig, CLUSTER } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import type { LabProject } from "../lab/project";
-import { useRunOf } from "../lab/run";
-import { inventory } from "../support/inventory";
-import { internalAddress, isReady } from "../support/kubernetes";
+import { useRunWith } from "../lab/run";
+import { takeInventory } from "../support/inventory";
+import { getInternalAddress, isReady } from "../support/kubernetes";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
-import { apply, applyWell, complaints } from "./support/apply";
+import { createScenario } from "../support/scenario";
+import { apply, expectApply, listErrors } from "./support/apply";
 import { report } from "./support/report";
 
 const NODE = `${CLUSTER}-control-plane-0`;
@@ -22,8 +22,8 @@ const DOCUMENTS: readonly Record<string, Json>[] = [
 ];
 
 /** One node with the guest agent, in a cloud that does not give servers its channel. */
-function oneNode(project: LabProject, factoryUrl: string) {
-  const base = clusterFile(project, factoryUrl);
+function buildSingleNodeFile(project: LabProject, factoryUrl: string) {
+  const base = buildClusterFile(project, factoryUrl);
   return {
     ...base,
     image: { ...base.image, properties: { ...base.image.properties, lab_waiting_service: `${SERVICE} ${CHANNEL}` } },
@@ -38,9 +38,9 @@ function oneNode(project: LabProject, factoryUrl: string) {
 }
 
 describe("a node whose boot never ends, since an extension waits", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRunOf(oneNode, tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRunWith(buildSingleNodeFile, scenario);
   const rows: (string | number)[][] = [];
   let failure: string;
   let attention: string;
@@ -52,7 +52,7 @@ describe("a node whose boot never ends, since an extension waits", () => {
   step("the first apply fails if an extension blocks the boot, although the node is Ready", async () => {
     await run.first.prepare(run.file);
     const applied = await apply(run.project, run.first);
-    failure = complaints(applied).join("\n");
+    failure = listErrors(applied).join("\n");
     process.stdout.write(`\nThe apply says: ${failure}\n`);
     rows.push(["the apply fails", applied.seconds]);
     expect(applied.code).toBe(1);
@@ -86,12 +86,12 @@ describe("a node whose boot never ends, since an extension waits", () => {
     const { image, timeouts } = run.file;
     await run.first.synth({
       ...run.file,
-      image: { ...image, ...imageOf(NO_EXTENSIONS) },
+      image: { ...image, ...buildImageConfig(NO_EXTENSIONS) },
       timeouts: { ...timeouts, nodesReady: 300 },
     });
-    rows.push(["the apply without the extension", (await applyWell(run.project, run.first)).seconds]);
+    rows.push(["the apply without the extension", (await expectApply(run.project, run.first)).seconds]);
     expect(await serverId()).toBe(server);
-    const address = internalAddress((await run.first.client().nodes()).get(NODE)) ?? "";
+    const address = getInternalAddress((await run.first.client().nodes()).get(NODE)) ?? "";
     const stage = ["get", "machinestatus", "-o", "jsonpath={.spec.stage}"];
     expect((await run.first.client().talosctl("-n", address, ...stage)).trim()).toBe("running");
     expect(await status()).toMatchObject({ code: 0 });
@@ -99,11 +99,11 @@ describe("a node whose boot never ends, since an extension waits", () => {
 
   step("a destroy leaves nothing", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   afterAll(() => {
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report(
       "booting",
       run.file,

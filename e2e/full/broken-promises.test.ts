@@ -1,20 +1,20 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promiseChecks } from "../promises";
 import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
+import { registerWorkloadChecks } from "../promises";
 import type { ClusterClient } from "../support/kubernetes";
-import { groupNames } from "../support/neutron";
-import { type Story, story } from "../support/story";
-import { applyWell } from "./support/apply";
+import { listGroupNames } from "../support/neutron";
+import { createScenario, type Scenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
 import { report } from "./support/report";
 
 /** What keeps a promise, how it is taken away, and what the check of `npm run e2e -- cluster` says then. */
 interface Cause {
   readonly cause: string;
   /** Takes it away; what is not there from the beginning has none. */
-  readonly take?: () => Promise<unknown>;
-  readonly says: RegExp;
+  readonly sabotage?: () => Promise<unknown>;
+  readonly expectedError: RegExp;
 }
 
 /** What is left of the shipped patches: the kubelets ask for certificates, and nobody signs them. */
@@ -24,76 +24,76 @@ const PATCHES = {
 };
 
 describe("each check of a promise fails where what keeps the promise is missing", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: string[][] = [];
   let client: ClusterClient;
 
   const causes: Readonly<Record<string, Cause>> = {
     "the cluster's CA has signed a serving certificate for every kubelet": {
       cause: "`manifests.kubeletServingCertApprover`",
-      says: /^- +Array \[\n- +"system:node:/m,
+      expectedError: /^- +Array \[\n- +"system:node:/m,
     },
     "kubectl logs and kubectl exec work for pods on workers": {
       cause: "`manifests.kubeletServingCertApprover`",
-      says: /remote error: tls: internal error/,
+      expectedError: /remote error: tls: internal error/,
     },
     "kubectl top shows CPU and memory usage for every node": {
       cause: "`manifests.metricsServer`",
-      says: /Metrics API not available/,
+      expectedError: /Metrics API not available/,
     },
     "a pod reaches a Service on another node, by its DNS name and by the local node port": {
       cause: "the Service's pod",
-      take: async () => {
+      sabotage: async () => {
         await approveAll();
         await client.kubectl("set", "selector", "service", "web", "app=nobody");
       },
-      says: /nc: |command terminated/,
+      expectedError: /nc: |command terminated/,
     },
     "a deny-all NetworkPolicy blocks traffic from another node until it is deleted": {
       cause: "Cilium: Flannel knows no policies",
-      take: () => client.kubectl("set", "selector", "service", "web", "app=web"),
-      says: /the policy to deny/,
+      sabotage: () => client.kubectl("set", "selector", "service", "web", "app=web"),
+      expectedError: /the policy to deny/,
     },
     "a node port that is in no access list is open on the node, and closed from outside": {
       cause: "the security group, by a rule that lets everybody in",
-      take: async () => {
+      sabotage: async () => {
         const { cloud } = run.project;
-        const [group] = [...(await groupNames(cloud))].find(([, name]) => name === `${CLUSTER}-nodes`) ?? [];
+        const [group] = [...(await listGroupNames(cloud))].find(([, name]) => name === `${CLUSTER}-nodes`) ?? [];
         const rule = { security_group_id: group, direction: "ingress", ethertype: "IPv4", protocol: "tcp" };
         await cloud.send("POST", "network", "/v2.0/security-group-rules", { security_group_rule: rule });
       },
-      says: /^- +false,\n\+ +true,/m,
+      expectedError: /^- +false,\n\+ +true,/m,
     },
     "pods resolve cluster names, and external names through the node's resolver": {
       cause: "CoreDNS",
-      take: () => client.kubectl("scale", "deployment", "coredns", "-n", "kube-system", "--replicas=0"),
-      says: /no servers could be reached|timed out|refused|can't resolve/,
+      sabotage: () => client.kubectl("scale", "deployment", "coredns", "-n", "kube-system", "--replicas=0"),
+      expectedError: /no servers could be reached|timed out|refused|can't resolve/,
     },
     "root in a pod with hostUsers: false is an unprivileged user on the node": {
       cause: "`user.max_user_namespaces` of patches/cluster.yaml",
-      says: /kernelparamspecs|container not found|not found/,
+      expectedError: /kernelparamspecs|container not found|not found/,
     },
     "the seccomp profile profiles/audit.json logs a pod's system calls without blocking them": {
       cause: "`seccompProfiles` of patches/cluster.yaml",
-      says: /container not found/,
+      expectedError: /container not found/,
     },
     "the audit log records each request once, without its content, and omits health probes": {
       cause: "`auditPolicy` of patches/controlplane.yaml",
-      says: /RequestReceived/,
+      expectedError: /RequestReceived/,
     },
     "a Talos ServiceAccount in kube-system gets a read-only credential": {
       cause: "`kubernetesTalosAPIAccess` of patches/controlplane.yaml",
-      says: /the credential/,
+      expectedError: /the credential/,
     },
     "a Talos ServiceAccount with another role or in another namespace is refused": {
       cause: "`kubernetesTalosAPIAccess` of patches/controlplane.yaml",
-      says: /doesn't have a resource type/,
+      expectedError: /doesn't have a resource type/,
     },
     "pods on control planes reach the Talos API, and pods on workers do not": {
       cause: "`kubernetesTalosAPIAccess` of patches/controlplane.yaml",
-      says: /bad address/,
+      expectedError: /bad address/,
     },
   };
 
@@ -102,30 +102,30 @@ describe("each check of a promise fails where what keeps the promise is missing"
       writeFileSync(join(run.first.directory, "patches", `${name}.yaml`), JSON.stringify(patch));
     }
     await run.first.prepare({ ...run.file, manifests: { kubeletServingCertApprover: false, metricsServer: false } });
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
   });
 
   /** Has each check pass that fails, as its cause says it. */
-  const broken: Story = {
-    ...tale,
+  const broken: Scenario = {
+    ...scenario,
     check: (name, body) => {
-      tale.check(`on a deliberately broken cluster, this check fails: ${name}`, async () => {
-        const { cause, take, says } = causes[name] ?? { cause: "", says: /$^/ };
-        await take?.();
-        const said = await failureOf(body);
-        expect([cause, said]).toEqual([expect.stringMatching(/./), expect.stringMatching(says)]);
-        rows.push([name, cause, says.exec(said)?.[0] ?? ""]);
+      scenario.check(`on a deliberately broken cluster, this check fails: ${name}`, async () => {
+        const { cause, sabotage, expectedError } = causes[name] ?? { cause: "", expectedError: /$^/ };
+        await sabotage?.();
+        const output = await captureFailure(body);
+        expect([cause, output]).toEqual([expect.stringMatching(/./), expect.stringMatching(expectedError)]);
+        rows.push([name, cause, expectedError.exec(output)?.[0] ?? ""]);
       });
     },
     step: (_, body) => {
       step("without the shipped patches, the Talos ServiceAccount is rejected and plain pods still start", async () => {
-        expect(await failureOf(body)).toContain("talos.dev");
+        expect(await captureFailure(body)).toContain("talos.dev");
         await client.wait(120, "--for=condition=Ready", "pod/web", "pod/client");
       });
     },
   };
-  promiseChecks(
+  registerWorkloadChecks(
     broken,
     () => ({ client, directory: run.project.directory }),
     () => run.project,
@@ -150,7 +150,7 @@ describe("each check of a promise fails where what keeps the promise is missing"
 });
 
 /** What a test says that fails, without colours. */
-async function failureOf(body: () => void | Promise<void>): Promise<string> {
+async function captureFailure(body: () => void | Promise<void>): Promise<string> {
   try {
     await body();
   } catch (error) {

@@ -4,16 +4,16 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import type { ClusterClient } from "../support/kubernetes";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { applyWell } from "./support/apply";
+import { expectApply } from "./support/apply";
 import { addFloatingIp } from "./support/existing-network";
 import { report, secondsSince } from "./support/report";
 
 interface Check {
   readonly name: string;
   readonly status: string;
-  readonly troubles?: readonly { readonly text: string }[];
+  readonly problems?: readonly { readonly text: string }[];
 }
 
 interface Rule {
@@ -25,32 +25,38 @@ interface Rule {
 const noop = () => Promise.resolve();
 
 describe("npm run check, of a cluster that is broken in one way at a time", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
 
   /** Runs the command; the checks that need attention, by name with their first reason. */
-  const checked = async (...options: readonly string[]) => {
+  const runCheck = async (...options: readonly string[]) => {
     const args = ["bin/run.mjs", "bin/check.ts", "--json", "--timeout=90", ...options];
     const { code, text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
     const { checks } = JSON.parse(text.slice(text.indexOf("{"))) as { checks: readonly Check[] };
     const found = checks.filter(({ status }) => status === "attention");
     expect([code, checks]).toEqual([found.length > 0 ? 2 : 0, checks]);
-    return new Map(found.map(({ name, troubles }) => [name, troubles?.[0]?.text ?? ""]));
+    return new Map(found.map(({ name, problems }) => [name, problems?.[0]?.text ?? ""]));
   };
-  const fails = (what: string, name: string, reason: RegExp, broken: () => Promise<readonly string[]>, mend = noop) => {
+  const registerFault = (
+    what: string,
+    name: string,
+    reason: RegExp,
+    broken: () => Promise<readonly string[]>,
+    repair = noop,
+  ) => {
     check(`when ${what}, npm run check flags "${name}"`, async () => {
       const options = await broken();
       const start = Date.now();
       try {
-        const found = await checked(...options);
+        const found = await runCheck(...options);
         rows.push([what, [...found.keys()].join(", "), found.get(name) ?? "", secondsSince(start)]);
         expect(found.get(name)).toMatch(reason);
       } finally {
-        await mend();
+        await repair();
       }
       await waitUntil("the namespace of the check to go", 180, async () => {
         const left = await client.kubectl("get", "namespaces", "-l", "talos-openstack/check", "-o", "name");
@@ -69,7 +75,7 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     for (const { id } of found) await cloud.send("DELETE", "network", `/v2.0/security-group-rules/${id}`);
   };
   const apply = async () => {
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
   };
 
   step("npm run check finds no problem in a healthy cluster", async () => {
@@ -83,10 +89,10 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     await run.first.prepare(file);
     await apply();
     client = run.first.client();
-    expect(await checked()).toEqual(new Map());
+    expect(await runCheck()).toEqual(new Map());
   });
 
-  fails(
+  registerFault(
     "the port of the kubelets is closed",
     // For logs, the API server uses the connection that it has.
     "kubectl exec",
@@ -97,7 +103,7 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     },
     apply,
   );
-  fails(
+  registerFault(
     "the port of the pod network is closed",
     "pod network",
     /do not reach the pod on the next node/,
@@ -107,16 +113,16 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
     },
     apply,
   );
-  fails("the test image is in no registry", "pods", /nothing/, () =>
+  registerFault("the test image is in no registry", "pods", /nothing/, () =>
     Promise.resolve(["--image=docker.io/library/nothing:1"]),
   );
-  fails("the external name does not exist", "outside DNS", /do not resolve/, () =>
+  registerFault("the external name does not exist", "outside DNS", /do not resolve/, () =>
     Promise.resolve([`--outside=nobody.${run.project.zone}`]),
   );
-  fails("the egress target is unreachable", "way out", /do not connect to/, () =>
+  registerFault("the egress target is unreachable", "way out", /do not connect to/, () =>
     Promise.resolve([`--egress=${OPERATOR}:9`]),
   );
-  fails(
+  registerFault(
     "CoreDNS is down",
     "cluster DNS",
     /do not resolve names of the cluster/,
@@ -130,13 +136,15 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
       await kubectl("rollout", "status", "deployment/coredns", "--timeout=120s");
     },
   );
-  fails(
+  registerFault(
     "the default StorageClass has no driver",
     "volumes",
     /no pod can write to a new volume/,
     async () => {
       const storage = {
-        ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", provisioner: "nothing.example.org" },
+        apiVersion: "storage.k8s.io/v1",
+        kind: "StorageClass",
+        provisioner: "nothing.example.org",
         metadata: { name: "nothing", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
       };
       const path = join(run.project.directory, "storage-class.json");
@@ -148,16 +156,21 @@ describe("npm run check, of a cluster that is broken in one way at a time", () =
       await client.kubectl("delete", "storageclass", "nothing");
     },
   );
-  fails("a Service's external address is unreachable", "load balancers", /does not answer this machine/, async () => {
-    const { address } = await addFloatingIp(run.project.cloud);
-    void giveAddress(address);
-    return [];
-  });
+  registerFault(
+    "a Service's external address is unreachable",
+    "load balancers",
+    /does not answer this machine/,
+    async () => {
+      const { address } = await addFloatingIp(run.project.cloud);
+      void giveAddress(address);
+      return [];
+    },
+  );
 
   check("npm run check finds no problem once the faults are repaired", async () => {
-    expect(await checked()).toEqual(new Map());
+    expect(await runCheck()).toEqual(new Map());
   });
-  fails("kube-proxy runs on no node", "Services", /do not reach a Service by its name/, async () => {
+  registerFault("kube-proxy runs on no node", "Services", /do not reach a Service by its name/, async () => {
     await kubectl(
       "patch",
       "daemonset/kube-proxy",

@@ -1,21 +1,21 @@
 import { join } from "node:path";
-import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, shippedFile } from "../lab/cluster";
-import { labDirectory } from "../lab/directory";
+import { NEW_CLUSTERS } from "../../constructs/config/releases";
+import { buildShippedFile, CLUSTER } from "../lab/cluster";
+import { getLabDirectory } from "../lab/directory";
 import { serverReaches } from "../lab/reach";
-import { useRunOf } from "../lab/run";
-import { later } from "../lab/versions";
-import { ciliumRelease, type Release } from "../support/helm";
-import { inventory } from "../support/inventory";
+import { useRunWith } from "../lab/run";
+import { bumpVersion } from "../lab/versions";
+import { readCiliumRelease, type Release } from "../support/helm";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { applyWell } from "./support/apply";
-import { agentsRun, installerHas, operators } from "./support/cilium";
+import { expectApply } from "./support/apply";
+import { countOperators, listInstallerObjects, waitForAgents } from "./support/cilium";
 import { report, secondsSince } from "./support/report";
+import * as neutron from "../support/neutron";
 
 type Cilium = NonNullable<NonNullable<ClusterFile["cni"]>["cilium"]>;
 
@@ -24,14 +24,14 @@ const WORKER = `${CLUSTER}-general-0`;
 const NODES = [CONTROL_PLANE, WORKER];
 const OLDER = "1.20.1";
 const SHIPPED = "1.20.2";
-const UPGRADED = { kubernetes: { version: later(NEW_CLUSTERS.kubernetes, "patch") } };
+const UPGRADED = { kubernetes: { version: bumpVersion(NEW_CLUSTERS.kubernetes, "patch") } };
 /** Lets agents serve metrics, on a port of their nodes. */
 const METRICS = { prometheus: { enabled: true, port: 9962 } };
 
 describe("cilium: other values, another version, an upgrade of Kubernetes, and another owner", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRunOf(shippedFile, tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRunWith(buildShippedFile, scenario);
   const rows: (string | number)[][] = [];
   let client: ClusterClient;
 
@@ -39,7 +39,7 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
     client = run.first.client();
     await apply("installed", { version: OLDER });
     await expectReady();
-    await agentsRun(client, OLDER, NODES.length);
+    await waitForAgents(client, OLDER, NODES.length);
     expect(await release()).toMatchObject({ chart: OLDER });
     expect(await metricsAreOpen()).toBe(false);
   });
@@ -53,33 +53,33 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
   step("removing the Cilium version from the file keeps the installed version", async () => {
     await apply("`version` taken out", { values: METRICS });
     expect(await release()).toMatchObject({ chart: OLDER, values: METRICS });
-    await agentsRun(client, OLDER, NODES.length);
+    await waitForAgents(client, OLDER, NODES.length);
   });
 
   step("changing the Cilium version replaces the agents and keeps the values", async () => {
     await apply("`version` changed", { version: SHIPPED, values: METRICS });
     expect(await release()).toMatchObject({ chart: SHIPPED, values: METRICS });
-    await agentsRun(client, SHIPPED, NODES.length);
+    await waitForAgents(client, SHIPPED, NODES.length);
   });
 
   step("only one Cilium installer Job remains, and upgrade-k8s leaves the Helm release unchanged", async () => {
     const before = await release();
-    expect(await installerHas(client, "jobs")).toHaveLength(1);
+    expect(await listInstallerObjects(client, "jobs")).toHaveLength(1);
     await upgradeKubernetes("`upgrade-k8s`, to the next version");
     const nodes = await client.nodes();
     const versions = NODES.map((name) => nodes.get(name)?.status.nodeInfo.kubeletVersion);
     expect(versions).toEqual(NODES.map(() => UPGRADED.kubernetes.version));
-    expect(await installerHas(client, "jobs")).toHaveLength(1);
+    expect(await listInstallerObjects(client, "jobs")).toHaveLength(1);
     expect(await release()).toEqual(before);
   });
 
   step("install: false removes the Cilium installer, and upgrade-k8s does not bring it back", async () => {
     const before = await release();
-    expect(await installerHas(client, "clusterrolebindings")).toEqual(["cilium-install"]);
+    expect(await listInstallerObjects(client, "clusterrolebindings")).toEqual(["cilium-install"]);
     await apply("`install: false`", { values: METRICS, install: false }, UPGRADED);
-    expect(await installerHas(client, "jobs,serviceaccounts,clusterrolebindings")).toEqual([]);
+    expect(await listInstallerObjects(client, "jobs,serviceaccounts,clusterrolebindings")).toEqual([]);
     await upgradeKubernetes("`upgrade-k8s`, to the version that runs");
-    expect(await installerHas(client, "jobs,serviceaccounts,clusterrolebindings")).toEqual([]);
+    expect(await listInstallerObjects(client, "jobs,serviceaccounts,clusterrolebindings")).toEqual([]);
     expect(await release()).toEqual(before);
   });
 
@@ -94,18 +94,18 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
     await apply("a patch changed", { values: METRICS, install: false }, { ...UPGRADED, patches });
     expect((await client.nodes()).get(CONTROL_PLANE)?.metadata.annotations).toMatchObject({ "example.org/a": "b" });
     expect(await release()).toEqual(theirs);
-    expect(await operators(client)).toBe(1);
-    await agentsRun(client, SHIPPED, NODES.length);
+    expect(await countOperators(client)).toBe(1);
+    await waitForAgents(client, SHIPPED, NODES.length);
     await expectReady();
   });
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   afterAll(() => {
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report("cilium", run.file, "One control plane and one worker. After each apply, a plan had no difference.", {
       head: ["what happened", "seconds", "Helm's revision, and its chart"],
       rows,
@@ -124,7 +124,7 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
       ...rest,
     };
     await run.first.prepare(file);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     await run.first.expectNoDiff();
     await note(what, seconds);
   };
@@ -139,7 +139,7 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
     const start = Date.now();
     const chart = ["oci://127.0.0.1:5055/cilium/charts/cilium", "--plain-http", `--version=${SHIPPED}`];
     const where = ["--kubeconfig", client.kubeconfig, "--namespace=kube-system"];
-    const helm = join(labDirectory(), "cache", "bin", "helm");
+    const helm = join(getLabDirectory(), "cache", "bin", "helm");
     await run.project.commands.run(helm, ["upgrade", "cilium", ...chart, ...where, "--reuse-values", ...values]);
     await note("`helm upgrade` by somebody else", secondsSince(start));
   };
@@ -150,7 +150,7 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
   };
 
   const release = async (): Promise<Release> => {
-    const found = await ciliumRelease(client);
+    const found = await readCiliumRelease(client);
     if (found === undefined) throw new Error("Helm has no release of Cilium in this cluster");
     return found;
   };
@@ -160,7 +160,7 @@ describe("cilium: other values, another version, an upgrade of Kubernetes, and a
     expect(NODES.filter((name) => !isReady(nodes.get(name)))).toEqual([]);
   };
 
-  const addressOf = async (node: string) => (await neutron.nodeAddresses(run.project.cloud, [node]))[node] ?? "";
+  const addressOf = async (node: string) => (await neutron.getNodeAddresses(run.project.cloud, [node]))[node] ?? "";
 
   const metricsAreOpen = async () => {
     const worker = (await servers(run.project.cloud)).get(WORKER)?.id ?? "";

@@ -1,20 +1,20 @@
 import { cpSync } from "node:fs";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
-import { cloudInside } from "./support/cloud-inside";
-import { release, RELEASED } from "./support/releases";
+import { registerCloudProviderTests } from "./support/cloud-provider";
+import { checkOutRelease, RELEASED } from "./support/releases";
 
 const COMMIT = RELEASED["state format 2"];
 
 describe("volumes and load balancers in a cluster that an earlier version has applied", () => {
-  cloudInside({
+  registerCloudProviderTests({
     chapter: "cloud-provider-later",
     intro: `The cluster of the chapter above, applied with ${COMMIT} first.`,
     before: async (project, first, file) => {
-      const released = new Checkout(project, "released", CLUSTER, release(COMMIT, project.directory));
+      const released = new Checkout(project, "released", CLUSTER, checkOutRelease(COMMIT, project.directory));
       await released.prepare(file);
       await released.tofu("apply", "-input=false", "-auto-approve");
-      first.takeSecretsOf(released);
+      first.copySecretsFrom(released);
       cpSync(released.kubeconfigsDir, first.kubeconfigsDir, { recursive: true });
     },
   });

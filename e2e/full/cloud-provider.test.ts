@@ -1,7 +1,7 @@
-import { cloudInside } from "./support/cloud-inside";
+import { registerCloudProviderTests } from "./support/cloud-provider";
 
 describe("volumes and load balancers in a new cluster", () => {
-  cloudInside({
+  registerCloudProviderTests({
     chapter: "cloud-provider",
     intro: "One control plane and a worker in each of three zones.",
   });

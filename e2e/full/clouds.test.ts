@@ -1,36 +1,36 @@
-import { EXAMPLES, onTheLab, takeAlong } from "../lab/examples";
+import { adaptExample, copyExampleFiles, EXAMPLES } from "../lab/examples";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
-import { story } from "../support/story";
+import { takeInventory } from "../support/inventory";
+import { createScenario } from "../support/scenario";
 import { type Cloudflare, serveCloudflare } from "./support/cloudflare";
 import { type ExampleCloud, makeExampleCloud } from "./support/example-cloud";
-import { live } from "./support/life";
+import { runLifecycle } from "./support/lifecycle";
 
 /** Those named in the environment, or all but the one that needs a company around it: see enterprise.test.ts. */
 const CLOUDS = process.env["EXAMPLES"]?.split(" ") ?? EXAMPLES.filter((name) => name !== "enterprise");
 
 describe("the example cluster files, each applied to the kind of cloud that it is for", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let cloud: ExampleCloud;
   let cloudflare: Cloudflare | undefined;
 
   step("the lab is set up with the existing resources and files that the examples refer to", async () => {
     cloud = await makeExampleCloud(run.project);
     cloudflare = await serveCloudflare(run.project);
-    takeAlong(run.first);
+    copyExampleFiles(run.first);
   });
 
   for (const example of CLOUDS) {
     check(`the example ${example} becomes Ready, plans no changes, and is destroyed cleanly`, async () => {
-      await live(run, onTheLab(run, example, cloud.counterparts(example)), { env: cloudflare?.env });
+      await runLifecycle(run, adaptExample(run, example, cloud.counterparts(example)), { env: cloudflare?.env });
     });
   }
 
   step("the project has no leftovers after all examples are destroyed", async () => {
     await cloud.delete();
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   afterAll(() => cloudflare?.close());

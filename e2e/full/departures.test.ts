@@ -1,20 +1,20 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
-import { type Applied, apply, applyWell, complaints, lastWords } from "./support/apply";
-import { AskedService } from "./support/asked-service";
-import { power, waitForSilence } from "./support/machines";
+import { createScenario } from "../support/scenario";
+import { type Applied, apply, expectApply, listErrors, parseRolloutRows } from "./support/apply";
+import { setPower, waitUntilUnreachable } from "./support/machines";
+import { ProbedService } from "./support/probed-service";
 import { report, secondsSince } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const controlPlane = (...numbers: number[]) => numbers.map((number) => `${CLUSTER}-control-plane-${number}`);
 const worker = (...numbers: number[]) => numbers.map((number) => `${CLUSTER}-general-${number}`);
 /** The node where somebody asks the Service: it stays to the end. */
-const [ASKER = ""] = controlPlane(3);
+const [PROBE_NODE = ""] = controlPlane(3);
 const OTHER_FLAVOR = "l2.c2r8.100";
 
 /** What a step changes of the pools. */
@@ -24,17 +24,17 @@ interface Change {
 }
 
 describe("nodes leave a cluster one at a time, by name, and others come into their place", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   const plans: string[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
-  let service: AskedService;
+  let service: ProbedService;
   let known = new Map<string, string>();
   /** Up to the last row. */
-  let asked = { calls: 0, failed: 0 };
+  let probed = { calls: 0, failed: 0 };
 
   const serverIds = async () =>
     new Map(Array.from((await servers(run.project.cloud)).values(), ({ name, id }) => [name, id]));
@@ -55,7 +55,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     expect([...there.keys()].sort()).toEqual([...nodes].sort());
     expect([...there.values()].filter((node) => !isReady(node))).toEqual([]);
     const members = nodes.filter((name) => name.includes("control-plane"));
-    const address = (await neutron.nodeAddresses(run.project.cloud, members))[members[0] ?? ""] ?? "";
+    const address = (await neutron.getNodeAddresses(run.project.cloud, members))[members[0] ?? ""] ?? "";
     const listed = (await client.talosctl("-n", address, "etcd", "members")).trim().split("\n").slice(1);
     expect(listed.map((line) => line.split(/\s+/)[2]).sort()).toEqual([...members].sort());
     const ids = await serverIds();
@@ -66,12 +66,12 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
 
   /** Notes what became of an apply, and of the calls since the one before. None fails while no server does. */
   const row = async (what: string, applied: Applied, outcome: string, broken = false): Promise<void> => {
-    const { calls, failed } = await service.asked();
-    const since = failed.slice(asked.failed);
-    rows.push([what, `${applied.seconds}s`, outcome, `${since.length} of ${calls - asked.calls}`]);
-    const words = lastWords(applied.text).map((line) => `\`${line}\``);
-    if (words.length > 0) plans.push([what, words.join("<br>")]);
-    asked = { calls, failed: failed.length };
+    const { calls, failed } = await service.readStats();
+    const since = failed.slice(probed.failed);
+    rows.push([what, `${applied.seconds}s`, outcome, `${since.length} of ${calls - probed.calls}`]);
+    const planRows = parseRolloutRows(applied.text).map((line) => `\`${line}\``);
+    if (planRows.length > 0) plans.push([what, planRows.join("<br>")]);
+    probed = { calls, failed: failed.length };
     // For who looks why: what a command prints is kept of a story that fails.
     if (since.length > 0) await client.kubectl("get", "events", "--sort-by=.lastTimestamp");
     if (!broken) expect(since).toEqual([]);
@@ -90,12 +90,12 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
       timeouts: { ...run.file.timeouts, nodesReady: 900 },
     };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
-    service = new AskedService(client, run.project.directory);
-    await service.start(ASKER);
-    const first = await service.asked();
-    asked = { calls: first.calls, failed: first.failed.length };
+    service = new ProbedService(client, run.project.directory);
+    await service.start(PROBE_NODE);
+    const first = await service.readStats();
+    probed = { calls: first.calls, failed: first.failed.length };
     await expectNodes([...controlPlane(0, 1, 2, 3, 4), ...worker(0, 1, 2, 3)]);
   });
 
@@ -103,85 +103,82 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     await change({ general: { count: 3, without: worker(1) } });
     const plan = await run.first.tofu("plan", "-input=false");
     expect(plan).toMatch(new RegExp(`terraform_data\\.members_\\d\\["${CLUSTER}-general-1"\\] will be destroyed`));
-    const applied = await applyWell(run.project, run.first);
-    expect(left(applied)).toEqual(worker(1));
+    const applied = await expectApply(run.project, run.first);
+    expect(listDepartedNodes(applied)).toEqual(worker(1));
     await expectNodes([...controlPlane(0, 1, 2, 3, 4), ...worker(0, 2, 3)]);
     await row("`count: 3, without: [e2e-general-1]`, of four workers", applied, "it leaves, the others stay");
   });
 
   step("the first and the last of five control planes leave the cluster, and no request fails", async () => {
     await change({ controlPlane: { count: 3, without: controlPlane(0, 4) } });
-    const applied = await applyWell(run.project, run.first);
-    expect(left(applied).sort()).toEqual(controlPlane(0, 4));
+    const applied = await expectApply(run.project, run.first);
+    expect(listDepartedNodes(applied).sort()).toEqual(controlPlane(0, 4));
     await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2, 3)]);
     await row(
       "`count: 3, without: [the first, the last]`, of five control planes",
       applied,
-      left(applied).join(", then "),
+      listDepartedNodes(applied).join(", then "),
     );
   });
 
   step("a disruption budget blocks the removal of a worker until it allows an eviction", async () => {
-    await service.keep(3);
+    await service.setMinAvailable(3);
     await change({ general: { count: 2 } });
     await run.first.synth({ ...file, timeouts: { ...file.timeouts, drain: 40 } });
     const applied = await apply(run.project, run.first);
-    const [said = ""] = complaints(applied);
-    expect([applied.code, said]).toEqual([1, expect.stringContaining("a disruption budget keeps default/web-")]);
+    const [output = ""] = listErrors(applied);
+    expect([applied.code, output]).toEqual([1, expect.stringContaining("a disruption budget keeps default/web-")]);
     await client.kubectl("get", "node", ...worker(3));
-    await row("a worker whose pods a disruption budget keeps", applied, said.replace(/web-\S+/g, "web-…"));
-    await service.keep(2);
-    const again = await applyWell(run.project, run.first);
+    await row("a worker whose pods a disruption budget keeps", applied, output.replace(/web-\S+/g, "web-…"));
+    await service.setMinAvailable(2);
+    const again = await expectApply(run.project, run.first);
     await run.first.synth(file);
     await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2)]);
     await row("the same, when the budget lets one go", again, "it leaves");
   });
 
-  step(
-    "`replace` gives new servers to one control plane and to a whole pool with a new flavor",
-    async () => {
-      const replaced = [...controlPlane(1), ...worker(0, 2)];
-      await change({
-        controlPlane: { replace: { [controlPlane(1)[0] ?? ""]: 1 } },
-        general: { flavor: OTHER_FLAVOR, replace: { all: 1 } },
-      });
-      const applied = await applyWell(run.project, run.first);
-      expect(left(applied).sort()).toEqual(replaced);
-      await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2)], replaced);
-      const all = await servers(run.project.cloud);
-      expect(worker(0, 2).map((name) => all.get(name)?.flavor.original_name)).toEqual([OTHER_FLAVOR, OTHER_FLAVOR]);
-      await row(
-        "`replace` of the first control plane, and of `all` workers with another `flavor`",
-        applied,
-        `${left(applied).join(", then ")}; new servers at their addresses`,
-      );
-    },
-  );
+  step("`replace` gives new servers to one control plane and to a whole pool with a new flavor", async () => {
+    const replaced = [...controlPlane(1), ...worker(0, 2)];
+    await change({
+      controlPlane: { replace: { [controlPlane(1)[0] ?? ""]: 1 } },
+      general: { flavor: OTHER_FLAVOR, replace: { all: 1 } },
+    });
+    const applied = await expectApply(run.project, run.first);
+    expect(listDepartedNodes(applied).sort()).toEqual(replaced);
+    await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2)], replaced);
+    const all = await servers(run.project.cloud);
+    expect(worker(0, 2).map((name) => all.get(name)?.flavor.original_name)).toEqual([OTHER_FLAVOR, OTHER_FLAVOR]);
+    await row(
+      "`replace` of the first control plane, and of `all` workers with another `flavor`",
+      applied,
+      `${listDepartedNodes(applied).join(", then ")}; new servers at their addresses`,
+    );
+  });
 
   step("`replace` gives a new server to a control plane that is down", async () => {
     const [dead = ""] = controlPlane(2);
-    await power(run.project.cloud, dead, "stop");
-    await waitForSilence(run.project, dead);
+    await setPower(run.project.cloud, dead, "stop");
+    await waitUntilUnreachable(run.project, dead);
     await change({ controlPlane: { replace: { [dead]: 1 } } });
-    const applied = await applyWell(run.project, run.first, ["-refresh=false"]);
+    const applied = await expectApply(run.project, run.first, ["-refresh=false"]);
     await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2)], [dead]);
     await row("`replace` of a control plane that is down", applied, "the others take it out of etcd", true);
   });
 
   step("a worker that is down is removed only with FORCE_NODES", async () => {
     const [dead = ""] = worker(2);
-    await power(run.project.cloud, dead, "stop");
+    await setPower(run.project.cloud, dead, "stop");
     await client.wait(180, "--for=condition=Ready=Unknown", `node/${dead}`);
     await change({ general: { count: 1 } });
     const refused = await apply(run.project, run.first);
-    const [said = ""] = complaints(refused);
-    expect([refused.code, said]).toEqual([1, expect.stringContaining(`FORCE_NODES=${dead} tofu apply`)]);
-    await row("a worker that is down", refused, said, true);
+    const [output = ""] = listErrors(refused);
+    expect([refused.code, output]).toEqual([1, expect.stringContaining(`FORCE_NODES=${dead} tofu apply`)]);
+    await row("a worker that is down", refused, output, true);
     const applied = await forcing(dead);
     expect(applied.code).toBe(0);
     await expectNodes([...controlPlane(1, 2, 3), ...worker(0)]);
     // All of its pods may have been there.
-    await service.recovers();
+    await service.waitForRecovery();
     await row("the same with `FORCE_NODES`", applied, "it goes as it is", true);
   });
 
@@ -190,18 +187,18 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     if (general === undefined) throw new Error("the cluster has no pool general");
     file = { ...file, workers: { renamed: { ...general, replace: {}, without: [] } } };
     await run.first.synth(file);
-    const applied = await applyWell(run.project, run.first);
-    expect(left(applied)).toEqual(worker(0));
+    const applied = await expectApply(run.project, run.first);
+    expect(listDepartedNodes(applied)).toEqual(worker(0));
     await expectNodes([...controlPlane(1, 2, 3), `${CLUSTER}-renamed-0`]);
     await row("a pool renamed", applied, "the new node comes, the old one leaves");
   });
 
   step("a destroy with all control planes down leaves nothing behind", async () => {
-    for (const name of controlPlane(1, 2, 3)) await power(run.project.cloud, name, "stop");
+    for (const name of controlPlane(1, 2, 3)) await setPower(run.project.cloud, name, "stop");
     const start = Date.now();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     rows.push(["`tofu destroy`, all control planes down", `${secondsSince(start)}s`, "nobody is waited for", "-"]);
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "departures",
       file,
@@ -213,5 +210,5 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
 });
 
 /** The nodes that have left, in order. */
-const left = ({ lines }: Applied): string[] =>
+const listDepartedNodes = ({ lines }: Applied): string[] =>
   lines.flatMap(({ text }) => / \(local-exec\): (\S+) has left the cluster/.exec(text)?.[1] ?? []);

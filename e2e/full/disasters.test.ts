@@ -2,31 +2,31 @@ import { readFileSync } from "node:fs";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER, CONTROL_PLANES, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { deleteServers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { apply, applyWell, complaints } from "./support/apply";
+import { apply, expectApply, listErrors } from "./support/apply";
 import { listObjects, makeObjects } from "./support/objects";
 import { report, secondsSince } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const LOAD_BALANCER = `${CLUSTER}-lb`;
 const [FIRST = "", , LAST = ""] = CONTROL_PLANES;
 const NODES = [...CONTROL_PLANES, ...WORKERS.slice(0, 1)];
 
 describe("what is lost comes back, as docs/backup.md says", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
   let objects: string[];
 
   /** All nodes are Ready, all objects are there, and a plan finds nothing to do. */
-  const expectWhole = async () => {
+  const expectIntact = async () => {
     const nodes = await client.nodes();
     expect([...nodes.keys()].sort()).toEqual([...NODES].sort());
     expect([...nodes.values()].filter((node) => !isReady(node))).toEqual([]);
@@ -41,7 +41,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
       timeouts: { ...run.file.timeouts, talosApi: 600, kubernetesApi: 600, nodesReady: 600 },
     };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
     await makeObjects(client, 10);
     objects = await listObjects(client);
@@ -49,16 +49,16 @@ describe("what is lost comes back, as docs/backup.md says", () => {
 
   step("-replace=terraform_data.access renews the talosconfig and the kubeconfig", async () => {
     const before = [client.kubeconfig, client.talosconfig].map((path) => readFileSync(path, "utf8"));
-    const { seconds } = await applyWell(run.project, run.first, ["-replace=terraform_data.access"]);
+    const { seconds } = await expectApply(run.project, run.first, ["-replace=terraform_data.access"]);
     const after = [client.kubeconfig, client.talosconfig].map((path) => readFileSync(path, "utf8"));
     expect(after.map((text, i) => text === before[i])).toEqual([false, false]);
     await client.talosctl("-n", await addressOf(FIRST), "version");
-    await expectWhole();
+    await expectIntact();
     rows.push(["nothing; the credentials get old", "`tofu apply -replace=terraform_data.access`", seconds, "new ones"]);
   });
 
   step("an apply recreates a deleted load balancer with the same floating IP", async () => {
-    const address = await neutron.floatingIp(run.project.cloud);
+    const address = await neutron.getFloatingIp(run.project.cloud);
     await deleteServers(run.project.cloud, [LOAD_BALANCER]);
     await waitUntil("the API to be away", 60, () =>
       client.nodes().then(
@@ -66,17 +66,17 @@ describe("what is lost comes back, as docs/backup.md says", () => {
         () => true,
       ),
     );
-    const { seconds } = await applyWell(run.project, run.first);
-    expect(await neutron.floatingIp(run.project.cloud)).toBe(address);
-    await expectWhole();
+    const { seconds } = await expectApply(run.project, run.first);
+    expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
+    await expectIntact();
     rows.push(["the load balancer", "`tofu apply`", seconds, "a new server behind the same address"]);
   });
 
   step("an apply replaces one deleted control plane out of three", async () => {
     await deleteServers(run.project.cloud, [FIRST]);
-    const { seconds, text } = await applyWell(run.project, run.first);
+    const { seconds, text } = await expectApply(run.project, run.first);
     expect(text).toContain(`${FIRST} was down, and has left the cluster`);
-    await expectWhole();
+    await expectIntact();
     rows.push([`${FIRST} of three`, "`tofu apply`", seconds, "the others take it out of etcd; a new one joins"]);
   });
 
@@ -84,7 +84,7 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     await deleteServers(run.project.cloud, [FIRST, CONTROL_PLANES[1] ?? ""]);
     const refused = await apply(run.project, run.first);
     expect(refused.code).toBe(1);
-    expect(complaints(refused).join("\n")).toMatch(/keeps its server, .*npm run restore/);
+    expect(listErrors(refused).join("\n")).toMatch(/keeps its server, .*npm run restore/);
     rows.push(["two of three", "`tofu apply`", refused.seconds, "makes no server, and says what to do"]);
   });
 
@@ -103,14 +103,14 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     await restore("--to", "ready.snapshot", "db");
     await deleteServers(run.project.cloud, [LAST]);
     await restore("ready.snapshot");
-    await expectWhole();
+    await expectIntact();
     const did = "`talosctl cp` of its data, its server deleted, `npm run restore`";
     rows.push(["the same", did, secondsSince(start), `all ${objects.length} objects of a list, with their UIDs`]);
   });
 
   step("the cluster is destroyed, and the report is written", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "disasters",
       file,
@@ -119,5 +119,5 @@ describe("what is lost comes back, as docs/backup.md says", () => {
     );
   });
 
-  const addressOf = async (name: string) => (await neutron.nodeAddresses(run.project.cloud, [name]))[name] ?? "";
+  const addressOf = async (name: string) => (await neutron.getNodeAddresses(run.project.cloud, [name]))[name] ?? "";
 });

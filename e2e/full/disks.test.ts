@@ -5,18 +5,18 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
-import { publicPlaces, search } from "../lab/secrets";
-import { inventory } from "../support/inventory";
+import { readPublicOutputs, search } from "../lab/secrets";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady, type Node } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { servers, userData } from "../support/nova";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
-import { expectOperatorInHeader, HEADER_POD, headerService } from "./support/proxy-protocol";
+import { readUserData, servers } from "../support/nova";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
+import { expectOperatorInHeader, HEADER_POD, renderHeaderService } from "./support/proxy-protocol";
 import { report } from "./support/report";
 import { serveTexts, type TextServer } from "./support/text-server";
 import { volumes } from "./support/volumes";
 import { makeZones, removeZones, ZONES } from "./support/zones";
+import * as neutron from "../support/neutron";
 
 const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const GENERAL = `${CLUSTER}-general-0`;
@@ -33,9 +33,9 @@ const annotate = (by: string) => ({
 });
 
 describe("disks, zones and pools: what a large cloud's cluster file has", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let texts: TextServer | undefined;
   let file: ClusterFile;
   let client: ClusterClient;
@@ -44,7 +44,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
 
   step("the lab is set up with two more zones, manifests, an image file and a secret patch", async () => {
     await makeZones(run.project.admin);
-    texts = await serveTexts({ "pinned.yaml": HEADER_POD, "extra.yaml": headerService(30081, 30444) });
+    texts = await serveTexts({ "pinned.yaml": HEADER_POD, "extra.yaml": renderHeaderService(30081, 30444) });
     const { directory } = run.first;
     writeFileSync(join(directory, "talos.img"), IMAGE);
     mkdirSync(join(directory, "own"));
@@ -57,12 +57,12 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
         },
       }),
     );
-    file = wanted();
+    file = buildDesired();
   });
 
   step("one apply brings up three Ready nodes in three availability zones", async () => {
     await run.first.prepare(file);
-    ({ seconds } = await applyWell(run.project, run.first));
+    ({ seconds } = await expectApply(run.project, run.first));
     client = run.first.client();
     nodes = await client.nodes();
     expect([...nodes.keys()].sort()).toEqual(NODES);
@@ -135,22 +135,25 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     expect(nodes.get(CONTROL_PLANE)?.spec.taints ?? []).toEqual([]);
   });
 
-  check("a secret patch's password is in the machine configs, but not in the state, cdktf.out or the logs", async () => {
-    const all = await servers(run.project.cloud);
-    for (const name of NODES) {
-      expect(await userData(run.project.admin, all.get(name)?.id ?? "")).toContain(PASSWORD);
-    }
-    expect(search(publicPlaces(run.project, run.first), [{ what: "the password", text: PASSWORD }])).toEqual([]);
-  });
+  check(
+    "a secret patch's password is in the machine configs, but not in the state, cdktf.out or the logs",
+    async () => {
+      const all = await servers(run.project.cloud);
+      for (const name of NODES) {
+        expect(await readUserData(run.project.admin, all.get(name)?.id ?? "")).toContain(PASSWORD);
+      }
+      expect(search(readPublicOutputs(run.project, run.first), [{ what: "the password", text: PASSWORD }])).toEqual([]);
+    },
+  );
 
   check("a pinned manifest is fetched by the operator's machine, an extra one by the control plane", () => {
-    const askers = (path: string) => (texts?.asked ?? []).filter((one) => one.path === path).map(({ by }) => by);
-    expect(new Set(askers("pinned.yaml"))).toEqual(new Set([OPERATOR]));
-    expect(askers("extra.yaml").some((by) => by !== OPERATOR)).toBe(true);
+    const listClients = (path: string) => (texts?.asked ?? []).filter((one) => one.path === path).map(({ by }) => by);
+    expect(new Set(listClients("pinned.yaml"))).toEqual(new Set([OPERATOR]));
+    expect(listClients("extra.yaml").some((by) => by !== OPERATOR)).toBe(true);
   });
 
   check("HAProxy passes the client's address to a pod by the PROXY protocol, on ports 80 and 443", async () => {
-    const address = await neutron.floatingIp(run.project.cloud);
+    const address = await neutron.getFloatingIp(run.project.cloud);
     await client.wait(120, "--for=condition=Ready", "pod/header");
     await expectOperatorInHeader(address);
   });
@@ -171,18 +174,18 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
   step("a plan of a cluster with volumes and zones shows no changes", () => run.first.expectNoDiff());
 
   step("a destroy of the protected cluster is refused, and everything is still there", async () => {
-    const before = await inventory(run.project.cloud);
+    const before = await takeInventory(run.project.cloud);
     const { code, text } = await run.first.attempt("destroy", "-input=false", "-auto-approve");
     expect(code).toBe(1);
     expect(text).toContain("protected_unless_var_protect_is_false");
-    expect(await inventory(run.project.cloud)).toEqual(before);
+    expect(await takeInventory(run.project.cloud)).toEqual(before);
   });
 
   step("a destroy with -var protect=false removes everything except the volumes that are kept", async () => {
     const end = ["destroy", "-input=false", "-auto-approve", "-var", "protect=false", "-suppress-forget-errors"];
     await run.first.tofu(...end);
     const kept = [`${GENERAL}-cache`, `${STORAGE}-data`];
-    expect(await inventory(run.project.cloud)).toEqual({ ...run.before, volumes: kept });
+    expect(await takeInventory(run.project.cloud)).toEqual({ ...run.before, volumes: kept });
     for (const { id } of await volumes(run.project.cloud)) {
       await run.project.cloud.send("DELETE", "volumev3", `/volumes/${id}`);
     }
@@ -199,10 +202,10 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
 
   afterAll(async () => {
     texts?.close();
-    if (tale.passed()) await removeZones(run.project.admin);
+    if (scenario.passed()) await removeZones(run.project.admin);
   });
 
-  const wanted = (): ClusterFile => ({
+  const buildDesired = (): ClusterFile => ({
     ...run.file,
     protect: true,
     openstack: { project: run.project.name, region: "RegionOne", serverGroupSize: 1, tags: ["team-a"] },

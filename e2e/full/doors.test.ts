@@ -5,17 +5,17 @@ import { CLUSTER } from "../lab/cluster";
 import { addImage, OPERATOR } from "../lab/project";
 import { reaches } from "../lab/reach";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { serverGroups, servers, userData } from "../support/nova";
-import { askMetadata } from "../support/pods";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
+import { listServerGroups, readUserData, servers } from "../support/nova";
+import { probeMetadata } from "../support/pods";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
 import { type Bastion, makeBastion } from "./support/bastion";
-import { type ExistingNetwork, existingNetwork, type TeamNetwork } from "./support/existing-network";
+import { createExistingNetwork, type ExistingNetwork, type TeamNetwork } from "./support/existing-network";
 import { makeZone, type OwnZone } from "./support/own-zone";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const LOAD_BALANCER = `${CLUSTER}-lb`;
@@ -24,9 +24,9 @@ const IMAGE = { name: "ubuntu-24.04", os_admin_user: "ubuntu" };
 const TTL = 45;
 
 describe("doors: a load balancer in front of the nodes' network, a bastion beside it, a zone in BIND", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let nodeNetwork: ExistingNetwork;
   let front: TeamNetwork;
   let bastion: Bastion;
@@ -38,19 +38,19 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
 
   step("the lab is set up with two networks on one router, a bastion, and a zone for signed updates", async () => {
     const { project, first } = run;
-    nodeNetwork = await existingNetwork(project.cloud, "nodes", OPERATOR);
+    nodeNetwork = await createExistingNetwork(project.cloud, "nodes", OPERATOR);
     front = await nodeNetwork.addNeighbour("front", "10.67.0.0/24");
     bastion = await makeBastion(project, front.id);
     zone = await makeZone(project, `${project.name}.test`, join(first.directory, "dns.key"));
     await addImage(project.cloud, IMAGE);
-    file = wanted();
+    file = buildDesired();
   });
 
   step("one apply through the bastion brings up a single Ready node", async () => {
     await run.first.prepare(file);
-    ({ seconds } = await applyWell(run.project, run.first));
+    ({ seconds } = await expectApply(run.project, run.first));
     client = run.first.client(apiName());
-    address = await neutron.floatingIp(run.project.cloud);
+    address = await neutron.getFloatingIp(run.project.cloud);
     const nodes = await client.nodes();
     expect([...nodes].map(([name, node]) => [name, isReady(node)])).toEqual([[CONTROL_PLANE, true]]);
   });
@@ -61,13 +61,13 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
 
   check("the load balancer is in loadBalancer.network, and the node is in the cluster's network", async () => {
     const ports = await neutron.ports(run.project.cloud);
-    expect(neutron.addressOf(ports.get(LOAD_BALANCER))).toMatch(/^10\.67\.0\./);
-    expect(neutron.addressOf(ports.get(CONTROL_PLANE))).toMatch(/^10\.66\.0\./);
+    expect(neutron.getPortAddress(ports.get(LOAD_BALANCER))).toMatch(/^10\.67\.0\./);
+    expect(neutron.getPortAddress(ports.get(CONTROL_PLANE))).toMatch(/^10\.66\.0\./);
   });
 
   check("with packages: false, the load balancer's cloud-init installs no packages", async () => {
     const id = (await servers(run.project.cloud)).get(LOAD_BALANCER)?.id ?? "";
-    const firstBoot = await userData(run.project.admin, id);
+    const firstBoot = await readUserData(run.project.admin, id);
     expect(firstBoot).toContain("haproxy.cfg");
     expect(firstBoot).not.toMatch(/^package/m);
   });
@@ -86,13 +86,13 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
 
   check("with metadataService: blocked, pods cannot reach the metadata service", async () => {
     const id = (await servers(run.project.cloud)).get(CONTROL_PLANE)?.id ?? "";
-    const answers = askMetadata(id);
+    const answers = probeMetadata(id);
     expect(answers.length).toBeGreaterThan(1);
     expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 0));
   });
 
   check("the control planes' server group has the configured policy, soft-anti-affinity", async () => {
-    const groups = await serverGroups(run.project.cloud);
+    const groups = await listServerGroups(run.project.cloud);
     expect([...groups.values()].map(({ policy }) => policy)).toEqual(["soft-anti-affinity"]);
   });
 
@@ -105,7 +105,7 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
     await zone.delete();
     await bastion.delete();
     await nodeNetwork.delete();
-    const { images, ...left } = await inventory(run.project.cloud);
+    const { images, ...left } = await takeInventory(run.project.cloud);
     expect({ ...left, images: images?.filter((name) => name !== IMAGE.name) }).toEqual(run.before);
   });
 
@@ -123,7 +123,7 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
 
   const apiName = () => `${CLUSTER}.team.${zone.name}`;
 
-  const wanted = (): ClusterFile => ({
+  const buildDesired = (): ClusterFile => ({
     ...run.file,
     domain: `team.${zone.name}`,
     talos: { version: NEW_CLUSTERS.talos, metadataService: "blocked" },

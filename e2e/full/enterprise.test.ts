@@ -1,13 +1,13 @@
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
-import { story } from "../support/story";
+import { takeInventory } from "../support/inventory";
+import { createScenario } from "../support/scenario";
 import { type Company, makeCompany } from "./support/company";
-import { live } from "./support/life";
+import { runLifecycle } from "./support/lifecycle";
 
 describe("a company whose proxy is the only way out, with an appliance, name servers and a store of its own", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   let company: Company;
 
   step("the lab is set up with the infrastructure that examples/enterprise.yaml expects", async () => {
@@ -15,7 +15,7 @@ describe("a company whose proxy is the only way out, with an appliance, name ser
   });
 
   step("the enterprise example becomes Ready, plans no changes, and is destroyed cleanly", async () => {
-    await live(run, company.file, { hear: company.hear });
+    await runLifecycle(run, company.file, { onLine: company.onLine });
   });
 
   step("the enterprise cluster sends requests through the HTTP proxy", () => {
@@ -24,6 +24,6 @@ describe("a company whose proxy is the only way out, with an appliance, name ser
 
   step("the project has no leftovers after the enterprise example is destroyed", async () => {
     await company.delete();
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 });

@@ -3,10 +3,10 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CONTROL_PLANES } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import type { ClusterClient } from "../support/kubernetes";
-import { nodeAddresses } from "../support/neutron";
-import { story } from "../support/story";
+import { getNodeAddresses } from "../support/neutron";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { apply, applyWell } from "./support/apply";
+import { apply, expectApply } from "./support/apply";
 import { applyObjects } from "./support/objects";
 import { report, secondsSince } from "./support/report";
 
@@ -16,9 +16,9 @@ const IMAGE = "docker.io/library/busybox:1";
 const BIG = { labels: { big: "true" } };
 
 describe("etcd, watched and defragmented", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
@@ -45,16 +45,18 @@ describe("etcd, watched and defragmented", () => {
     rows.push([what, secondsSince(start), megabytes(sizeBytes), megabytes(inUseBytes), alarms.join(", ")]);
   };
   /** Runs the command, which ends with this code and says this. */
-  const defragmented = async (code: number, said: string) => {
+  const defragmented = async (code: number, output: string) => {
     const start = Date.now();
     const ended = await command("defragment");
     process.stderr.write(ended.text);
-    expect(ended).toEqual({ code, text: expect.stringContaining(said) as string });
-    await note(`\`npm run defragment\`: ${said}`, start);
+    expect(ended).toEqual({ code, text: expect.stringContaining(output) as string });
+    await note(`\`npm run defragment\`: ${output}`, start);
   };
   const add = () =>
     applyObjects(client, run.project.directory, {
-      ...{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: `big-${made++}`, ...BIG } },
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: `big-${made++}`, ...BIG },
       immutable: true,
       data: { text: randomBytes(450_000).toString("hex") },
     });
@@ -80,7 +82,7 @@ describe("etcd, watched and defragmented", () => {
       },
     };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
     expect(await etcd()).toMatchObject({ code: 0, quotaBytes: QUOTA, alarms: [] });
   });
@@ -93,7 +95,7 @@ describe("etcd, watched and defragmented", () => {
     };
     await run.first.synth(file);
     let meanwhile: ReturnType<typeof command> | undefined;
-    const { seconds } = await applyWell(run.project, run.first, [], ({ text }) => {
+    const { seconds } = await expectApply(run.project, run.first, [], ({ text }) => {
       if (/is changed now/.test(text)) meanwhile ??= command("defragment");
     });
     const { code, text } = (await meanwhile) ?? { code: 0, text: "no control plane has changed" };
@@ -103,27 +105,35 @@ describe("etcd, watched and defragmented", () => {
     await run.first.expectNoDiff();
   });
 
-  step("with access.monitoring, a pod reads etcd and kube-proxy metrics, and reaches the TLS metrics ports", async () => {
-    const [address = ""] = Object.values(await nodeAddresses(run.project.cloud, CONTROL_PLANES.slice(1)));
-    const get = (port: number) => `busybox wget -q -O - http://${address}:${port}/metrics 2>&1 | busybox grep -m 1 -e`;
-    const script = [
-      `${get(2381)} ^etcd_server_has_leader`,
-      `${get(10249)} ^kubeproxy_sync`,
-      // Both speak TLS only, and say so to whom the network lets through.
-      `${get(10257)} 400`,
-      `${get(10259)} 400`,
-    ];
-    const container = { name: "reader", image: IMAGE, command: ["busybox", "sh", "-c", script.join("\n")] };
-    await applyObjects(client, run.project.directory, {
-      ...{ apiVersion: "v1", kind: "Pod", metadata: { name: "reader" } },
-      spec: { restartPolicy: "Never", nodeName: CONTROL_PLANES[0], containers: [container] },
-    });
-    await client.wait(120, "--for=jsonpath={.status.phase}=Succeeded", "pod/reader");
-    const lines = (await client.kubectl("logs", "reader")).trim().split("\n");
-    expect(lines).toEqual(
-      [/^etcd_server_has_leader 1/, /^kubeproxy_sync/, /400/, /400/].map((one) => expect.stringMatching(one) as string),
-    );
-  });
+  step(
+    "with access.monitoring, a pod reads etcd and kube-proxy metrics, and reaches the TLS metrics ports",
+    async () => {
+      const [address = ""] = Object.values(await getNodeAddresses(run.project.cloud, CONTROL_PLANES.slice(1)));
+      const get = (port: number) =>
+        `busybox wget -q -O - http://${address}:${port}/metrics 2>&1 | busybox grep -m 1 -e`;
+      const script = [
+        `${get(2381)} ^etcd_server_has_leader`,
+        `${get(10249)} ^kubeproxy_sync`,
+        // Both speak TLS only, and say so to whom the network lets through.
+        `${get(10257)} 400`,
+        `${get(10259)} 400`,
+      ];
+      const container = { name: "reader", image: IMAGE, command: ["busybox", "sh", "-c", script.join("\n")] };
+      await applyObjects(client, run.project.directory, {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { name: "reader" },
+        spec: { restartPolicy: "Never", nodeName: CONTROL_PLANES[0], containers: [container] },
+      });
+      await client.wait(120, "--for=jsonpath={.status.phase}=Succeeded", "pod/reader");
+      const lines = (await client.kubectl("logs", "reader")).trim().split("\n");
+      expect(lines).toEqual(
+        [/^etcd_server_has_leader 1/, /^kubeproxy_sync/, /400/, /400/].map(
+          (one) => expect.stringMatching(one) as string,
+        ),
+      );
+    },
+  );
 
   step("npm run defragment recovers an etcd that is full of unused space, even after Ctrl-C", async () => {
     const start = Date.now();

@@ -1,13 +1,13 @@
-import { target, usable, whole } from "../image/glance";
-import type { Trouble } from "../lab/factory/troubles";
+import { listActiveImages, matchCompleteImage, readImageTarget } from "../image/glance";
+import type { DownloadFault } from "../lab/factory/faults";
 import { type ImageServer, startImageServer } from "../lab/image-server";
 import { useRun } from "../lab/run";
-import { story } from "../support/story";
-import { apply, applyWell, complaints } from "./support/apply";
+import { createScenario } from "../support/scenario";
+import { apply, expectApply, listErrors } from "./support/apply";
 import { report } from "./support/report";
 
 /** What the provider says of each trouble. */
-const SENTENCES: readonly (readonly [Trouble, string])[] = [
+const PROVIDER_ERRORS: readonly (readonly [DownloadFault, string])[] = [
   ["missing", 'Error downloading image from "URL", statusCode is 404'],
   ["broken", 'Error downloading image from "URL", statusCode is 500'],
   ["other type", "Error decompressing image, format application/x-tar is not supported"],
@@ -17,9 +17,9 @@ const SENTENCES: readonly (readonly [Trouble, string])[] = [
 ];
 
 describe("trouble with the factory that the nodes' image comes from", () => {
-  const tale = story();
-  const { step, passed } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, passed } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let own: ImageServer | undefined;
 
@@ -33,51 +33,51 @@ describe("trouble with the factory that the nodes' image comes from", () => {
 
   /** Makes the image anew, and says in one line what came of it. */
   const applies = async () => {
-    const applied = await apply(run.project, run.first, target(run).again);
-    return { ...applied, said: applied.text.replace(/[\s│╷╵]+/g, " ") };
+    const applied = await apply(run.project, run.first, readImageTarget(run).again);
+    return { ...applied, output: applied.text.replace(/[\s│╷╵]+/g, " ") };
   };
-  const expectWhole = async () => {
-    const applied = await applyWell(run.project, run.first, target(run).again);
-    expect(await usable(run)).toContainEqual(whole(run));
+  const expectCompleteImage = async () => {
+    const applied = await expectApply(run.project, run.first, readImageTarget(run).again);
+    expect(await listActiveImages(run)).toContainEqual(matchCompleteImage(run));
     return applied;
   };
   const synth = (image: object) => run.first.synth({ ...run.file, image: { ...run.file.image, ...image } });
 
   step("a slow image download succeeds", async () => {
     await run.first.prepare(run.file);
-    run.images.trouble = "slow";
-    const { seconds } = await expectWhole();
-    run.images.trouble = "none";
+    run.images.problem = "slow";
+    const { seconds } = await expectCompleteImage();
+    run.images.problem = "none";
     rows.push(["the image comes slowly", "nothing, it ends well", seconds]);
   });
 
-  for (const [trouble, sentence] of SENTENCES) {
-    step(`an image download with the fault "${trouble}" fails with a clear error, and uploads nothing`, async () => {
-      run.images.trouble = trouble;
-      const before = await usable(run);
-      const { code, said, seconds } = await applies();
-      run.images.trouble = "none";
+  for (const [problem, message] of PROVIDER_ERRORS) {
+    step(`an image download with the fault "${problem}" fails with a clear error, and uploads nothing`, async () => {
+      run.images.problem = problem;
+      const before = await listActiveImages(run);
+      const { code, output, seconds } = await applies();
+      run.images.problem = "none";
       expect(code).toBe(1);
-      expect(said).toContain(`Error opening file for Image: ${sentence.replace("URL", target(run).url)}`);
-      expect(await usable(run)).toEqual(before);
-      rows.push([`the image is "${trouble}"`, sentence, seconds]);
+      expect(output).toContain(`Error opening file for Image: ${message.replace("URL", readImageTarget(run).url)}`);
+      expect(await listActiveImages(run)).toEqual(before);
+      rows.push([`the image is "${problem}"`, message, seconds]);
     });
   }
 
   step('an HTML page served in place of a raw image fails the apply with "is not a raw disk"', async () => {
     await synth({ format: "raw" });
-    run.images.trouble = "page";
-    const { code, said, seconds } = await applies();
-    run.images.trouble = "none";
+    run.images.problem = "page";
+    const { code, output, seconds } = await applies();
+    run.images.problem = "none";
     expect(code).toBe(1);
-    const sentence = 'is not a raw disk: the download from URL begins with "<!DOCTYPE html> <html><head><title>Sign in';
-    expect(said).toContain(sentence.replace("URL", target(run).url));
-    rows.push(['the image is "page", of `format: raw`', sentence, seconds]);
+    const message = 'is not a raw disk: the download from URL begins with "<!DOCTYPE html> <html><head><title>Sign in';
+    expect(output).toContain(message.replace("URL", readImageTarget(run).url));
+    rows.push(['the image is "page", of `format: raw`', message, seconds]);
     await synth({});
-    await expectWhole();
+    await expectCompleteImage();
   });
 
-  for (const [schematics, name, sentence] of [
+  for (const [schematics, name, message] of [
     ["refuse", "the schematic is refused", "refuses the schematic: unknown extension; correct image.schematic"],
     ["none", "a mirror has no schematics API", "is not there (HTTP 404); set image.registerSchematic: false"],
   ] as const) {
@@ -85,28 +85,28 @@ describe("trouble with the factory that the nodes' image comes from", () => {
       const fetched = run.images.fetched.length;
       run.images.schematics = schematics;
       await synth({ schematic: { extensions: [], kernelArgs: [`console=${schematics}`] } });
-      const applied = await apply(run.project, run.first, [target(run).option]);
+      const applied = await apply(run.project, run.first, [readImageTarget(run).option]);
       run.images.schematics = "take";
       expect(applied.code).toBe(1);
-      expect(complaints(applied)).toEqual([
-        expect.stringContaining(`${run.file.image.factoryUrl}/schematics ${sentence}`),
+      expect(listErrors(applied)).toEqual([
+        expect.stringContaining(`${run.file.image.factoryUrl}/schematics ${message}`),
       ]);
       expect(run.images.fetched).toHaveLength(fetched);
-      rows.push([name, sentence, applied.seconds]);
+      rows.push([name, message, applied.seconds]);
     });
   }
 
   step("a self-hosted factory serves the empty schematic's image only after that schematic is posted", async () => {
     own = await startImageServer({ known: [] });
     await synth({ factoryUrl: own.url, schematic: { extensions: [], kernelArgs: [] } });
-    const { code, said, seconds } = await applies();
+    const { code, output, seconds } = await applies();
     expect(code).toBe(1);
-    const sentence = SENTENCES[0]?.[1] ?? "";
-    expect(said).toContain(sentence.replace("URL", target(run).url));
-    rows.push(["a factory to which nobody posted the empty schematic", sentence, seconds]);
+    const message = PROVIDER_ERRORS[0]?.[1] ?? "";
+    expect(output).toContain(message.replace("URL", readImageTarget(run).url));
+    rows.push(["a factory to which nobody posted the empty schematic", message, seconds]);
     await fetch(`${own.url}/schematics`, { method: "POST", body: "customization: {}" });
-    await applyWell(run.project, run.first, [target(run).option]);
-    expect(own.fetched).toEqual([target(run).url.replace(own.url, "")]);
-    expect(await usable(run)).toContainEqual(whole(run));
+    await expectApply(run.project, run.first, [readImageTarget(run).option]);
+    expect(own.fetched).toEqual([readImageTarget(run).url.replace(own.url, "")]);
+    expect(await listActiveImages(run)).toContainEqual(matchCompleteImage(run));
   });
 });

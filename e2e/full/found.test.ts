@@ -1,18 +1,18 @@
-import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, fqdnOf } from "../lab/cluster";
+import { NEW_CLUSTERS } from "../../constructs/config/releases";
+import { CLUSTER, getFqdn } from "../lab/cluster";
 import { addImage, OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
-import { later } from "../lab/versions";
-import { inventory } from "../support/inventory";
+import { bumpVersion } from "../lab/versions";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { type Server, serverGroups, servers } from "../support/nova";
-import { askMetadata } from "../support/pods";
-import { story } from "../support/story";
-import { apply, applyWell } from "./support/apply";
-import { type ExistingNetwork, existingNetwork } from "./support/existing-network";
+import { listServerGroups, type Server, servers } from "../support/nova";
+import { probeMetadata } from "../support/pods";
+import { createScenario } from "../support/scenario";
+import { apply, expectApply } from "./support/apply";
+import { createExistingNetwork, type ExistingNetwork } from "./support/existing-network";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const WORKER = `${CLUSTER}-general-0`;
@@ -22,15 +22,15 @@ const IMAGES = ["talos of the team", "talos of the cloud"] as const;
 const STATE = "teams/one.tfstate";
 /** The patch release after the default one, and addresses that are not the default ones. */
 const KUBERNETES = {
-  version: later(NEW_CLUSTERS.kubernetes, "patch"),
+  version: bumpVersion(NEW_CLUSTERS.kubernetes, "patch"),
   podCidr: "10.200.0.0/16",
   serviceCidr: "10.201.0.0/20",
 };
 
 describe("found: image and network are there already, by name and by ID", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let network: ExistingNetwork;
   let byName: ClusterFile;
@@ -39,7 +39,7 @@ describe("found: image and network are there already, by name and by ID", () => 
   let made: Server | undefined;
 
   step("the lab is set up with an existing network and two existing images", async () => {
-    network = await existingNetwork(run.project.cloud, "team", OPERATOR);
+    network = await createExistingNetwork(run.project.cloud, "team", OPERATOR);
     for (const name of IMAGES) await addImage(run.project.cloud, { name, lab_machine: "talos" });
     byName = namedFile();
   });
@@ -67,7 +67,7 @@ describe("found: image and network are there already, by name and by ID", () => 
 
   check("without a config drive, the metadata service answers the node", () => {
     expect(made?.config_drive).toBe("");
-    const answers = askMetadata(made?.id ?? "");
+    const answers = probeMetadata(made?.id ?? "");
     expect(answers.map(({ status }) => status)).toContain(200);
   });
 
@@ -84,9 +84,9 @@ describe("found: image and network are there already, by name and by ID", () => 
   });
 
   check("names under the DNS wildcard resolve to the load balancer, and other subdomains do not resolve", async () => {
-    const address = await neutron.floatingIp(run.project.cloud);
+    const address = await neutron.getFloatingIp(run.project.cloud);
     const resolve = async (name: string) =>
-      (await run.project.commands.run("dig", ["+short", `${name}.${fqdnOf(run.project)}`, "A"])).trim();
+      (await run.project.commands.run("dig", ["+short", `${name}.${getFqdn(run.project)}`, "A"])).trim();
     expect(await resolve("shop.apps")).toBe(address);
     expect(await resolve("shop")).toBe("");
   });
@@ -99,7 +99,7 @@ describe("found: image and network are there already, by name and by ID", () => 
       workers: { general: { ...run.file.workers.general, count: 1, serverGroupPolicy: "none" } },
     };
     await run.first.synth(byId);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     await client.wait(180, "--for=condition=Ready", `node/${WORKER}`);
     expect([...(await client.nodes()).values()].map(isReady)).toEqual([true, true]);
     rows.push(["the same by ID, a worker more", "Ready", seconds]);
@@ -112,17 +112,20 @@ describe("found: image and network are there already, by name and by ID", () => 
     expect((await neutron.ports(run.project.cloud)).get(WORKER)).toMatchObject({ network_id: network.id });
   });
 
-  check("control planes get a server group with their policy, and a pool with the policy none gets no group", async () => {
-    const groups = [...(await serverGroups(run.project.cloud)).values()];
-    expect(groups.map(({ policy, members }) => [policy, members])).toEqual([["affinity", [made?.id]]]);
-  });
+  check(
+    "control planes get a server group with their policy, and a pool with the policy none gets no group",
+    async () => {
+      const groups = [...(await listServerGroups(run.project.cloud)).values()];
+      expect(groups.map(({ policy, members }) => [policy, members])).toEqual([["affinity", [made?.id]]]);
+    },
+  );
 
   step("a plan shows no changes, and a destroy keeps the existing network and images", async () => {
     await run.first.expectNoDiff();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     await network.delete();
     const images = [...(run.before["images"] ?? []), ...IMAGES].sort();
-    expect(await inventory(run.project.cloud)).toEqual({ ...run.before, images });
+    expect(await takeInventory(run.project.cloud)).toEqual({ ...run.before, images });
   });
 
   step("the results are written to e2e/full/report.md", () => {

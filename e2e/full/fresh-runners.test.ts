@@ -1,14 +1,14 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import type { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
-import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { useRun } from "../lab/run";
-import { story } from "../support/story";
-import { type Applied, apply, applyWell, complaints } from "./support/apply";
-import { freshRunner as makeFreshRunner } from "./support/fresh-runner";
-import { killed, unlock } from "./support/kill";
+import { type ClusterClient, isReady } from "../support/kubernetes";
+import { createScenario } from "../support/scenario";
+import { type Applied, apply, expectApply, listErrors } from "./support/apply";
+import { createFreshRunner as makeFreshRunner } from "./support/fresh-runner";
+import { killApply, unlock } from "./support/kill";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const WORKERS = [0, 1, 2].map((index) => `${CLUSTER}-general-${index}`);
 const SYSCTL = { machine: { sysctls: { "vm.max_map_count": "262144" } } };
@@ -16,9 +16,9 @@ const SYSCTL = { machine: { sysctls: { "vm.max_map_count": "262144" } } };
 const BROKEN = { machine: { kubelet: { extraArgs: { "no-such-flag": "true" } } } };
 
 describe("a rollout goes on where it stopped, on whatever machine applies next", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
@@ -27,8 +27,8 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
   const freshRunner = (worker: readonly object[]): Promise<Checkout> =>
     makeFreshRunner(run, `runner-${runners++}`, { ...file, patches: { ...file.patches, worker } } as ClusterFile);
   /** Which workers have a text in their machine config. */
-  const holders = async (text: string): Promise<string[]> => {
-    const addresses = await neutron.nodeAddresses(run.project.cloud, WORKERS);
+  const findNodesWith = async (text: string): Promise<string[]> => {
+    const addresses = await neutron.getNodeAddresses(run.project.cloud, WORKERS);
     const configs = await Promise.all(
       WORKERS.map((name) => client.talosctl("-n", addresses[name] ?? "", "get", "mc", "-o", "yaml")),
     );
@@ -54,25 +54,30 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
       timeouts: { ...run.file.timeouts, nodesReady: 240 },
     };
     await run.first.prepare(file);
-    row("one control plane, three workers", await applyWell(run.project, run.first), "complete");
+    row("one control plane, three workers", await expectApply(run.project, run.first), "complete");
     client = run.first.client();
     file = { ...file, timeouts: { ...file.timeouts, nodesReady: 60 } };
   });
 
-  step("a patch that breaks the kubelet reaches only one worker, even after applies by three fresh runners", async () => {
-    let ill: string[] = [];
-    for (const number of [1, 2, 3]) {
-      const applied = await apply(run.project, await freshRunner([BROKEN]));
-      expect(applied.code).toBe(1);
-      const now = await holders("no-such-flag");
-      expect(now).toHaveLength(1);
-      if (number > 1) expect(now).toEqual(ill);
-      ill = now;
-      expect(complaints(applied)).toEqual([expect.stringContaining(`${ill[0] ?? ""} is not healthy after 60s`)]);
-      expect(await changedNode()).toBe(ill[0]);
-      row(`a patch with which no kubelet starts, fresh runner ${number}`, applied, `1 of 3 ill: ${ill.join()}`);
-    }
-  });
+  step(
+    "a patch that breaks the kubelet reaches only one worker, even after applies by three fresh runners",
+    async () => {
+      let unhealthy: string[] = [];
+      for (const number of [1, 2, 3]) {
+        const applied = await apply(run.project, await freshRunner([BROKEN]));
+        expect(applied.code).toBe(1);
+        const now = await findNodesWith("no-such-flag");
+        expect(now).toHaveLength(1);
+        if (number > 1) expect(now).toEqual(unhealthy);
+        unhealthy = now;
+        expect(listErrors(applied)).toEqual([
+          expect.stringContaining(`${unhealthy[0] ?? ""} is not healthy after 60s`),
+        ]);
+        expect(await changedNode()).toBe(unhealthy[0]);
+        row(`a patch with which no kubelet starts, fresh runner ${number}`, applied, `1 of 3 ill: ${unhealthy.join()}`);
+      }
+    },
+  );
 
   step("a corrected patch from a fresh runner repairs the broken worker and reaches all the others", async () => {
     file = { ...file, timeouts: { ...file.timeouts, nodesReady: 300 } };
@@ -81,29 +86,29 @@ describe("a rollout goes on where it stopped, on whatever machine applies next",
       row(
         `another patch instead, fresh runner ${number}`,
         applied,
-        applied.code === 0 ? "complete" : complaints(applied).join("; "),
+        applied.code === 0 ? "complete" : listErrors(applied).join("; "),
       );
       if (applied.code === 0) break;
       expect(number).toBeLessThan(3);
     }
-    expect([await holders("no-such-flag"), await holders("vm.max_map_count")]).toEqual([[], WORKERS]);
+    expect([await findNodesWith("no-such-flag"), await findNodesWith("vm.max_map_count")]).toEqual([[], WORKERS]);
     expect([...(await client.nodes()).values()].map(isReady)).toEqual([true, true, true, true]);
     expect(await changedNode()).toBe("");
   });
 
   step("a fresh runner resumes a rollout that was killed while it changed a node", async () => {
     const runner = await freshRunner([]);
-    const { moment, ...applied } = await killed(run.project, runner, / is changed now/, "tofu");
+    const { moment, ...applied } = await killApply(run.project, runner, / is changed now/, "tofu");
     expect(moment).toBeDefined();
     await unlock(run.project, runner);
-    const untouched = await holders("vm.max_map_count");
+    const untouched = await findNodesWith("vm.max_map_count");
     row(
       "the patch taken back, OpenTofu killed while a node is changed",
       applied,
       `${untouched.length} of 3 not touched`,
     );
-    const next = await applyWell(run.project, await freshRunner([]));
-    expect(await holders("vm.max_map_count")).toEqual([]);
+    const next = await expectApply(run.project, await freshRunner([]));
+    expect(await findNodesWith("vm.max_map_count")).toEqual([]);
     expect(await changedNode()).toBe("");
     row("applied again by a fresh runner", next, "complete");
   });

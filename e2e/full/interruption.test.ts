@@ -3,26 +3,26 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER, CONTROL_PLANES } from "../lab/cluster";
-import { doubles, inventory } from "../support/inventory";
-import { isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { useRun } from "../lab/run";
-import { story } from "../support/story";
-import { addressesInState, addressIn } from "./support/addresses";
+import { findDuplicates, takeInventory } from "../support/inventory";
+import { isReady } from "../support/kubernetes";
+import { createScenario } from "../support/scenario";
+import { findAddress, listStateAddresses } from "./support/addresses";
 import { adopt } from "./support/adopt";
-import { applyWell } from "./support/apply";
-import { killed, unlock, type Victim } from "./support/kill";
-import { type Moment, MOMENTS, MOMENTS_OF_LIFE } from "./support/moments";
-import { orphans } from "./support/orphans";
+import { expectApply } from "./support/apply";
+import { killApply, unlock, type Victim } from "./support/kill";
+import { type Moment, MOMENTS, RUNNING_CLUSTER_MOMENTS } from "./support/moments";
+import { describeOrphans } from "./support/orphans";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const VICTIMS: readonly Victim[] = ["tofu", "all"];
 const NOT_YET = "not yet";
 
 describe("an apply that is killed at any moment is finished by the next one", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const first: string[][] = [];
   const later: string[][] = [];
   let file: ClusterFile;
@@ -40,25 +40,25 @@ describe("an apply that is killed at any moment is finished by the next one", ()
   }
 
   step("after repeated kills, the next apply completes the cluster", async () => {
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     first.push(["not killed", "-", `after ${seconds}s`, "no", "none", ...(await state())]);
   });
 
-  for (const [i, name] of MOMENTS_OF_LIFE.entries()) {
+  for (const [i, name] of RUNNING_CLUSTER_MOMENTS.entries()) {
     step(`on a running cluster, an apply that is killed (${name}) is completed by the next one`, async () => {
       const moment = MOMENTS.find((one) => one.name === name);
       if (moment === undefined) throw new Error(`there is no moment ${name}`);
       const begins = { ...moment, line: " \\(local-exec\\): " };
       const row = await killAt(begins, VICTIMS[i % VICTIMS.length] ?? "all", 1000);
-      const { seconds } = await applyWell(run.project, run.first);
+      const { seconds } = await expectApply(run.project, run.first);
       later.push([...row.slice(0, 5), `complete after ${seconds}s`, ...(await state())]);
     });
   }
 
   step("after all kills, a plan shows no changes, and no resource is orphaned or duplicated", async () => {
     await run.first.expectNoDiff();
-    expect(await orphans(run.project, run.before)).toEqual([]);
-    expect(doubles(await inventory(run.project.cloud))).toEqual([]);
+    expect(await describeOrphans(run.project, run.before)).toEqual([]);
+    expect(findDuplicates(await takeInventory(run.project.cloud))).toEqual([]);
     report(
       "interruption",
       file,
@@ -85,20 +85,20 @@ describe("an apply that is killed at any moment is finished by the next one", ()
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   /** One killed apply, and what it left, until the next one may begin. */
   const killAt = async (moment: Moment, victim: Victim, later = 0): Promise<string[]> => {
-    const address = addressIn(run.first, moment.resource);
-    const options = addressesInState(run.project).has(address) ? await makeRoomFor(address) : [];
+    const address = findAddress(run.first, moment.resource);
+    const options = listStateAddresses(run.project).has(address) ? await makeRoomFor(address) : [];
     const pattern = new RegExp(`^${address.replaceAll(".", "\\.")}${moment.line}`);
-    const { moment: line, seconds, text } = await killed(run.project, run.first, pattern, victim, options, later);
+    const { moment: line, seconds, text } = await killApply(run.project, run.first, pattern, victim, options, later);
     if (line === undefined) throw new Error(`this apply ended before its moment:\n${text}`);
     const locked = await unlock(run.project, run.first);
-    const lost = await orphans(run.project, run.before);
+    const lost = await describeOrphans(run.project, run.before);
     const deleted = await adopt(run.project, run.first);
-    expect(await orphans(run.project, run.before)).toEqual([]);
+    expect(await describeOrphans(run.project, run.before)).toEqual([]);
     const what = victim === "tofu" ? "tofu" : "tofu and all it started";
     const left = [
       lost.join(", ") || "nothing",
@@ -121,7 +121,7 @@ describe("an apply that is killed at any moment is finished by the next one", ()
     const client = run.first.client();
     const nodes = await client.nodes();
     expect([...nodes.values()].map(isReady)).toEqual([true, true, true, true]);
-    const addresses = await neutron.nodeAddresses(run.project.cloud, CONTROL_PLANES);
+    const addresses = await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES);
     const members = await client.talosctl("-n", addresses[CONTROL_PLANES[0] ?? ""] ?? "", "etcd", "members");
     const names = Array.from(members.matchAll(new RegExp(`${CLUSTER}-control-plane-\\d`, "g")), ([name]) => name);
     expect(names.sort()).toEqual(CONTROL_PLANES);

@@ -2,30 +2,30 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, clusterFile, fqdnOf, HELM_IMAGE } from "../lab/cluster";
+import { buildClusterFile, CLUSTER, getFqdn, HELM_IMAGE } from "../lab/cluster";
 import { type LabProject, OPERATOR } from "../lab/project";
 import { IPV6, reaches, serverReaches } from "../lab/reach";
-import { useRunOf } from "../lab/run";
-import { inventory } from "../support/inventory";
-import { type ClusterClient, internalAddress } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
+import { useRunWith } from "../lab/run";
+import { takeInventory } from "../support/inventory";
+import { type ClusterClient, getInternalAddress } from "../support/kubernetes";
 import { servers } from "../support/nova";
-import { make } from "../support/openstack";
-import { story } from "../support/story";
+import { createResource } from "../support/openstack";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { applyWell } from "./support/apply";
-import { answerBehind, BgpRouter } from "./support/bgp";
-import { externalNetwork, type TeamNetwork } from "./support/existing-network";
-import { exampleOf } from "./support/manual";
-import { providerNetwork } from "./support/provider-networks";
-import { clientInHeader, headerPod, headerService } from "./support/proxy-protocol";
+import { expectApply } from "./support/apply";
+import { BgpRouter, requestFromRouter } from "./support/bgp";
+import { findExternalNetwork, type TeamNetwork } from "./support/existing-network";
+import { readYamlExample } from "./support/manual";
+import { createProviderNetwork } from "./support/provider-networks";
+import { readClientAddress, renderHeaderPod, renderHeaderService } from "./support/proxy-protocol";
 import { report, secondsSince } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const [CONTROL_PLANE, WORKER] = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
 const NODES = [CONTROL_PLANE, WORKER];
 const NODE_PORTS = { httpNodePort: 30090, httpsNodePort: 30453 };
 /** Of the load balancer. */
-const DOORS = [6443, 50000, 443];
+const PUBLIC_PORTS = [6443, 50000, 443];
 /** Of nodes: both APIs, trustd, etcd, the kubelet, Cilium's health checks, and ingress. */
 const INNER_PORTS = [6443, 50000, 50001, 2379, 2380, 10250, 4240, NODE_PORTS.httpsNodePort];
 
@@ -53,9 +53,9 @@ const BYTES = 32;
 const ZEROS = "30".repeat(BYTES);
 
 /** The file of the tests on a provider's network, with the manual's example for BGP. */
-function siteFile(project: LabProject, factoryUrl: string) {
-  const base = clusterFile(project, factoryUrl);
-  const bgp = parse(exampleOf("docs/cloud-provider.md", "BGP").replaceAll("192.0.2.", `${SITE}.`)) as ClusterFile;
+function buildSiteFile(project: LabProject, factoryUrl: string) {
+  const base = buildClusterFile(project, factoryUrl);
+  const bgp = parse(readYamlExample("docs/cloud-provider.md", "BGP").replaceAll("192.0.2.", `${SITE}.`)) as ClusterFile;
   const network = `${project.name}-default`;
   const { general } = base.workers;
   return {
@@ -74,9 +74,9 @@ function siteFile(project: LabProject, factoryUrl: string) {
 }
 
 describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, and Services by BGP", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRunOf(siteFile, tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRunWith(buildSiteFile, scenario);
   const rows: (string | number)[][] = [];
   let network: TeamNetwork;
   let router: BgpRouter | undefined;
@@ -85,7 +85,7 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
   let client: ClusterClient;
   let ports: Map<string, neutron.Port>;
   /** IPv6 address of the load balancer. */
-  let door: string;
+  let loadBalancerIpv6: string;
   let before: object;
   let service = "";
 
@@ -93,31 +93,34 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
 
   step("the lab is set up with a dual-stack provider network and a BGP router", async () => {
     const { cloud, directory } = run.project;
-    network = await providerNetwork(run.project, "default", PEERING.peers, "2001:db8:82::/64");
-    office = await make(cloud, "network", "/v2.0/routers", {
-      router: { name: "office", external_gateway_info: { network_id: await externalNetwork(cloud) } },
+    network = await createProviderNetwork(run.project, "default", PEERING.peers, "2001:db8:82::/64");
+    office = await createResource(cloud, "network", "/v2.0/routers", {
+      router: { name: "office", external_gateway_info: { network_id: await findExternalNetwork(cloud) } },
     });
     router = await BgpRouter.start(directory, PEERING);
   });
 
   step("one apply brings up a cluster with the manual's example for BGP", async () => {
     await run.first.prepare(run.file);
-    rows.push(["the cluster is created", (await applyWell(run.project, run.first)).seconds]);
+    rows.push(["the cluster is created", (await expectApply(run.project, run.first)).seconds]);
     client = run.first.client();
     ports = await neutron.ports(run.project.cloud);
-    door = neutron.addressOf(ports.get(`${CLUSTER}-lb`), 6);
+    loadBalancerIpv6 = neutron.getPortAddress(ports.get(`${CLUSTER}-lb`), 6);
     const manifest = join(run.project.directory, "objects.yaml");
     const { httpNodePort: http, httpsNodePort: https } = NODE_PORTS;
-    writeFileSync(manifest, [headerPod(BYTES), headerService(http, https), SITE_SERVICE].join("---"));
+    writeFileSync(manifest, [renderHeaderPod(BYTES), renderHeaderService(http, https), SITE_SERVICE].join("---"));
     await client.kubectl("apply", "-f", manifest);
     await client.wait(180, "--for=condition=Ready", "pod/header");
   });
 
-  check("without loadBalancer.ipv6, there is no AAAA record and the load balancer's IPv6 address is closed", async () => {
-    before = await machines();
-    expect(door).toMatch(/^2001:db8:82:/);
-    await expectNoIpv6();
-  });
+  check(
+    "without loadBalancer.ipv6, there is no AAAA record and the load balancer's IPv6 address is closed",
+    async () => {
+      before = await machines();
+      expect(loadBalancerIpv6).toMatch(/^2001:db8:82:/);
+      await expectNoIpv6();
+    },
+  );
 
   check("enabling loadBalancer.ipv6 on a running cluster changes no node or server", async () => {
     const { loadBalancer, access } = run.file;
@@ -127,45 +130,45 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
       loadBalancer: { ...loadBalancer, ipv6: true },
       access: { ...access, kubernetesApi: both, talosApi: both, ingress: both },
     });
-    rows.push(["it gets IPv6", (await applyWell(run.project, run.first)).seconds]);
+    rows.push(["it gets IPv6", (await expectApply(run.project, run.first)).seconds]);
     expect(await machines()).toEqual(before);
     await run.first.expectNoDiff();
   });
 
   check("kubectl and talosctl work when the cluster's name has only an AAAA record", async () => {
-    const name = fqdnOf(run.project);
-    expect([await dig("AAAA", name), await dig("A", name)]).toEqual([door, ""]);
+    const name = getFqdn(run.project);
+    expect([await dig("AAAA", name), await dig("A", name)]).toEqual([loadBalancerIpv6, ""]);
     expect(await client.kubectl("get", "nodes")).toContain(WORKER);
     expect(await client.talosctl("-e", name, "-n", ipv4Of(WORKER), "get", "hostname")).toContain(WORKER);
   });
 
   check("a pod behind port 443 sees the client's IPv4 or IPv6 address in the PROXY header", async () => {
-    const address = await dig("AAAA", `shop.apps.${fqdnOf(run.project)}`);
-    expect(address).toBe(door);
-    expect(await waitUntil("the pod to answer", 30, () => clientInHeader(address, 443))).toBe(IPV6.operator);
-    expect(await clientInHeader(ipv4Of(`${CLUSTER}-lb`), 443)).toBe(OPERATOR);
+    const address = await dig("AAAA", `shop.apps.${getFqdn(run.project)}`);
+    expect(address).toBe(loadBalancerIpv6);
+    expect(await waitUntil("the pod to answer", 30, () => readClientAddress(address, 443))).toBe(IPV6.operator);
+    expect(await readClientAddress(ipv4Of(`${CLUSTER}-lb`), 443)).toBe(OPERATOR);
   });
 
   check("over IPv6, both APIs and port 443 are open to the allowed network and closed to another one", async () => {
-    expect(await openPorts(door, DOORS, IPV6.operator)).toEqual(DOORS);
-    expect(await openPorts(door, DOORS, IPV6.stranger)).toEqual([]);
+    expect(await openPorts(loadBalancerIpv6, PUBLIC_PORTS, IPV6.operator)).toEqual(PUBLIC_PORTS);
+    expect(await openPorts(loadBalancerIpv6, PUBLIC_PORTS, IPV6.stranger)).toEqual([]);
   });
 
   check("the nodes' IPv6 addresses are closed from outside, and their InternalIP stays IPv4", async () => {
     const nodes = await client.nodes();
     for (const name of NODES) {
-      const [address, server] = [neutron.addressOf(ports.get(name), 6), ports.get(name)?.device_id ?? ""];
+      const [address, server] = [neutron.getPortAddress(ports.get(name), 6), ports.get(name)?.device_id ?? ""];
       // It listens there, so it is the firewall that closes it.
       expect(serverReaches(server, address, 50000)).toBe(true);
       expect(await openPorts(address, INNER_PORTS, IPV6.operator)).toEqual([]);
       expect(serverReaches(ports.get(`${CLUSTER}-lb`)?.device_id ?? "", address, 50000)).toBe(false);
-      expect(internalAddress(nodes.get(name))).toBe(ipv4Of(name));
+      expect(getInternalAddress(nodes.get(name))).toBe(ipv4Of(name));
     }
   });
 
   check("removing loadBalancer.ipv6 deletes its records and rules, and changes no node or server", async () => {
     await run.first.synth(run.file);
-    rows.push(["IPv6 goes again", (await applyWell(run.project, run.first)).seconds]);
+    rows.push(["IPv6 goes again", (await expectApply(run.project, run.first)).seconds]);
     await expectNoIpv6();
     expect(await machines()).toEqual(before);
   });
@@ -181,7 +184,7 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
       return found?.length === 0 ? undefined : found;
     });
     expect(hops).toEqual([ipv4Of(WORKER)]);
-    await waitUntil("the Service to answer", 30, async () => (await answerAt(443)) === ZEROS || undefined);
+    await waitUntil("the Service to answer", 30, async () => (await requestPort(443)) === ZEROS || undefined);
   });
 
   check("the BGP example's firewall rule opens port 443 of the Service's address, but not port 8443", async () => {
@@ -190,8 +193,8 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     await run.project.cloud.send("PUT", "network", `/v2.0/ports/${ports.get(WORKER)?.id ?? ""}`, {
       port: { allowed_address_pairs: pairs },
     });
-    await waitUntil("port 8443 to be closed", 30, async () => (await answerAt(8443)) === "" || undefined);
-    expect(await answerAt(443)).toBe(ZEROS);
+    await waitUntil("port 8443 to be closed", 30, async () => (await requestPort(8443)) === "" || undefined);
+    expect(await requestPort(443)).toBe(ZEROS);
   });
 
   check("deleting a Service withdraws its BGP route", async () => {
@@ -207,11 +210,11 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     await run.project.cloud.send("DELETE", "network", `/v2.0/routers/${office}`);
     await run.project.admin.send("DELETE", "network", `/v2.0/networks/${network.id}`);
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   afterAll(() => {
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report(
       "ipv6",
       run.file,
@@ -220,8 +223,8 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
     );
   });
 
-  const ipv4Of = (port: string) => neutron.addressOf(ports.get(port));
-  const answerAt = (port: number) => answerBehind(office, service, port);
+  const ipv4Of = (port: string) => neutron.getPortAddress(ports.get(port));
+  const requestPort = (port: number) => requestFromRouter(office, service, port);
   const dig = async (type: "A" | "AAAA", name: string) =>
     (await run.project.commands.run("dig", ["+short", type, name])).trim();
 
@@ -231,11 +234,11 @@ describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, a
   }
 
   async function expectNoIpv6(): Promise<void> {
-    for (const name of [fqdnOf(run.project), `shop.apps.${fqdnOf(run.project)}`]) {
+    for (const name of [getFqdn(run.project), `shop.apps.${getFqdn(run.project)}`]) {
       await waitUntil(`${name} to have no AAAA record`, 30, async () => (await dig("AAAA", name)) === "" || undefined);
     }
-    expect((await neutron.rules(run.project.cloud)).filter((rule) => rule.includes("ingress IPv6"))).toEqual([]);
-    expect(await openPorts(door, DOORS, IPV6.operator)).toEqual([]);
+    expect((await neutron.listRules(run.project.cloud)).filter((rule) => rule.includes("ingress IPv6"))).toEqual([]);
+    expect(await openPorts(loadBalancerIpv6, PUBLIC_PORTS, IPV6.operator)).toEqual([]);
   }
 
   /** What changes with a new server, a reboot, or another machine config. */

@@ -1,20 +1,20 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, CONTROL_PLANES, fqdnOf, WORKERS } from "../lab/cluster";
+import { CLUSTER, CONTROL_PLANES, getFqdn, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { filesBelow } from "../lab/secrets";
+import { listFiles } from "../lab/secrets";
 import { isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import { askMetadata } from "../support/pods";
-import { story } from "../support/story";
+import { probeMetadata } from "../support/pods";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { addressIn } from "./support/addresses";
-import { applyWell } from "./support/apply";
-import { type Interruption, interrupted } from "./support/interrupt";
+import { findAddress } from "./support/addresses";
+import { expectApply } from "./support/apply";
+import { interruptApply, type Interruption } from "./support/interrupt";
 import { unlock } from "./support/kill";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 /** Steps that have keys in their hands: what they do, their resource, and how long each has run when it is interrupted, in ms. */
 const MOMENTS: readonly (readonly [what: string, resource: RegExp, ...after: number[]])[] = [
@@ -31,9 +31,9 @@ const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY|LS0tLS1CRUdJTiB(FQyBQ|FRDI
 const holdsKey = (path: string) => statSync(path).size < 10_000_000 && PRIVATE_KEY.test(readFileSync(path, "latin1"));
 
 describe("keys stay where they belong", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
 
@@ -53,12 +53,12 @@ describe("keys stay where they belong", () => {
   });
 
   step("a cluster of one control plane and one worker is created", async () => {
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
   });
 
   for (const [what, resource, ...after] of MOMENTS) {
     step(`an apply that is interrupted while ${what} leaves no stray private key`, async () => {
-      const address = addressIn(run.first, resource);
+      const address = findAddress(run.first, resource);
       for (const how of ["Ctrl-C", "SIGKILL"] as const) {
         for (const later of after) await interrupt(what, address, later, how, [`-replace=${address}`]);
       }
@@ -66,15 +66,15 @@ describe("keys stay where they belong", () => {
   }
 
   step("after the interruptions, an apply succeeds and leaves no temporary files", async () => {
-    await applyWell(run.project, run.first);
-    expect(leftWork()).toEqual([]);
+    await expectApply(run.project, run.first);
+    expect(listWorkFiles()).toEqual([]);
     // A search that finds nothing is worth what it would have found.
-    const held = directories().flatMap(filesBelow).filter(holdsKey);
+    const held = directories().flatMap(listFiles).filter(holdsKey);
     const names = [
       "secrets.yaml",
       "talosconfig",
       `${CONTROL_PLANES[0] ?? ""}.yaml`,
-      `kubeconfig-${fqdnOf(run.project)}`,
+      `kubeconfig-${getFqdn(run.project)}`,
     ];
     expect(held.map((path) => basename(path))).toEqual(expect.arrayContaining(names));
     report(
@@ -95,7 +95,7 @@ describe("keys stay where they belong", () => {
   step("by default, pods cannot reach the metadata service, even after a reboot", async () => {
     file = { ...file, talos: run.file.talos };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     await expectNoAnswer();
     const client = run.first.client();
     for (const address of Object.values(await addresses())) {
@@ -119,10 +119,10 @@ describe("keys stay where they belong", () => {
   });
 
   step("a rollout after a CA rotation does not push the old CAs to the nodes", async () => {
-    const options = [`-replace=${addressIn(run.first, /\.rollout$/)}`];
+    const options = [`-replace=${findAddress(run.first, /\.rollout$/)}`];
     const refused = await run.first.attempt("plan", "-input=false", "-lock=false");
     expect(refused.text.replace(/\s+/g, " ")).toContain("has an OS CA with SHA-256");
-    const { text } = await applyWell(run.project, run.first, [...options, "-replace=terraform_data.facts"]);
+    const { text } = await expectApply(run.project, run.first, [...options, "-replace=terraform_data.facts"]);
     expect(text.match(/has this machine config already/g)).toHaveLength(2);
   });
 
@@ -133,34 +133,34 @@ describe("keys stay where they belong", () => {
   /** Interrupts an apply, and looks at what it has left. */
   const interrupt = async (what: string, address: string, later: number, how: Interruption, options: string[]) => {
     const begins = new RegExp(`^${address.replaceAll(".", "\\.")} \\(local-exec\\): Executing`);
-    const { gone } = await interrupted(run.project, run.first, begins, later, how, options);
+    const { gone } = await interruptApply(run.project, run.first, begins, later, how, options);
     await unlock(run.project, run.first);
-    const found = keysElsewhere();
+    const found = findStrayKeys();
     rows.push([`${what}, after ${later / 1000}s`, how, `${gone.toFixed(1)}s`, found.join(", ") || "none"]);
-    expect([leftWork(), found]).toEqual([[], []]);
+    expect([listWorkFiles(), found]).toEqual([[], []]);
   };
 
   const directories = () => [run.first.talosconfigDir, run.first.kubeconfigsDir];
 
   /** Files of the run with a private key, outside of the cluster's directories; the operator's SSH key is not the cluster's. */
-  const keysElsewhere = (): string[] =>
-    filesBelow(run.project.directory)
+  const findStrayKeys = (): string[] =>
+    listFiles(run.project.directory)
       .filter((path) => path !== run.project.privateKey)
       .filter((path) => !directories().some((directory) => path.startsWith(`${directory}/`)))
       .filter(holdsKey);
 
   /** What steps have left of their work. */
-  const leftWork = (): string[] => {
+  const listWorkFiles = (): string[] => {
     const work = join(run.first.talosconfigDir, ".work");
-    return existsSync(work) ? filesBelow(work) : [];
+    return existsSync(work) ? listFiles(work) : [];
   };
 
   const readText = (name: string) => readFileSync(join(run.first.talosconfigDir, name), "utf8");
-  const addresses = () => neutron.nodeAddresses(run.project.cloud, [CONTROL_PLANES[0] ?? "", WORKERS[0] ?? ""]);
+  const addresses = () => neutron.getNodeAddresses(run.project.cloud, [CONTROL_PLANES[0] ?? "", WORKERS[0] ?? ""]);
 
   const askFromPods = async () => {
     const all = await servers(run.project.cloud);
-    return [CONTROL_PLANES[0], WORKERS[0]].map((name) => askMetadata(all.get(name ?? "")?.id ?? ""));
+    return [CONTROL_PLANES[0], WORKERS[0]].map((name) => probeMetadata(all.get(name ?? "")?.id ?? ""));
   };
 
   const expectNoAnswer = async () => {

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { CLUSTER, CONTROL_PLANES, NODES, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
-import { story } from "../support/story";
-import { apply, applyWell } from "./support/apply";
+import { takeInventory } from "../support/inventory";
+import { createScenario } from "../support/scenario";
+import { apply, expectApply } from "./support/apply";
 import { expectNodes } from "./support/expect-nodes";
 import { killAfterChanges } from "./support/intercept";
 import { unlock } from "./support/kill";
@@ -12,14 +12,14 @@ import { report, secondsSince } from "./support/report";
 const [FIRST = ""] = CONTROL_PLANES;
 
 describe("a cluster keeps its majority through kills, and works after a rotation", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
 
   step("one apply brings up three control planes and two workers", async () => {
     await run.first.prepare(run.file);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     await expectNodes(run.first.client(), NODES);
     rows.push(["the first apply", seconds, "five nodes are Ready"]);
   });
@@ -65,11 +65,11 @@ describe("a cluster keeps its majority through kills, and works after a rotation
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   afterAll(() => {
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report("kills-and-rotation", run.file, "Three control planes and two workers.", {
       head: ["change", "s", "result"],
       rows,

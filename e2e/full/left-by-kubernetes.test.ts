@@ -2,19 +2,19 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
-import { type Inventory, inventory } from "../support/inventory";
+import { type Inventory, takeInventory } from "../support/inventory";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
-import { existingNetwork } from "./support/existing-network";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
+import { createExistingNetwork } from "./support/existing-network";
 import { switchOff } from "./support/machines";
 import {
+  createIsolatedSubnet,
   deleteService,
-  type MadeService,
+  findClusterSubnet,
   makeClaim,
-  makePlace,
   makeService,
-  placeOf,
+  type ServiceResources,
 } from "./support/made-by-kubernetes";
 import { report, secondsSince } from "./support/report";
 
@@ -22,18 +22,18 @@ import { report, secondsSince } from "./support/report";
 const NEIGHBOUR = `${CLUSTER}_2`;
 
 describe("a destroy removes what Kubernetes has made in the cloud, and nothing of another cluster", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let before: Inventory;
   /** The Service of another installer's cluster with the same name, and the project without it. */
-  let namesake: MadeService;
+  let namesake: ServiceResources;
   let withoutNamesake: Inventory;
 
   const expectLeft = async (volumes: readonly string[], snapshots: readonly string[]) => {
-    expect(await inventory(run.project.cloud)).toEqual({
+    expect(await takeInventory(run.project.cloud)).toEqual({
       ...before,
       volumes: [...(before["volumes"] ?? []), ...volumes].sort(),
       "volume snapshots": [...(before["volume snapshots"] ?? []), ...snapshots].sort(),
@@ -43,23 +43,23 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
   /** Destroys the cluster; the result is what OpenTofu printed. */
   const destroy = async (what: string): Promise<string> => {
     const start = Date.now();
-    const said = await run.first.tofu("destroy", "-input=false", "-auto-approve");
+    const output = await run.first.tofu("destroy", "-input=false", "-auto-approve");
     rows.push([what, secondsSince(start)]);
-    return said;
+    return output;
   };
 
   step("the lab is set up with a Service and a volume that belong to another cluster", async () => {
     const { cloud } = run.project;
-    await makeService(cloud, NEIGHBOUR, await makePlace(cloud, "neighbour"));
+    await makeService(cloud, NEIGHBOUR, await createIsolatedSubnet(cloud, "neighbour"));
     await makeClaim(cloud, NEIGHBOUR, "neighbour");
   });
 
   step("the lab is set up with a load balancer of an unrelated cluster that has the same name", async () => {
     const { cloud } = run.project;
-    const { subnetId } = await existingNetwork(cloud, "namesake", OPERATOR);
-    withoutNamesake = await inventory(cloud);
+    const { subnetId } = await createExistingNetwork(cloud, "namesake", OPERATOR);
+    withoutNamesake = await takeInventory(cloud);
     namesake = await makeService(cloud, CLUSTER, { subnetId, isRouted: true }, "ingress");
-    before = await inventory(cloud);
+    before = await takeInventory(cloud);
   });
 
   step("a plan shows no changes after Kubernetes creates load balancers and a volume", async () => {
@@ -69,9 +69,9 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
       workers: {},
     };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     const { cloud } = run.project;
-    const place = await placeOf(cloud, CLUSTER);
+    const place = await findClusterSubnet(cloud, CLUSTER);
     await makeService(cloud, CLUSTER, place);
     await makeService(cloud, "kubernetes", { ...place, isRouted: false });
     await makeClaim(cloud, CLUSTER, "kept");
@@ -79,11 +79,11 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
   });
 
   step("a destroy keeps the cluster's PersistentVolume and snapshot, and prints how to delete the volume", async () => {
-    const said = await destroy("the cluster runs");
-    expect(said).toMatch(
+    const output = await destroy("the cluster runs");
+    expect(output).toMatch(
       /volume kept-volume \(1 GiB, default\/data\) stays; if no other cluster needs it: openstack volume delete /,
     );
-    expect(said).toContain(`kube_service_${CLUSTER}_default_ingress stays, since it is in another network`);
+    expect(output).toContain(`kube_service_${CLUSTER}_default_ingress stays, since it is in another network`);
     // Without a load balancer, nothing tells whose floating IP and security group of a cluster "kubernetes" these are.
     await removeOfKubernetes();
     await expectLeft(["kept-volume"], ["kept-snapshot"]);
@@ -102,25 +102,22 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
     before = withoutNamesake;
   });
 
-  step(
-    "with keepPersistentVolumes: false, a destroy of a stopped cluster deletes only its own volume",
-    async () => {
-      await run.first.prepare({ ...file, openstack: { ...file.openstack, keepPersistentVolumes: false } });
-      await applyWell(run.project, run.first);
-      const { cloud } = run.project;
-      await makeService(cloud, CLUSTER, await placeOf(cloud, CLUSTER));
-      await makeClaim(cloud, CLUSTER, "deleted");
-      for (const name of (await servers(cloud)).keys()) await switchOff(cloud, name);
-      await destroy("all servers are off");
-      await expectLeft(["kept-volume"], ["kept-snapshot"]);
-      report(
-        "left-by-kubernetes",
-        file,
-        "One control plane, a load balancer with a floating IP, a volume and a snapshot, made with the names and the metadata of OpenStack's cloud controller and of Cinder's storage driver.",
-        { head: ["`tofu destroy` while", "s"], rows },
-      );
-    },
-  );
+  step("with keepPersistentVolumes: false, a destroy of a stopped cluster deletes only its own volume", async () => {
+    await run.first.prepare({ ...file, openstack: { ...file.openstack, keepPersistentVolumes: false } });
+    await expectApply(run.project, run.first);
+    const { cloud } = run.project;
+    await makeService(cloud, CLUSTER, await findClusterSubnet(cloud, CLUSTER));
+    await makeClaim(cloud, CLUSTER, "deleted");
+    for (const name of (await servers(cloud)).keys()) await switchOff(cloud, name);
+    await destroy("all servers are off");
+    await expectLeft(["kept-volume"], ["kept-snapshot"]);
+    report(
+      "left-by-kubernetes",
+      file,
+      "One control plane, a load balancer with a floating IP, a volume and a snapshot, made with the names and the metadata of OpenStack's cloud controller and of Cinder's storage driver.",
+      { head: ["`tofu destroy` while", "s"], rows },
+    );
+  });
 
   /** Deletes what the destroy may not touch. */
   const removeOfKubernetes = async () => {

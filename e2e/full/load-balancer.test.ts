@@ -1,23 +1,23 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CONTROL_PLANES } from "../lab/cluster";
-import { inventory } from "../support/inventory";
-import type { ClusterClient } from "../support/kubernetes";
 import { OPERATOR } from "../lab/project";
-import * as neutron from "../support/neutron";
-import { servers } from "../support/nova";
 import { useRun } from "../lab/run";
-import { story } from "../support/story";
+import { takeInventory } from "../support/inventory";
+import type { ClusterClient } from "../support/kubernetes";
+import { servers } from "../support/nova";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { addressIn } from "./support/addresses";
+import { findAddress } from "./support/addresses";
 import { adopt } from "./support/adopt";
 import { ApiCalls } from "./support/api-calls";
-import { apply, applyWell } from "./support/apply";
+import { apply, expectApply } from "./support/apply";
 import { Follower } from "./support/follow";
-import { killed, unlock } from "./support/kill";
-import { onLoadBalancer, power } from "./support/machines";
-import { orphans } from "./support/orphans";
+import { killApply, unlock } from "./support/kill";
+import { runOnLoadBalancer, setPower } from "./support/machines";
+import { describeOrphans } from "./support/orphans";
 import { report, secondsSince } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const STOPPED = CONTROL_PLANES[2] ?? "";
 const CALLS = 200;
@@ -31,9 +31,9 @@ s.sendall(b\\"show stat\\\\n\\")
 print(s.makefile().read())" | grep -q "^kubernetes-api,${STOPPED},.*,DOWN," && exit 0; sleep 0.2; done; exit 1`;
 
 describe("what goes through the load balancer goes on", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const held: (string | number)[][] = [];
   const failover: (string | number)[][] = [];
   const destroyed: (string | number)[][] = [];
@@ -46,7 +46,7 @@ describe("what goes through the load balancer goes on", () => {
   step("a cluster of three control planes and one worker comes up, with a pod that logs continuously", async () => {
     file = { ...run.file, workers: { general: { ...run.file.workers.general, count: 1 } } };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
     const status = '-o=jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}';
     const apiServers = ["get", "pods", "-n=kube-system", "--selector=component=kube-apiserver", status];
@@ -66,14 +66,14 @@ describe("what goes through the load balancer goes on", () => {
     began = Date.now();
     watch = new Follower(run.project, client, "get", "configmaps", "--watch", "--output=name");
     log = new Follower(run.project, client, "logs", "--follow", "printer");
-    await log.shows((lines) => lines.length > 2 && lines[0] === "0");
-    await watch.shows((lines) => lines.length > 0);
-    await goOn("opened");
+    await log.waitForLines((lines) => lines.length > 2 && lines[0] === "0");
+    await watch.waitForLines((lines) => lines.length > 0);
+    await expectStreamsAlive("opened");
   });
 
   step("an open watch and a log stream survive a reload of HAProxy", async () => {
-    await onLoadBalancer(run.project, "systemctl reload haproxy");
-    await goOn("systemctl reload haproxy");
+    await runOnLoadBalancer(run.project, "systemctl reload haproxy");
+    await expectStreamsAlive("systemctl reload haproxy");
   });
 
   step("an open watch and a log stream survive an apply that reconfigures HAProxy", async () => {
@@ -83,20 +83,20 @@ describe("what goes through the load balancer goes on", () => {
       loadBalancer: { ...run.file.loadBalancer, ingress: { pool: "general" } },
     };
     await run.first.synth(file);
-    const { text } = await applyWell(run.project, run.first);
+    const { text } = await expectApply(run.project, run.first);
     expect(text).toContain("haproxy serves the new configuration");
-    await goOn("apply with loadBalancer.ingress added");
+    await expectStreamsAlive("apply with loadBalancer.ingress added");
     expect(log.lines).toEqual(log.lines.map((_, i) => String(i)));
     watch.end();
     log.end();
   });
 
   step("every API call succeeds once HAProxy has marked a stopped control plane as down", async () => {
-    const calls = new ApiCalls(await neutron.floatingIp(run.project.cloud), client.kubeconfig);
+    const calls = new ApiCalls(await neutron.getFloatingIp(run.project.cloud), client.kubeconfig);
     let noticed = false;
-    const noticing = onLoadBalancer(run.project, UNTIL_DOWN).then(() => (noticed = true));
+    const noticing = runOnLoadBalancer(run.project, UNTIL_DOWN).then(() => (noticed = true));
     const start = Date.now();
-    await power(run.project.cloud, STOPPED, "stop");
+    await setPower(run.project.cloud, STOPPED, "stop");
     const before: boolean[] = [];
     let firstFailure: number | undefined;
     // A promise changes it.
@@ -128,7 +128,7 @@ describe("what goes through the load balancer goes on", () => {
   });
 
   step("a destroy after an apply of only the network leaves nothing behind", async () => {
-    await applyWell(run.project, run.first, [`-target=${addressIn(run.first, /_router_interface_v2\./)}`]);
+    await expectApply(run.project, run.first, [`-target=${findAddress(run.first, /_router_interface_v2\./)}`]);
     await destroy("an apply of the network only (-target)");
   });
 
@@ -146,7 +146,7 @@ describe("what goes through the load balancer goes on", () => {
   });
 
   step("a destroy after a killed apply and npm run adopt leaves nothing behind", async () => {
-    await killed(run.project, run.first, /null_resource\.talos_bootstrap \(local-exec\): waiting/, "all");
+    await killApply(run.project, run.first, /null_resource\.talos_bootstrap \(local-exec\): waiting/, "all");
     await unlock(run.project, run.first);
     const lost = await adoptLost();
     await destroy("an apply killed (SIGKILL) while it waited for the Talos API", lost);
@@ -164,13 +164,13 @@ describe("what goes through the load balancer goes on", () => {
   });
 
   /** Both still show what happens now. */
-  const goOn = async (event: string) => {
+  const expectStreamsAlive = async (event: string) => {
     const name = `after-${held.length}`;
     const seen = log.lines.length;
     await client.kubectl("create", "configmap", name);
-    await watch.shows((lines) => lines.includes(`configmap/${name}`));
-    await log.shows((lines) => lines.length > seen + 2);
-    const processes = (await onLoadBalancer(run.project, "pgrep -c -x haproxy")).trim();
+    await watch.waitForLines((lines) => lines.includes(`configmap/${name}`));
+    await log.waitForLines((lines) => lines.length > seen + 2);
+    const processes = (await runOnLoadBalancer(run.project, "pgrep -c -x haproxy")).trim();
     held.push([
       event,
       `${secondsSince(began)}s`,
@@ -182,7 +182,7 @@ describe("what goes through the load balancer goes on", () => {
 
   /** Puts into the state what is not there, and says what that was. */
   const adoptLost = async () => {
-    const lost = await orphans(run.project, run.before);
+    const lost = await describeOrphans(run.project, run.before);
     await adopt(run.project, run.first);
     return lost.join(", ");
   };
@@ -195,6 +195,6 @@ describe("what goes through the load balancer goes on", () => {
       `${secondsSince(start)}s`,
       adopted === "" ? "nothing" : `nothing, once npm run adopt had found this: ${adopted}`,
     ]);
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   };
 });

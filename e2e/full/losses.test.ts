@@ -1,25 +1,25 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CONTROL_PLANES, fqdnOf } from "../lab/cluster";
+import { CONTROL_PLANES, getFqdn } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { serverReaches } from "../lab/reach";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { ApiCalls } from "./support/api-calls";
-import { applyWell } from "./support/apply";
+import { expectApply } from "./support/apply";
+import { AvailabilityMonitor, IN_FLIGHT } from "./support/availability-monitor";
 import { switchOff, switchOn } from "./support/machines";
 import { report } from "./support/report";
-import { IN_FLIGHT, Witness } from "./support/witness";
+import * as neutron from "../support/neutron";
 
 describe("any one machine is lost, behind each kind of load balancer", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
-  let witness: Witness;
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
+  let monitor: AvailabilityMonitor;
   let client: ClusterClient;
   let file: ClusterFile;
 
@@ -38,25 +38,32 @@ describe("any one machine is lost, behind each kind of load balancer", () => {
       timeouts: { ...run.file.timeouts, talosApi: 600, kubernetesApi: 600, nodesReady: 600 },
     };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
-    witness = new Witness(run.project, client, new ApiCalls(fqdnOf(run.project), client.kubeconfig, OPERATOR));
+    monitor = new AvailabilityMonitor(
+      run.project,
+      client,
+      new ApiCalls(getFqdn(run.project), client.kubeconfig, OPERATOR),
+    );
   });
 
   describe.each(kinds)("$name", ({ name, choose }) => {
-    step("one apply switches the cluster to another kind of load balancer, and the next plan shows no changes", async () => {
-      await run.first.synth({ ...file, loadBalancer: choose() });
-      await witness.notice(`**${name}**: the apply that makes it`, () => applyWell(run.project, run.first));
-      await run.first.expectNoDiff();
-    });
+    step(
+      "one apply switches the cluster to another kind of load balancer, and the next plan shows no changes",
+      async () => {
+        await run.first.synth({ ...file, loadBalancer: choose() });
+        await monitor.observe(`**${name}**: the apply that makes it`, () => expectApply(run.project, run.first));
+        await run.first.expectNoDiff();
+      },
+    );
 
     step("the API stays available while each server is switched off and on again", async () => {
       for (const machine of [...(await servers(run.project.cloud)).keys()].sort()) {
-        const { failed } = await witness.notice(`${machine} is switched off`, () =>
+        const { failed } = await monitor.observe(`${machine} is switched off`, () =>
           switchOff(run.project.cloud, machine),
         );
-        await witness.notice("… and on", () => switchOn(run.project.cloud, machine));
-        await everythingRuns();
+        await monitor.observe("… and on", () => switchOn(run.project.cloud, machine));
+        await waitForAllMachines();
         // With an address each, a client may have to wait for the one that is gone.
         if (name !== kinds[0]?.name) expect(failed).toBeLessThanOrEqual(IN_FLIGHT);
       }
@@ -64,24 +71,24 @@ describe("any one machine is lost, behind each kind of load balancer", () => {
   });
 
   step("a destroy leaves nothing", async () => {
-    witness.end();
+    monitor.end();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "losses",
       file,
       "Three control planes. 200 calls a minute go through the cluster's name meanwhile, each over a new connection that tries one address after the other, as kubectl does. A watch begins anew when its connection ends; its seconds are those until it shows what was made after the event. Nova presses the power button of a machine, which may end its services before it goes. Octavia of the lab is a HAProxy that nobody can switch off.",
-      witness.table,
+      monitor.table,
     );
   });
 
   /** Every machine serves the API: load balancers, and control planes, which do so with their own member of etcd only. */
-  const everythingRuns = () =>
+  const waitForAllMachines = () =>
     waitUntil("all machines to run again", 300, async () => {
       const all = await servers(run.project.cloud);
-      const addresses = Object.values(await neutron.nodeAddresses(run.project.cloud, [...all.keys()]));
-      const asker = all.get(CONTROL_PLANES[0] ?? "")?.id ?? "";
-      if (!addresses.every((address) => serverReaches(asker, address, 6443))) return undefined;
+      const addresses = Object.values(await neutron.getNodeAddresses(run.project.cloud, [...all.keys()]));
+      const probeServer = all.get(CONTROL_PLANES[0] ?? "")?.id ?? "";
+      if (!addresses.every((address) => serverReaches(probeServer, address, 6443))) return undefined;
       return [...(await client.nodes()).values()].every(isReady) || undefined;
     });
 });

@@ -1,16 +1,16 @@
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, shippedFile } from "../lab/cluster";
-import { useRunOf } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { buildShippedFile, CLUSTER } from "../lab/cluster";
+import { useRunWith } from "../lab/run";
+import { takeInventory } from "../support/inventory";
 import type { ClusterClient } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { story } from "../support/story";
-import { applyWell, complaints } from "./support/apply";
-import { interrupted } from "./support/interrupt";
+import { createScenario } from "../support/scenario";
+import { expectApply, listErrors } from "./support/apply";
+import { interruptApply } from "./support/interrupt";
 import { unlock } from "./support/kill";
 import { report } from "./support/report";
 import { serveTexts, type TextServer } from "./support/text-server";
+import * as neutron from "../support/neutron";
 
 const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const SHIPPED = join(__dirname, "..", "..", "manifests", "metrics-server.yaml");
@@ -28,9 +28,9 @@ data: { color: blue }
 `;
 
 describe("manifests: they follow the file, edits stay, and a part is handed over", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRunOf(shippedFile, tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRunWith(buildShippedFile, scenario);
   const rows: (string | number)[][] = [];
   let client: ClusterClient;
   let texts: TextServer | undefined;
@@ -60,26 +60,29 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
 
   step("a manifest update that is killed before it changes any object is completed by the next apply", async () => {
     await run.first.prepare(fileWith("v1.2.0"));
-    await interrupted(run.project, run.first, /is changed now/, 10_000, "SIGKILL", []);
+    await interruptApply(run.project, run.first, /is changed now/, 10_000, "SIGKILL", []);
     await unlock(run.project, run.first);
     expect(await settings("tool")).toMatchObject({ version: "1.1.0" });
     await apply("killed, then applied again", "v1.2.0");
     expect(await settings("tool")).toEqual({ version: "1.2.0", color: "red" });
   });
 
-  step("a manifest change that conflicts with a manual edit fails the apply, unless FORCE_MANIFESTS is set", async () => {
-    await run.first.prepare(fileWith("v1.3.0"));
-    const refused = await applyWell(run.project, run.first).catch(String);
-    expect(refused).toContain(
-      "it was edited in Kubernetes where the manifest has changed: .data.color (by kubectl-edit)",
-    );
-    expect(await settings("tool")).toEqual({ version: "1.2.0", color: "red" });
-    const env = { FORCE_MANIFESTS: "ConfigMap/default/tool" };
-    const forced = await applyWell(run.project, run.first, [], undefined, env);
-    expect(complaints(forced)).toEqual([]);
-    expect(await settings("tool")).toEqual({ version: "1.3.0", color: "green" });
-    await run.first.expectNoDiff();
-  });
+  step(
+    "a manifest change that conflicts with a manual edit fails the apply, unless FORCE_MANIFESTS is set",
+    async () => {
+      await run.first.prepare(fileWith("v1.3.0"));
+      const refused = await expectApply(run.project, run.first).catch(String);
+      expect(refused).toContain(
+        "it was edited in Kubernetes where the manifest has changed: .data.color (by kubectl-edit)",
+      );
+      expect(await settings("tool")).toEqual({ version: "1.2.0", color: "red" });
+      const env = { FORCE_MANIFESTS: "ConfigMap/default/tool" };
+      const forced = await expectApply(run.project, run.first, [], undefined, env);
+      expect(listErrors(forced)).toEqual([]);
+      expect(await settings("tool")).toEqual({ version: "1.3.0", color: "green" });
+      await run.first.expectNoDiff();
+    },
+  );
 
   step("objects of manifests that are removed from the file stay in the cluster, even after upgrade-k8s", async () => {
     await apply("both taken out of the file", undefined);
@@ -93,20 +96,26 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
     await client.kubectl("apply", "--server-side", "-f", SHIPPED);
     expect(await identity()).toBe(metricsServer);
     const managers = await client.kubectl(
-      ...["get", "deployment", "metrics-server", "--namespace", "kube-system", "--show-managed-fields"],
-      ...["-o", "jsonpath={.metadata.managedFields[*].manager}"],
+      "get",
+      "deployment",
+      "metrics-server",
+      "--namespace",
+      "kube-system",
+      "--show-managed-fields",
+      "-o",
+      "jsonpath={.metadata.managedFields[*].manager}",
     );
     expect(managers.split(" ")).not.toContain("talos");
   });
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   afterAll(() => {
     texts?.close();
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report("manifests", run.file, "One control plane and one worker. After each apply, a plan had no difference.", {
       head: ["what happened", "seconds"],
       rows,
@@ -128,7 +137,7 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
 
   const apply = async (what: string, version: string | undefined) => {
     await run.first.prepare(fileWith(version));
-    const applied = await applyWell(run.project, run.first);
+    const applied = await expectApply(run.project, run.first);
     await run.first.expectNoDiff();
     rows.push([what, applied.seconds]);
     return applied;
@@ -139,16 +148,27 @@ describe("manifests: they follow the file, edits stay, and a part is handed over
 
   const edit = (name: string) =>
     client.kubectl(
-      ...["patch", "configmap", name, "--field-manager=kubectl-edit", "--type=merge"],
-      ...["--patch", JSON.stringify({ data: { color: "red" } })],
+      "patch",
+      "configmap",
+      name,
+      "--field-manager=kubectl-edit",
+      "--type=merge",
+      "--patch",
+      JSON.stringify({ data: { color: "red" } }),
     );
 
   /** The pod of metrics-server, which stays unless somebody changes its template. */
   const identity = () =>
     client.kubectl(
-      ...["get", "pods", "--namespace", "kube-system", "--selector", "k8s-app=metrics-server"],
-      ...["-o", "jsonpath={.items[*].metadata.uid}"],
+      "get",
+      "pods",
+      "--namespace",
+      "kube-system",
+      "--selector",
+      "k8s-app=metrics-server",
+      "-o",
+      "jsonpath={.items[*].metadata.uid}",
     );
 
-  const address = async () => (await neutron.nodeAddresses(run.project.cloud, [CONTROL_PLANE]))[CONTROL_PLANE] ?? "";
+  const address = async () => (await neutron.getNodeAddresses(run.project.cloud, [CONTROL_PLANE]))[CONTROL_PLANE] ?? "";
 });

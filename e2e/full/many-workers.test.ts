@@ -1,12 +1,12 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
-import { CLUSTER, imageOf } from "../lab/cluster";
+import { buildImageConfig, CLUSTER } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import { useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { story } from "../support/story";
-import { type Applied, applyWell } from "./support/apply";
-import { AskedService } from "./support/asked-service";
+import { createScenario } from "../support/scenario";
+import { type Applied, expectApply } from "./support/apply";
+import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
 
 const WORKERS = Array.from({ length: 12 }, (_, index) => `${CLUSTER}-general-${index}`);
@@ -18,13 +18,13 @@ const SCHEMATICS = {
 } as const;
 
 describe("twelve workers are upgraded, and a Service goes on", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
-  let service: AskedService;
+  let service: ProbedService;
 
   step("a cluster of one control plane and twelve workers comes up, with a Service under constant load", async () => {
     const { general } = run.file.workers;
@@ -35,9 +35,9 @@ describe("twelve workers are upgraded, and a Service goes on", () => {
       timeouts: { ...run.file.timeouts, nodesReady: 900 },
     };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
-    service = new AskedService(client, run.project.directory);
+    service = new ProbedService(client, run.project.directory);
     await service.start(`${CLUSTER}-control-plane-0`);
   });
 
@@ -47,14 +47,14 @@ describe("twelve workers are upgraded, and a Service goes on", () => {
       const schematic = { extensions: [...extensions], kernelArgs: [...kernelArgs] };
       offerInstaller(schematic, NEW_CLUSTERS.talos);
       const general = { ...run.file.workers.general, count: WORKERS.length, maxUnavailable: atOnce };
-      file = { ...file, workers: { general: { ...general, image: imageOf(schematic) } } };
+      file = { ...file, workers: { general: { ...general, image: buildImageConfig(schematic) } } };
       await run.first.synth(file);
-      const before = await service.asked();
-      const applied = await applyWell(run.project, run.first);
-      await service.recovers();
-      const after = await service.asked();
+      const before = await service.readStats();
+      const applied = await expectApply(run.project, run.first);
+      await service.waitForRecovery();
+      const after = await service.readStats();
       const failed = after.failed.slice(before.failed.length);
-      const { nodes, most } = changed(applied);
+      const { nodes, most } = parseChangedNodes(applied);
       rows.push([atOnce, `${applied.seconds}s`, most, `${failed.length} of ${after.calls - before.calls}`]);
       process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n`);
       expect([nodes.sort(), most, failed]).toEqual([[...WORKERS].sort(), atOnce, []]);
@@ -75,7 +75,7 @@ describe("twelve workers are upgraded, and a Service goes on", () => {
 });
 
 /** Nodes that an apply has changed, and how many of them at once. */
-function changed({ lines }: Applied): { readonly nodes: string[]; readonly most: number } {
+function parseChangedNodes({ lines }: Applied): { readonly nodes: string[]; readonly most: number } {
   const nodes: string[] = [];
   let [now, most] = [0, 0];
   for (const { text } of lines) {

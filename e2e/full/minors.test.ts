@@ -3,34 +3,34 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { DEFAULT_VERSIONS, NEW_CLUSTERS, upgradeNotes } from "../../constructs/config/releases";
+import { DEFAULT_VERSIONS, listUpgradeNotes, NEW_CLUSTERS } from "../../constructs/config/releases";
 import { CONTROL_PLANES, NODES } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { type Applied, applyWell } from "./support/apply";
-import { AskedService } from "./support/asked-service";
+import { type Applied, expectApply } from "./support/apply";
 import { BootWatch } from "./support/boots";
-import { freshRunner } from "./support/fresh-runner";
-import { killed, unlock } from "./support/kill";
+import { createFreshRunner } from "./support/fresh-runner";
+import { killApply, unlock } from "./support/kill";
 import { listObjects, makeObjects } from "./support/objects";
+import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
 import { SteadyRequests } from "./support/steady-requests";
 import { volumes } from "./support/volumes";
+import * as neutron from "../support/neutron";
 
 const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 const { talos: OLD, kubernetes: OLD_KUBERNETES } = DEFAULT_VERSIONS;
 const { talos: NEW, kubernetes: NEW_KUBERNETES } = NEW_CLUSTERS;
-const SAYS = " \\(local-exec\\): ";
+const STEP_OUTPUT = " \\(local-exec\\): ";
 
 describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW_KUBERNETES} by two lines`, () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let old: ClusterFile;
   let file: ClusterFile;
@@ -65,15 +65,15 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     rows.push([what, victim, `${seconds}s`, `${failed.length} of ${calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
   };
-  const fresh = () => freshRunner(run, `runner-${runners++}`, file);
+  const fresh = () => createFreshRunner(run, `runner-${runners++}`, file);
   const killAt = async (line: string) => {
     const runner = await fresh();
-    const ended = await killed(run.project, runner, new RegExp(SAYS + line), "all");
+    const ended = await killApply(run.project, runner, new RegExp(STEP_OUTPUT + line), "all");
     if (ended.moment === undefined) throw new Error(`this apply ended before its moment:\n${ended.text}`);
     await unlock(run.project, runner);
     return ended;
   };
-  const finish = async () => applyWell(run.project, await fresh());
+  const finish = async () => expectApply(run.project, await fresh());
 
   step("a cluster on the previous Talos and Kubernetes minors comes up, with data and a Service", async () => {
     await promisify(execFile)(LAB, ["releases"]);
@@ -89,11 +89,11 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     };
     file = old;
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
     await makeObjects(client, 5);
-    await new AskedService(client, run.project.directory).serve();
-    address = await neutron.floatingIp(run.project.cloud);
+    await new ProbedService(client, run.project.directory).serve();
+    address = await neutron.getFloatingIp(run.project.cloud);
     await waitUntil("the load balancer to reach the Service", 60, async () => {
       const requests = new SteadyRequests(address);
       await new Promise((resolve) => setTimeout(resolve, 1000));
@@ -113,8 +113,8 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     const args = ["--import", "tsx", "bin/review.ts", "plan.json"];
     const { text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
     for (const note of [
-      ...upgradeNotes("Talos", OLD, NEW),
-      ...upgradeNotes("Kubernetes", OLD_KUBERNETES, NEW_KUBERNETES),
+      ...listUpgradeNotes("Talos", OLD, NEW),
+      ...listUpgradeNotes("Kubernetes", OLD_KUBERNETES, NEW_KUBERNETES),
     ]) {
       expect(text.replace(/\s+/g, " ")).toContain(note);
     }
@@ -127,7 +127,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
       name = /: (\S+) runs Talos/.exec(ended.moment ?? "")?.[1] ?? "";
       return ended;
     });
-    const { [name]: node = "" } = await neutron.nodeAddresses(run.project.cloud, CONTROL_PLANES);
+    const { [name]: node = "" } = await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES);
     await client.talosctl("-n", node, "rollback");
     file = old;
     await during("talosctl rollback, and the old file", "-", finish);

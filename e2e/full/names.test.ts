@@ -4,12 +4,12 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import type { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
-import { apply, complaints } from "./support/apply";
-import { freshRunner } from "./support/fresh-runner";
+import { createScenario } from "../support/scenario";
+import { apply, listErrors } from "./support/apply";
+import { createFreshRunner } from "./support/fresh-runner";
 import { makeZone, type OwnZone } from "./support/own-zone";
 import { report } from "./support/report";
 
@@ -20,9 +20,9 @@ const TTL = 45;
 const FOREIGN = "192.0.2.99";
 
 describe("names: a program that makes the records, one name more, and records of somebody else", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let zone: OwnZone;
   let file: ClusterFile;
@@ -33,7 +33,7 @@ describe("names: a program that makes the records, one name more, and records of
   const more = () => `api.${zone.name}`;
   const wildcard = () => `shop.apps.${own()}`;
   const program = () => ({ kind: "command", script: SCRIPT, zone: zone.name, ttl: TTL }) as const;
-  const said = async () => ({
+  const readOutput = async () => ({
     own: await zone.addresses(own()),
     more: await zone.addresses(more()),
     wildcard: await zone.addresses(wildcard()),
@@ -64,10 +64,10 @@ describe("names: a program that makes the records, one name more, and records of
   step("an apply fails on a DNS name that is taken, prints its address, and leaves the record unchanged", async () => {
     const ended = await applied(run.first);
     expect(ended.code).toBe(1);
-    expect(complaints(ended)).toEqual([
+    expect(listErrors(ended)).toEqual([
       expect.stringMatching(new RegExp(`^${SCRIPT} did not create .* ${more()} .*: it is ${FOREIGN} already`)),
     ]);
-    expect((await said()).more).toEqual([`60 ${FOREIGN}`]);
+    expect((await readOutput()).more).toEqual([`60 ${FOREIGN}`]);
     rows.push(["a name that somebody else has", "refused, and left as it is", ended.seconds]);
   });
 
@@ -82,7 +82,7 @@ describe("names: a program that makes the records, one name more, and records of
   });
 
   check("the zone has the API name, the extra name and the wildcard, with the configured TTL", async () => {
-    const { own: records, ...others } = await said();
+    const { own: records, ...others } = await readOutput();
     expect(records).toEqual([expect.stringMatching(new RegExp(`^${TTL} [\\d.]+$`))]);
     address = records[0]?.split(" ")[1] ?? "";
     expect(others).toEqual({ more: records, wildcard: records });
@@ -104,19 +104,19 @@ describe("names: a program that makes the records, one name more, and records of
     await run.first.prepare(file);
     const ended = await applied(run.first);
     expect(ended).toMatchObject({ code: 0 });
-    expect(await said()).toEqual({ own: [`${TTL} ${address}`], more: [`60 ${FOREIGN}`], wildcard: [] });
+    expect(await readOutput()).toEqual({ own: [`${TTL} ${address}`], more: [`60 ${FOREIGN}`], wildcard: [] });
     expect((await servers(run.project.cloud)).get(CONTROL_PLANE)?.id).toBe(before);
     rows.push(["`names` and `wildcard` taken out", "the cluster's records go, no server does", ended.seconds]);
   });
 
   step("a destroy from a fresh runner also deletes the cluster's DNS record", async () => {
-    const other = await freshRunner(run, "other", file);
+    const other = await createFreshRunner(run, "other", file);
     addProgram(other);
     const ended = await applied(other, ["-destroy"]);
     expect(ended).toMatchObject({ code: 0 });
-    expect(await said()).toEqual({ own: [], more: [`60 ${FOREIGN}`], wildcard: [] });
+    expect(await readOutput()).toEqual({ own: [], more: [`60 ${FOREIGN}`], wildcard: [] });
     await zone.delete();
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   step("the results are written to e2e/full/report.md", () => {

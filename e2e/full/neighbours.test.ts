@@ -3,31 +3,31 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
-import * as neutron from "../support/neutron";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
-import { apartChecks, expectOwnNodes, type Neighbour } from "./support/apart";
+import { takeInventory } from "../support/inventory";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
 import { runExample } from "./support/example";
+import { expectOwnNodes, type Neighbour, registerIsolationChecks } from "./support/isolation";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 /** Begins with the name of the other one, so that nothing can go by how a name begins. */
 const SECOND = `${CLUSTER}-two`;
 const EXAMPLE = "two-clusters";
-const nodesOf = (name: string, workers: number) => [
+const listNodeNames = (name: string, workers: number) => [
   `${name}-control-plane-0`,
   ...Array.from({ length: workers }, (_, i) => `${name}-general-${i}`),
 ];
 
 describe("neighbours: two clusters in one project", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   const neighbour = (name: string, workers: number): Neighbour => ({
     name,
     checkout: new Checkout(run.project, "first", name),
-    nodes: nodesOf(name, workers),
+    nodes: listNodeNames(name, workers),
   });
 
   describe("two clusters from two cluster files", () => {
@@ -44,7 +44,7 @@ describe("neighbours: two clusters in one project", () => {
       const [first, second] = both();
       await first.checkout.prepare(alone);
       await second.checkout.prepare(other);
-      const applied = await Promise.all(both().map(({ checkout }) => applyWell(run.project, checkout)));
+      const applied = await Promise.all(both().map(({ checkout }) => expectApply(run.project, checkout)));
       rows.push(["two cluster files, applied at the same time", "Ready", Math.max(...applied.map((a) => a.seconds))]);
     });
 
@@ -55,11 +55,11 @@ describe("neighbours: two clusters in one project", () => {
       }
     });
 
-    apartChecks(tale, () => run.project, both);
+    registerIsolationChecks(scenario, () => run.project, both);
 
     step("destroying a cluster does not affect another one whose name starts with the same prefix", async () => {
       const [first, second] = both();
-      const names = async () => Object.values(await inventory(run.project.cloud)).flat();
+      const names = async () => Object.values(await takeInventory(run.project.cloud)).flat();
       const before = await names();
       await first.checkout.tofu("destroy", "-input=false", "-auto-approve");
       const left = await names();
@@ -73,7 +73,7 @@ describe("neighbours: two clusters in one project", () => {
     step("nothing is left after the second cluster is destroyed too", async () => {
       const [, second] = both();
       await second.checkout.tofu("destroy", "-input=false", "-auto-approve");
-      expect(await inventory(run.project.cloud)).toEqual(run.before);
+      expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     });
   });
 
@@ -84,12 +84,20 @@ describe("neighbours: two clusters in one project", () => {
     step("one apply brings up both clusters of examples/two-clusters.ts", async () => {
       const { domain, image, network, loadBalancer, dns, access, controlPlane, cni, patches, timeouts } = run.file;
       const common = {
-        ...{ domain, image, network, loadBalancer, dns, access, cni, patches, timeouts },
+        domain,
+        image,
+        network,
+        loadBalancer,
+        dns,
+        access,
+        cni,
+        patches,
+        timeouts,
         controlPlane: { ...controlPlane, count: 1 },
       };
       await runExample(run.project, stack(), EXAMPLE, common);
       await stack().tofu("init", "-input=false");
-      const { seconds } = await applyWell(run.project, stack());
+      const { seconds } = await expectApply(run.project, stack());
       rows.push(["`examples/two-clusters.ts`", "Ready", seconds]);
     });
 
@@ -98,23 +106,23 @@ describe("neighbours: two clusters in one project", () => {
       await stack().expectNoDiff();
     });
 
-    apartChecks(tale, () => run.project, both);
+    registerIsolationChecks(scenario, () => run.project, both);
 
     check("the stack's outputs list the node addresses of each cluster", async () => {
       const outputs = JSON.parse(await stack().tofu("output", "-json")) as Record<string, { value: unknown }>;
       for (const { name, nodes } of both()) {
-        expect(outputs[`${name}-nodes`]?.value).toEqual(await neutron.nodeAddresses(run.project.cloud, nodes));
+        expect(outputs[`${name}-nodes`]?.value).toEqual(await neutron.getNodeAddresses(run.project.cloud, nodes));
       }
     });
 
     step("a destroy leaves nothing behind", async () => {
       await stack().tofu("destroy", "-input=false", "-auto-approve");
-      expect(await inventory(run.project.cloud)).toEqual(run.before);
+      expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     });
   });
 
   afterAll(() => {
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report(
       "neighbours",
       run.file,

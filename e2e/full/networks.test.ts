@@ -2,15 +2,20 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
-import { internalAddress } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
+import { takeInventory } from "../support/inventory";
+import { getInternalAddress } from "../support/kubernetes";
 import { servers } from "../support/nova";
-import { idOf, make } from "../support/openstack";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
-import { type ExistingNetwork, existingNetwork, externalNetwork, type TeamNetwork } from "./support/existing-network";
+import { createResource, findId } from "../support/openstack";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
+import {
+  createExistingNetwork,
+  type ExistingNetwork,
+  findExternalNetwork,
+  type TeamNetwork,
+} from "./support/existing-network";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const WORKER = `${CLUSTER}-general-0`;
 /** What a controller in the cluster would announce. */
@@ -19,9 +24,9 @@ const PAIR = "10.0.0.200";
 const ADDRESS = "10.77.0.50";
 
 describe("networks: a team's router, everything by its ID, and ports that others have a hand in", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let team: ExistingNetwork;
   let front: TeamNetwork;
   let monitoring: string;
@@ -31,7 +36,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
   let seconds: number;
 
   step("the lab is set up with a router, routed and isolated networks, and two security groups", async () => {
-    team = await existingNetwork(run.project.cloud, "team", OPERATOR);
+    team = await createExistingNetwork(run.project.cloud, "team", OPERATOR);
     front = await team.addNeighbour("front", "10.67.0.0/24");
     monitoring = await securityGroup("monitoring");
     controller = await securityGroup("controller");
@@ -44,56 +49,59 @@ describe("networks: a team's router, everything by its ID, and ports that others
     }
   });
 
-  step("one apply brings up a cluster behind an existing router, with the load balancer in another network", async () => {
-    const external = (await externalNetwork(run.project.cloud)) ?? "";
-    const flavorOf = ({ flavor }: { readonly flavor: string }) =>
-      idOf(run.project.cloud, "compute", "/flavors", "flavors", flavor);
-    const { general } = run.file.workers;
-    file = {
-      ...run.file,
-      network: {
-        create: { ...run.file.network.create, externalNetwork: external, router: "team", portSecurity: true },
-      },
-      loadBalancer: {
-        ...run.file.loadBalancer,
-        flavor: await flavorOf(run.file.loadBalancer),
-        network: front.id,
-        floatingIpPool: external,
-      },
-      access: {
-        ...run.file.access,
-        nodePorts: [front.cidr],
-        rules: [
-          { protocol: 4 },
-          { to: "workers", protocol: 112 },
-          { to: "controlPlanes", protocol: "tcp", port: 179, endPort: 180, from: [front.cidr] },
-        ],
-      },
-      controlPlane: {
-        ...run.file.controlPlane,
-        flavor: await flavorOf(run.file.controlPlane),
-        count: 1,
-        securityGroups: ["monitoring"],
-        addressPairs: [`${PAIR}/32`],
-      },
-      workers: {
-        general: {
-          ...general,
-          flavor: await flavorOf(general),
+  step(
+    "one apply brings up a cluster behind an existing router, with the load balancer in another network",
+    async () => {
+      const external = (await findExternalNetwork(run.project.cloud)) ?? "";
+      const flavorOf = ({ flavor }: { readonly flavor: string }) =>
+        findId(run.project.cloud, "compute", "/flavors", "flavors", flavor);
+      const { general } = run.file.workers;
+      file = {
+        ...run.file,
+        network: {
+          create: { ...run.file.network.create, externalNetwork: external, router: "team", portSecurity: true },
+        },
+        loadBalancer: {
+          ...run.file.loadBalancer,
+          flavor: await flavorOf(run.file.loadBalancer),
+          network: front.id,
+          floatingIpPool: external,
+        },
+        access: {
+          ...run.file.access,
+          nodePorts: [front.cidr],
+          rules: [
+            { protocol: 4 },
+            { to: "workers", protocol: 112 },
+            { to: "controlPlanes", protocol: "tcp", port: 179, endPort: 180, from: [front.cidr] },
+          ],
+        },
+        controlPlane: {
+          ...run.file.controlPlane,
+          flavor: await flavorOf(run.file.controlPlane),
           count: 1,
           securityGroups: ["monitoring"],
-          addresses: { [WORKER]: ADDRESS },
-          networks: [{ name: "disks", network: "storage", subnet: "disks", portSecurity: false }],
+          addressPairs: [`${PAIR}/32`],
         },
-      },
-      openstack: { tags: false },
-    };
-    await run.first.prepare(file);
-    ({ seconds } = await applyWell(run.project, run.first));
-  });
+        workers: {
+          general: {
+            ...general,
+            flavor: await flavorOf(general),
+            count: 1,
+            securityGroups: ["monitoring"],
+            addresses: { [WORKER]: ADDRESS },
+            networks: [{ name: "disks", network: "storage", subnet: "disks", portSecurity: false }],
+          },
+        },
+        openstack: { tags: false },
+      };
+      await run.first.prepare(file);
+      ({ seconds } = await expectApply(run.project, run.first));
+    },
+  );
 
   check("Neutron has the security group rules from access.nodePorts and access.rules", async () => {
-    expect(await neutron.rules(run.project.cloud)).toEqual(
+    expect(await neutron.listRules(run.project.cloud)).toEqual(
       expect.arrayContaining([
         `${CLUSTER}-nodes ingress IPv4 tcp 30000-32767 ${front.cidr}`,
         `${CLUSTER}-nodes ingress IPv4 udp 30000-32767 ${front.cidr}`,
@@ -105,23 +113,20 @@ describe("networks: a team's router, everything by its ID, and ports that others
   });
 
   check("a worker's port is in the nodes and workers security groups, and in the pool's extra group", async () => {
-    const names = await neutron.groupNames(run.project.cloud);
+    const names = await neutron.listGroupNames(run.project.cloud);
     const groups = (await worker()).security_groups.map((id) => names.get(id));
     expect(groups.sort()).toEqual([`${CLUSTER}-nodes`, `${CLUSTER}-workers`, "monitoring"]);
   });
 
-  check(
-    "a worker has its fixed address as InternalIP, and a second port in the storage network",
-    async () => {
-      const ports = await neutron.ports(run.project.cloud);
-      const [own, further] = [ports.get(WORKER), ports.get(`${WORKER}-disks`)];
-      expect(neutron.addressOf(own)).toBe(ADDRESS);
-      expect(neutron.addressOf(further)).toMatch(/^10\.68\.0\./);
-      expect(further?.port_security_enabled).toBe(false);
-      expect(further?.device_id).toBe((await servers(run.project.cloud)).get(WORKER)?.id);
-      expect(internalAddress((await run.first.client().nodes()).get(WORKER))).toBe(ADDRESS);
-    },
-  );
+  check("a worker has its fixed address as InternalIP, and a second port in the storage network", async () => {
+    const ports = await neutron.ports(run.project.cloud);
+    const [own, further] = [ports.get(WORKER), ports.get(`${WORKER}-disks`)];
+    expect(neutron.getPortAddress(own)).toBe(ADDRESS);
+    expect(neutron.getPortAddress(further)).toMatch(/^10\.68\.0\./);
+    expect(further?.port_security_enabled).toBe(false);
+    expect(further?.device_id).toBe((await servers(run.project.cloud)).get(WORKER)?.id);
+    expect(getInternalAddress((await run.first.client().nodes()).get(WORKER))).toBe(ADDRESS);
+  });
 
   step("a plan shows no changes after a controller adds a security group and an address pair to a port", async () => {
     await run.first.expectNoDiff();
@@ -135,10 +140,10 @@ describe("networks: a team's router, everything by its ID, and ports that others
   step("removing the last rule for workers detaches only the workers security group from their ports", async () => {
     const rules = (file.access.rules ?? []).filter(({ to }) => to !== "workers");
     await run.first.prepare({ ...file, access: { ...file.access, rules } });
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     const { security_groups: groups } = await worker();
     expect(groups).toEqual(expect.arrayContaining([monitoring, controller]));
-    const names = await neutron.groupNames(run.project.cloud);
+    const names = await neutron.listGroupNames(run.project.cloud);
     expect(groups.map((id) => names.get(id))).not.toContain(`${CLUSTER}-workers`);
   });
 
@@ -146,7 +151,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     const { general } = file.workers ?? {};
     if (general === undefined) throw new Error("the cluster has no pool general");
     await run.first.prepare({ ...file, workers: { general: { ...general, securityGroups: [] } } });
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     const { security_groups: groups, allowed_address_pairs: pairs } = await worker();
     expect(groups).toContain(controller);
     expect(groups).not.toContain(monitoring);
@@ -160,7 +165,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     }
     await run.project.cloud.send("DELETE", "network", `/v2.0/networks/${storage}`);
     await team.delete();
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   step("the results are written to e2e/full/report.md", () => {
@@ -179,7 +184,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
 
   /** Makes something in Neutron by hand; its ID. */
   function makeInNeutron(kind: string, path: string, body: object): Promise<string> {
-    return make(run.project.cloud, "network", `/v2.0/${path}`, { [kind]: body });
+    return createResource(run.project.cloud, "network", `/v2.0/${path}`, { [kind]: body });
   }
 
   async function worker(): Promise<neutron.Port> {

@@ -4,24 +4,24 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { ApiCalls } from "./support/api-calls";
-import { applyWell } from "./support/apply";
+import { expectApply } from "./support/apply";
 import { addFloatingIp } from "./support/existing-network";
-import { expectOperatorInHeader, HEADER_POD, headerService } from "./support/proxy-protocol";
+import { expectOperatorInHeader, HEADER_POD, renderHeaderService } from "./support/proxy-protocol";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const INGRESS = { pool: "general", httpNodePort: 30081, httpsNodePort: 30444, proxyProtocol: true };
 const NODES = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
 
 describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const made: (string | number)[][] = [];
   const switched: (string | number)[][] = [];
   let file: ClusterFile;
@@ -51,10 +51,10 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
       workers: { general: { ...run.file.workers.general, count: 1, labels: { "example.org/tier": "general" } } },
     };
     await run.first.prepare(file);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     client = run.first.client();
     await expectReady(NODES);
-    address = await neutron.floatingIp(run.project.cloud);
+    address = await neutron.getFloatingIp(run.project.cloud);
     nodeIds = await idsOfNodes();
     expect(Object.keys(Object.fromEntries(await servers(run.project.cloud))).sort()).toEqual(NODES);
     made.push(["`loadBalancer.kind: octavia`", "Ready", seconds]);
@@ -62,23 +62,26 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
 
   step("Octavia passes the client's address to a pod by the PROXY protocol, on ports 80 and 443", async () => {
     const path = join(run.project.directory, "header.yaml");
-    writeFileSync(path, [HEADER_POD, headerService(INGRESS.httpNodePort, INGRESS.httpsNodePort)].join("---"));
+    writeFileSync(path, [HEADER_POD, renderHeaderService(INGRESS.httpNodePort, INGRESS.httpsNodePort)].join("---"));
     await client.kubectl("apply", "-f", path);
     await client.wait(120, "--for=condition=Ready", "pod/header");
     await expectOperatorInHeader(address);
   });
 
   step("switching from Octavia to HAProxy keeps the floating IP and the nodes", async () => {
-    await takeTurns("octavia to haproxy", { ...file, loadBalancer: { ...run.file.loadBalancer, ingress: INGRESS } });
+    await switchLoadBalancer("octavia to haproxy", {
+      ...file,
+      loadBalancer: { ...run.file.loadBalancer, ingress: INGRESS },
+    });
   });
 
   step("switching from HAProxy back to Octavia keeps the floating IP and the nodes", async () => {
-    await takeTurns("haproxy to octavia", file);
+    await switchLoadBalancer("haproxy to octavia", file);
   });
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   step("a single node without a load balancer serves the API on an existing floating IP", async () => {
@@ -90,7 +93,7 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
       workers: {},
     };
     await run.first.prepare(single);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     await expectReady(NODES.slice(0, 1));
     expect(await new ApiCalls(own.address, client.kubeconfig).call()).toBe(true);
     made.push(["`loadBalancer.kind: none`, `floatingIp`", "Ready", seconds]);
@@ -98,9 +101,9 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
 
   step("a destroy keeps the existing floating IP, and removes everything else", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect((await inventory(run.project.cloud))["floating IPs"]).toEqual([own.address]);
+    expect((await takeInventory(run.project.cloud))["floating IPs"]).toEqual([own.address]);
     await run.project.cloud.send("DELETE", "network", `/v2.0/floatingips/${own.id}`);
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "octavia",
       file,
@@ -110,16 +113,16 @@ describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all"
     );
   });
 
-  const takeTurns = async (what: string, wanted: ClusterFile) => {
-    await run.first.synth(wanted);
+  const switchLoadBalancer = async (what: string, desired: ClusterFile) => {
+    await run.first.synth(desired);
     const calls = new ApiCalls(address, client.kubeconfig);
     let over = false;
-    const watching = calls.silence(() => over);
-    const { seconds } = await applyWell(run.project, run.first);
+    const watching = calls.measureOutage(() => over);
+    const { seconds } = await expectApply(run.project, run.first);
     over = true;
     switched.push([what, seconds, Math.ceil(await watching)]);
     expect(await calls.call()).toBe(true);
-    expect(await neutron.floatingIp(run.project.cloud)).toBe(address);
+    expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
     expect(await idsOfNodes()).toEqual(nodeIds);
     // Without discovery, which the lab's nodes do without, a kubelet has no other way to the API: its node is not Ready then.
     await client.wait(180, "--for=condition=Ready", "node", "--all");

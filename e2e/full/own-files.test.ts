@@ -2,18 +2,18 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { Checkout } from "../lab/checkout";
-import { CLUSTER, fqdnOf } from "../lab/cluster";
+import { CLUSTER, getFqdn } from "../lab/cluster";
 import type { LabProject } from "../lab/project";
 import { useRun } from "../lab/run";
-import { versionsOf } from "../lab/versions";
-import { inventory } from "../support/inventory";
+import { resolveVersions } from "../lab/versions";
+import { takeInventory } from "../support/inventory";
 import { ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { serverGroups } from "../support/nova";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
+import { listServerGroups } from "../support/nova";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
 import { OWN_POD_NETWORK } from "./support/own-pod-network";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const MTU = 1400;
@@ -21,9 +21,9 @@ const STATE = "kept/state/one.tfstate";
 const DIRECTORIES = { talosconfig: "kept/talos", kubeconfigs: "kept/kube" };
 
 describe("own files: state and credentials are files where the operator wants them, the pod network is the operator's", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let operator: LabProject;
   let checkout: Checkout;
   let file: ClusterFile;
@@ -36,7 +36,7 @@ describe("own files: state and credentials are files where the operator wants th
     file = {
       ...run.file,
       openstack: { cloud: run.project.name },
-      providers: { openstack: versionsOf(run.file).openstack, null: "~> 3.2.0" },
+      providers: { openstack: resolveVersions(run.file).openstack, null: "~> 3.2.0" },
       network: { create: { ...run.file.network.create, mtu: MTU } },
       controlPlane: { ...run.file.controlPlane, count: 1, serverGroupPolicy: "soft-affinity" },
       workers: {},
@@ -48,9 +48,9 @@ describe("own files: state and credentials are files where the operator wants th
   });
 
   step("one apply brings up a control plane without a pod network", async () => {
-    ({ seconds } = await applyWell(operator, checkout));
+    ({ seconds } = await expectApply(operator, checkout));
     client = new ClusterClient(operator.commands, {
-      kubeconfig: join(checkout.directory, DIRECTORIES.kubeconfigs, `kubeconfig-${fqdnOf(run.project)}`),
+      kubeconfig: join(checkout.directory, DIRECTORIES.kubeconfigs, `kubeconfig-${getFqdn(run.project)}`),
       talosconfig: join(checkout.directory, DIRECTORIES.talosconfig, "talosconfig"),
     });
     const nodes = await client.nodes();
@@ -80,19 +80,19 @@ describe("own files: state and credentials are files where the operator wants th
   });
 
   check("the node has the MTU of its network", async () => {
-    const [address = ""] = Object.values(await neutron.nodeAddresses(run.project.cloud, [CONTROL_PLANE]));
+    const [address = ""] = Object.values(await neutron.getNodeAddresses(run.project.cloud, [CONTROL_PLANE]));
     expect(Number(await client.talosctl("-n", address, "read", "/sys/class/net/eth0/mtu"))).toBe(MTU);
   });
 
   check("the control planes' server group has the configured policy, soft-affinity", async () => {
-    const groups = await serverGroups(run.project.cloud);
+    const groups = await listServerGroups(run.project.cloud);
     expect([...groups.values()].map(({ policy }) => policy)).toEqual(["soft-affinity"]);
   });
 
   step("with a local state, a plan shows no changes, and a destroy leaves nothing in the cloud", async () => {
     await checkout.expectNoDiff();
     await checkout.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   step("the results are written to e2e/full/report.md", () => {

@@ -1,23 +1,23 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, fqdnOf } from "../lab/cluster";
+import { CLUSTER, getFqdn } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { STATE_KEY } from "../lab/state";
 import { ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { Forge, type Job } from "./support/forge";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const WORKERS = [0, 1].map((index) => `${CLUSTER}-general-${index}`);
 const [FIRST = "", SECOND = ""] = WORKERS;
 const sysctls = (value: string) => ({ machine: { sysctls: { "vm.max_map_count": value } } });
 
 describe("a pipeline: every job has a clone of its own, and what the forge gives it", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let forge: Forge;
   let file: ClusterFile;
@@ -73,7 +73,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     applied = await passes("the first cluster file", "apply");
     // Only the first apply writes them.
     client = new ClusterClient(run.project.commands, {
-      kubeconfig: join(applied.directory, "kubeconfigs", `kubeconfig-${fqdnOf(run.project)}`),
+      kubeconfig: join(applied.directory, "kubeconfigs", `kubeconfig-${getFqdn(run.project)}`),
       talosconfig: join(applied.directory, "talosconfig", CLUSTER, "talosconfig"),
     });
     expect([...(await client.nodes()).values()].map(isReady)).toEqual([true, true]);
@@ -132,7 +132,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
   check("the nightly job reports a security group that was renamed by hand", async () => {
     const { cloud } = run.project;
     const [id = "", name = ""] =
-      [...(await neutron.groupNames(cloud))].find(([, group]) => group === `${CLUSTER}-nodes`) ?? [];
+      [...(await neutron.listGroupNames(cloud))].find(([, group]) => group === `${CLUSTER}-nodes`) ?? [];
     const rename = (to: string) =>
       cloud.send("PUT", "network", `/v2.0/security-groups/${id}`, { security_group: { name: to } });
     await rename("by-hand");
@@ -145,7 +145,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
   });
 
   check("the nightly job reports a machine config that was changed by hand", async () => {
-    const { [FIRST]: address = "" } = await neutron.nodeAddresses(run.project.cloud, WORKERS);
+    const { [FIRST]: address = "" } = await neutron.getNodeAddresses(run.project.cloud, WORKERS);
     const patch = (value: string) =>
       client.talosctl("-n", address, "patch", "machineconfig", "--patch", JSON.stringify(sysctls(value)));
     await patch("262146");

@@ -4,14 +4,14 @@ import { plan } from "../edits/plan";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER, CONTROL_PLANES, NODES, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
-import { type ClusterClient, internalAddress } from "../support/kubernetes";
+import { takeInventory } from "../support/inventory";
+import { type ClusterClient, getInternalAddress } from "../support/kubernetes";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
 import { expectNodes } from "./support/expect-nodes";
 import { delayRemovals } from "./support/intercept";
-import { release } from "./support/releases";
+import { checkOutRelease } from "./support/releases";
 import { report } from "./support/report";
 
 const [FIRST = ""] = CONTROL_PLANES;
@@ -21,9 +21,9 @@ const [DEAD = ""] = WORKERS;
 const REBOOT = { machine: { env: { GRPC_GO_LOG_SEVERITY_LEVEL: "info" } } };
 
 describe("a cluster of c3bdb107 keeps its majority and its servers through hard changes", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
@@ -32,12 +32,12 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     rows.push(row);
     process.stderr.write(`${row.join(" | ")}\n`);
   };
-  const addressOf = async (name: string) => internalAddress((await client.nodes()).get(name)) ?? "";
+  const addressOf = async (name: string) => getInternalAddress((await client.nodes()).get(name)) ?? "";
   const ids = async () =>
     Object.fromEntries(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]));
   /** From Talos: the kubelets of the lab all report the boot ID of the machine. */
   const boots = async () => {
-    const addresses = [...(await client.nodes()).values()].map((node) => internalAddress(node) ?? "");
+    const addresses = [...(await client.nodes()).values()].map((node) => getInternalAddress(node) ?? "");
     return await Promise.all(
       addresses.map((address) => client.talosctl("-n", address, "read", "/proc/sys/kernel/random/boot_id")),
     );
@@ -45,10 +45,10 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
 
   step("the release at commit c3bdb107 creates three control planes and two workers", async () => {
     file = run.file;
-    const released = new Checkout(run.project, "released", CLUSTER, release("c3bdb107", run.project.directory));
+    const released = new Checkout(run.project, "released", CLUSTER, checkOutRelease("c3bdb107", run.project.directory));
     await released.prepare(file);
-    await applyWell(run.project, released);
-    run.first.takeSecretsOf(released);
+    await expectApply(run.project, released);
+    run.first.copySecretsFrom(released);
     client = released.client();
     await expectNodes(client, NODES);
   });
@@ -58,20 +58,27 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     await run.first.prepare(file);
     const planned = await plan(run.project, run.first, file);
     expect(planned).toMatchObject({ passes: true, lost: [], kept: [] });
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     expect([await ids(), await boots()]).toEqual(before);
     await run.first.expectNoDiff();
     note("the same file, by today's program", seconds, /Plan: [^.]*/.exec(planned.text)?.[0] ?? "");
   });
 
-  step("scaling from three control planes to one succeeds when each etcd removal is delayed by ten seconds", async () => {
-    const late = delayRemovals(join(run.project.directory, "late"));
-    await run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count: 1 } }));
-    const { seconds } = await applyWell(run.project, run.first, [], undefined, late.env);
-    expect(late.calls().length).toBeGreaterThanOrEqual(2);
-    await expectNodes(client, [FIRST, ...WORKERS]);
-    note("three control planes to one, each removal from etcd 10 s late", seconds, `${late.calls().length} late calls`);
-  });
+  step(
+    "scaling from three control planes to one succeeds when each etcd removal is delayed by ten seconds",
+    async () => {
+      const late = delayRemovals(join(run.project.directory, "late"));
+      await run.first.synth((file = { ...file, controlPlane: { ...file.controlPlane, count: 1 } }));
+      const { seconds } = await expectApply(run.project, run.first, [], undefined, late.env);
+      expect(late.calls().length).toBeGreaterThanOrEqual(2);
+      await expectNodes(client, [FIRST, ...WORKERS]);
+      note(
+        "three control planes to one, each removal from etcd 10 s late",
+        seconds,
+        `${late.calls().length} late calls`,
+      );
+    },
+  );
 
   check("Talos reports the API server's static pod as Ready in the format that a rollout reads", async () => {
     const id = `kube-system/kube-apiserver-${FIRST}`;
@@ -97,7 +104,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     await run.first.synth(
       (file = { ...file, workers: { general: { ...run.file.workers.general, replace: { [DEAD]: 1 } } } }),
     );
-    const { seconds, text } = await applyWell(run.project, run.first);
+    const { seconds, text } = await expectApply(run.project, run.first);
     expect(text).toContain(`${DEAD} is not Ready, so its pods are not waited for`);
     const after = await ids();
     expect(Object.keys(after).filter((name) => after[name] !== before[name])).toEqual([DEAD]);
@@ -111,7 +118,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
     const before = await boots();
     const patches = { global: [...run.file.patches.global, REBOOT] };
     await run.first.synth((file = { ...file, talos: { ...file.talos, allowReboots: true }, patches }));
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     expect((await boots()).filter((id) => before.includes(id))).toEqual([]);
     await expectNodes(client, [FIRST, ...WORKERS]);
     note("a patch that needs a reboot", seconds, "three nodes have rebooted");
@@ -119,7 +126,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report("quorum", file, "A cluster of three control planes and two workers that commit c3bdb107 has applied.", {
       head: ["change", "s", "result"],
       rows,

@@ -1,33 +1,33 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { addLoadBalancerImage, largeCluster } from "../bench/large-cluster";
-import { withoutWaiting } from "../edits/at-once";
+import { addLoadBalancerImage, buildLargeCluster } from "../bench/large-cluster";
 import { plan } from "../edits/plan";
+import { stubWaitingSteps } from "../edits/stub-waits";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
 import type { LabProject } from "../lab/project";
-import { useRunOf } from "../lab/run";
-import { story } from "../support/story";
+import { useRunWith } from "../lab/run";
+import { createScenario } from "../support/scenario";
 
 const RELEASE = "60e8eaa";
 const ROOT = join(__dirname, "..", "..");
 
 /** A file without versions, as the shipped one was at that time. */
-function fileOf(project: LabProject, factoryUrl: string) {
-  const file = largeCluster(project, factoryUrl);
+function buildFile(project: LabProject, factoryUrl: string) {
+  const file = buildLargeCluster(project, factoryUrl);
   return { ...file, talos: {}, kubernetes: {}, workers: { general: { ...file.workers.general, count: 2 } } };
 }
 
 // No machine stands behind the servers, so it takes minutes; released.test.ts has clusters that run.
 describe(`a cluster made by ${RELEASE} with its default versions`, () => {
-  const tale = story();
-  const run = useRunOf(fileOf, tale);
-  const undo = withoutWaiting();
+  const scenario = createScenario();
+  const run = useRunWith(buildFile, scenario);
+  const undo = stubWaitingSteps();
   afterAll(undo);
   let released: Checkout;
 
-  tale.step("an earlier release creates a cluster with its default versions", async () => {
+  scenario.step("an earlier release creates a cluster with its default versions", async () => {
     const sources = join(run.project.directory, RELEASE);
     mkdirSync(sources);
     const archive = execFileSync("git", ["archive", RELEASE], { cwd: ROOT, maxBuffer: 1e9 });
@@ -39,15 +39,18 @@ describe(`a cluster made by ${RELEASE} with its default versions`, () => {
     await released.tofu("apply", "-input=false", "-auto-approve");
   });
 
-  tale.step("the current version plans no deletion and no upgrade for a cluster from an earlier release", async () => {
-    run.first.takeSecretsOf(released);
-    await run.first.prepare(run.file);
-    const { passes, lost, kept, text } = await plan(run.project, run.first, run.file);
-    process.stderr.write(`${lost.join("\n") || "nothing of OpenStack"} is replaced or destroyed\n`);
-    expect({ passes, lost, kept }).toEqual({ passes: true, lost: [], kept: [] });
-    const [, rollout = ""] = / rollout = \{(.*?)\}/.exec(text) ?? [];
-    process.stderr.write(`${rollout}\n`);
-    expect(rollout).toContain(`${CLUSTER}-control-plane-0`);
-    expect(rollout).not.toMatch(/Talos v|Kubernetes v/);
-  });
+  scenario.step(
+    "the current version plans no deletion and no upgrade for a cluster from an earlier release",
+    async () => {
+      run.first.copySecretsFrom(released);
+      await run.first.prepare(run.file);
+      const { passes, lost, kept, text } = await plan(run.project, run.first, run.file);
+      process.stderr.write(`${lost.join("\n") || "nothing of OpenStack"} is replaced or destroyed\n`);
+      expect({ passes, lost, kept }).toEqual({ passes: true, lost: [], kept: [] });
+      const [, rollout = ""] = / rollout = \{(.*?)\}/.exec(text) ?? [];
+      process.stderr.write(`${rollout}\n`);
+      expect(rollout).toContain(`${CLUSTER}-control-plane-0`);
+      expect(rollout).not.toMatch(/Talos v|Kubernetes v/);
+    },
+  );
 });

@@ -1,27 +1,28 @@
 import { plan } from "../edits/plan";
 import { Checkout } from "../lab/checkout";
-import { CLUSTER, flannelFile, registryMirrors, WORKERS } from "../lab/cluster";
+import { buildFlannelFile, CLUSTER, readMirrorPatch, WORKERS } from "../lab/cluster";
 import type { LabProject } from "../lab/project";
-import { useRunOf } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { useRunWith } from "../lab/run";
+import { takeInventory } from "../support/inventory";
 import { isReady } from "../support/kubernetes";
-import { nodeAddresses } from "../support/neutron";
+import { getNodeAddresses } from "../support/neutron";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
-import { killed, unlock } from "./support/kill";
-import { IMAGE, OF_RELEASES, prepareReleases, release, RELEASED } from "./support/releases";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
+import { killApply, unlock } from "./support/kill";
+import { checkOutRelease, IMAGE, prepareReleases, RELEASE_DEFAULTS, RELEASED } from "./support/releases";
 import { volumes as listVolumes } from "./support/volumes";
 
 /** What costs users a node, an address or data when a plan takes it away. */
-const PRECIOUS = /compute_instance|_port_v2|floatingip|network_v2|subnet|router|volume|loadbalancer|recordset/;
+const STATEFUL_RESOURCES =
+  /compute_instance|_port_v2|floatingip|network_v2|subnet|router|volume|loadbalancer|recordset/;
 
 /** A cluster file that all releases read. */
-const fileOf = (project: LabProject, factoryUrl: string) => {
-  const { controlPlane, workers, ...file } = flannelFile(project, factoryUrl);
+const buildFile = (project: LabProject, factoryUrl: string) => {
+  const { controlPlane, workers, ...file } = buildFlannelFile(project, factoryUrl);
   return {
     ...file,
-    ...OF_RELEASES,
+    ...RELEASE_DEFAULTS,
     cni: { kind: "flannel" as const },
     controlPlane: { ...controlPlane, count: 1 },
     workers: { general: { ...workers.general, count: 1, volumes: [{ name: "data", sizeGiB: 1 }] } },
@@ -29,43 +30,46 @@ const fileOf = (project: LabProject, factoryUrl: string) => {
 };
 
 describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRunOf(fileOf, tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRunWith(buildFile, scenario);
   let released: Checkout;
   let made: unknown;
 
   step("an earlier release creates a running cluster", async () => {
     await prepareReleases(run.project);
-    released = new Checkout(run.project, "released", CLUSTER, release(commit, run.project.directory));
+    released = new Checkout(run.project, "released", CLUSTER, checkOutRelease(commit, run.project.directory));
     await released.prepare(run.file);
     await released.tofu("apply", "-input=false", "-auto-approve");
-    made = await inKubernetes();
+    made = await listDaemonSetPods();
   });
 
   step("for a cluster from an earlier release, the plan deletes no server, network, address or volume", async () => {
-    run.first.takeSecretsOf(released);
+    run.first.copySecretsFrom(released);
     await run.first.prepare(run.file);
     const planned = await plan(run.project, run.first, run.file);
     process.stderr.write(`${planned.lost.join("\n") || "nothing"} is replaced or destroyed\n`);
     expect(planned).toMatchObject({ passes: true, kept: [] });
-    expect(planned.lost.filter((address) => PRECIOUS.test(address))).toEqual([]);
+    expect(planned.lost.filter((address) => STATEFUL_RESOURCES.test(address))).toEqual([]);
   });
 
-  step("applying the current version to an older cluster replaces no server and restarts no DaemonSet pod", async () => {
-    const before = await ids();
-    await run.first.tofu("apply", "-input=false", "-auto-approve");
-    expect(await ids()).toEqual(before);
-    expect(await inKubernetes()).toEqual(made);
-    // Where nothing was to do, this machine has no kubeconfig.
-    expect([...(await released.client().nodes()).values()].map(isReady)).toEqual([true, true]);
-    await run.first.expectNoDiff();
-  });
+  step(
+    "applying the current version to an older cluster replaces no server and restarts no DaemonSet pod",
+    async () => {
+      const before = await ids();
+      await run.first.tofu("apply", "-input=false", "-auto-approve");
+      expect(await ids()).toEqual(before);
+      expect(await listDaemonSetPods()).toEqual(made);
+      // Where nothing was to do, this machine has no kubeconfig.
+      expect([...(await released.client().nodes()).values()].map(isReady)).toEqual([true, true]);
+      await run.first.expectNoDiff();
+    },
+  );
 
   step("a destroy leaves only the data volume behind", async () => {
     const end = ["destroy", "-input=false", "-auto-approve", "-var", "protect=false", "-suppress-forget-errors"];
     await run.first.tofu(...end);
-    const left = await inventory(run.project.cloud);
+    const left = await takeInventory(run.project.cloud);
     const volumes = [`${WORKERS[0] ?? ""}-data`];
     expect({ ...left, images: left["images"]?.filter((name) => name !== IMAGE) }).toEqual({ ...run.before, volumes });
     for (const { id } of await listVolumes(run.project.cloud)) {
@@ -76,7 +80,7 @@ describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) =>
   const ids = async () => Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]);
 
   /** Pods of DaemonSets, which stay with their node, and how often their containers have started. */
-  const inKubernetes = async () => {
+  const listDaemonSetPods = async () => {
     const pods = JSON.parse(await released.client().kubectl("-n", "kube-system", "get", "pods", "-o", "json")) as {
       items: {
         metadata: { uid: string; ownerReferences?: { kind: string }[] };
@@ -98,18 +102,21 @@ const KILLS = {
   "a first apply": { moment: /the Kubernetes API on /, change: undefined },
   "a change of running nodes": {
     moment: /e2e-general-0 reboots for its machine config/,
-    change: { talos: { ...OF_RELEASES.talos, allowReboots: true }, patches: { global: [registryMirrors(), REBOOT] } },
+    change: {
+      talos: { ...RELEASE_DEFAULTS.talos, allowReboots: true },
+      patches: { global: [readMirrorPatch(), REBOOT] },
+    },
   },
 };
 
 describe.each(Object.entries(KILLS))("%s by 60e8eaa is killed", (_, { moment, change }) => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRunOf(fileOf, tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRunWith(buildFile, scenario);
 
   step("the current version completes a killed apply of an earlier release, and keeps the servers", async () => {
     await prepareReleases(run.project);
-    const sources = release(RELEASED["state format 2"], run.project.directory);
+    const sources = checkOutRelease(RELEASED["state format 2"], run.project.directory);
     const released = new Checkout(run.project, "released", CLUSTER, sources);
     await released.prepare(run.file);
     const file = { ...run.file, ...change };
@@ -117,14 +124,14 @@ describe.each(Object.entries(KILLS))("%s by 60e8eaa is killed", (_, { moment, ch
       await released.tofu("apply", "-input=false", "-auto-approve");
       await released.synth(file);
     }
-    const begun = await killed(run.project, released, moment, "all");
+    const begun = await killApply(run.project, released, moment, "all");
     if (begun.moment === undefined) throw new Error(`this apply ended before its moment:\n${begun.text}`);
     await unlock(run.project, released);
     const made = await servers(run.project.cloud);
 
-    run.first.takeSecretsOf(released);
+    run.first.copySecretsFrom(released);
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     expect([...(await servers(run.project.cloud)).values()].map(({ id }) => id).sort()).toEqual(
       [...made.values()].map(({ id }) => id).sort(),
     );
@@ -137,7 +144,7 @@ describe.each(Object.entries(KILLS))("%s by 60e8eaa is killed", (_, { moment, ch
     ]);
     if (change !== undefined) {
       const addresses = Object.values(
-        await nodeAddresses(
+        await getNodeAddresses(
           run.project.cloud,
           nodes.map(({ metadata }) => metadata.name),
         ),

@@ -1,26 +1,26 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER, CONTROL_PLANES } from "../lab/cluster";
-import { inventory } from "../support/inventory";
-import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { servers } from "../support/nova";
 import { useRun } from "../lab/run";
-import { story } from "../support/story";
+import { takeInventory } from "../support/inventory";
+import { type ClusterClient, isReady } from "../support/kubernetes";
+import { servers } from "../support/nova";
+import { createScenario } from "../support/scenario";
 import { ApiCalls } from "./support/api-calls";
-import { type Applied, apply, applyWell, complaints } from "./support/apply";
+import { type Applied, apply, expectApply, listErrors } from "./support/apply";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 const SYSCTL = { machine: { sysctls: { "vm.max_map_count": "262144" } } };
 /** Talos takes it over by a reboot only. */
 const REBOOT = { machine: { env: { GRPC_GO_LOG_SEVERITY_LEVEL: "info" } } };
 const BROKEN = { cluster: { apiServer: { extraArgs: { "no-such-flag": "true" } } } };
 /** Longer without the Kubernetes API, and the quorum was lost. */
-const MAX_SILENCE_SECONDS = 30;
+const MAX_OUTAGE_SECONDS = 30;
 
 describe("changed machine configs reach a control plane of three, one node at a time", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
@@ -31,8 +31,8 @@ describe("changed machine configs reach a control plane of three, one node at a 
     ({ ...file, ...more, patches: { ...file.patches, controlPlane } }) as ClusterFile;
   const serverIds = async () => Array.from((await servers(run.project.cloud)).values(), ({ id }) => id).sort();
   /** Which control planes have a text in their machine config. */
-  const holders = async (text: string) => {
-    const addresses = await neutron.nodeAddresses(run.project.cloud, CONTROL_PLANES);
+  const findNodesWith = async (text: string) => {
+    const addresses = await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES);
     const configs = await Promise.all(
       CONTROL_PLANES.map((name) => client.talosctl("-n", addresses[name] ?? "", "get", "mc", "-o", "yaml")),
     );
@@ -52,7 +52,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
       workers: { general: { ...run.file.workers.general, count: 1 } },
     };
     await run.first.prepare(file);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     rows.push(["one control plane, one worker", `${seconds}s`, "complete"]);
     client = run.first.client();
     ids = await serverIds();
@@ -61,10 +61,10 @@ describe("changed machine configs reach a control plane of three, one node at a 
   step("two added control planes join etcd, and the existing servers stay", async () => {
     file = { ...file, controlPlane: { ...run.file.controlPlane, count: 3 } };
     await run.first.synth(file);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     expect(await serverIds()).toEqual(expect.arrayContaining(ids));
     ids = await serverIds();
-    const addresses = Object.values(await neutron.nodeAddresses(run.project.cloud, CONTROL_PLANES));
+    const addresses = Object.values(await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES));
     const members = await client.talosctl("-n", addresses[0] ?? "", "etcd", "members");
     for (const name of CONTROL_PLANES) expect(members).toContain(name);
     for (const address of addresses) expect(run.first.read("talosconfig", CLUSTER, "talosconfig")).toContain(address);
@@ -74,8 +74,8 @@ describe("changed machine configs reach a control plane of three, one node at a 
 
   step("a control plane patch is rolled out to all three nodes, one at a time", async () => {
     const applied = await rollOut(patched([SYSCTL]));
-    expect(changedIn(applied)).toHaveLength(3);
-    expect(await holders("vm.max_map_count")).toEqual(CONTROL_PLANES);
+    expect(parseChangedNodes(applied)).toHaveLength(3);
+    expect(await findNodesWith("vm.max_map_count")).toEqual(CONTROL_PLANES);
     await expectHealthy();
     rows.push(["a patch of control planes (a sysctl)", `${applied.seconds}s`, "one after the other"]);
   });
@@ -85,9 +85,9 @@ describe("changed machine configs reach a control plane of three, one node at a 
     await run.first.synth(broken);
     const applied = await apply(run.project, run.first);
     expect(applied.code).toBe(1);
-    const [first = ""] = complaints(applied);
+    const [first = ""] = listErrors(applied);
     expect(first).toMatch(/^e2e-control-plane-\d is not healthy after 60s .*No other node is touched/);
-    const touched = await holders("no-such-flag");
+    const touched = await findNodesWith("no-such-flag");
     expect(touched).toEqual([first.split(" ")[0]]);
     await client.kubectl("get", "nodes");
     rows.push(["a patch with which no API server starts", `${applied.seconds}s`, `stops: ${first}`]);
@@ -96,27 +96,27 @@ describe("changed machine configs reach a control plane of three, one node at a 
   step("applying a broken patch again fails without touching a second node", async () => {
     const { code, seconds } = await apply(run.project, run.first);
     expect(code).toBe(1);
-    expect(await holders("no-such-flag")).toHaveLength(1);
+    expect(await findNodesWith("no-such-flag")).toHaveLength(1);
     rows.push(["the same applied again", `${seconds}s`, "stops, no other node touched"]);
   });
 
   step("reverting a broken patch repairs the affected node", async () => {
     const applied = await rollOut(patched([SYSCTL]));
-    expect(await holders("no-such-flag")).toEqual([]);
+    expect(await findNodesWith("no-such-flag")).toEqual([]);
     await expectHealthy();
     rows.push(["the patch taken back", `${applied.seconds}s`, "the node is mended, all healthy"]);
   });
 
   step("with allowReboots, control planes reboot one at a time, and any API outage is under 30 seconds", async () => {
-    const calls = new ApiCalls(await neutron.floatingIp(run.project.cloud), client.kubeconfig);
+    const calls = new ApiCalls(await neutron.getFloatingIp(run.project.cloud), client.kubeconfig);
     let over = false;
-    const watching = calls.silence(() => over);
+    const watching = calls.measureOutage(() => over);
     const applied = await rollOut(patched([SYSCTL, REBOOT], { talos: { ...file.talos, allowReboots: true } }));
     over = true;
     const seconds = await watching;
-    expect(changedIn(applied)).toHaveLength(3);
-    expect(seconds).toBeLessThan(MAX_SILENCE_SECONDS);
-    expect(await holders("GRPC_GO_LOG_SEVERITY_LEVEL")).toEqual(CONTROL_PLANES);
+    expect(parseChangedNodes(applied)).toHaveLength(3);
+    expect(seconds).toBeLessThan(MAX_OUTAGE_SECONDS);
+    expect(await findNodesWith("GRPC_GO_LOG_SEVERITY_LEVEL")).toEqual(CONTROL_PLANES);
     rows.push([
       "a patch that needs reboots (talos.allowReboots)",
       `${applied.seconds}s`,
@@ -126,7 +126,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "rollout",
       file,
@@ -135,14 +135,14 @@ describe("changed machine configs reach a control plane of three, one node at a 
     );
   });
 
-  const rollOut = async (wanted: ClusterFile): Promise<Applied> => {
-    await run.first.synth(wanted);
-    return applyWell(run.project, run.first);
+  const rollOut = async (desired: ClusterFile): Promise<Applied> => {
+    await run.first.synth(desired);
+    return expectApply(run.project, run.first);
   };
 });
 
 /** The nodes that were changed, in order; none of them before the one before was done. */
-function changedIn({ lines }: Applied): string[] {
+function parseChangedNodes({ lines }: Applied): string[] {
   const events = lines.flatMap(({ text }) => {
     const [, begun] = /\(local-exec\): (\S+) is changed now/.exec(text) ?? [];
     const [, done] = /\(local-exec\): (\S+) has what the cluster file says/.exec(text) ?? [];

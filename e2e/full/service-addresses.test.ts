@@ -1,16 +1,16 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, shippedFile, WORKERS } from "../lab/cluster";
+import { buildShippedFile, CLUSTER, WORKERS } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
-import { useRunOf } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { useRunWith } from "../lab/run";
+import { takeInventory } from "../support/inventory";
 import type { ClusterClient } from "../support/kubernetes";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { applyWell } from "./support/apply";
-import { lose, switchOff, switchOn } from "./support/machines";
+import { expectApply } from "./support/apply";
+import { deleteServer, switchOff, switchOn } from "./support/machines";
 import { report, secondsSince } from "./support/report";
 import { SteadyRequests } from "./support/steady-requests";
 
@@ -23,9 +23,9 @@ interface Reserved {
 }
 
 describe("addresses of Services where the cloud has no Octavia", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRunOf(shippedFile, tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRunWith(buildShippedFile, scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
@@ -46,7 +46,11 @@ describe("addresses of Services where the cloud has no Octavia", () => {
   /** Worker that answers for the Service. */
   const holder = async () => {
     const leases = await client.kubectl(
-      ...["-n", "kube-system", "get", "leases", "-o"],
+      "-n",
+      "kube-system",
+      "get",
+      "leases",
+      "-o",
       'jsonpath={range .items[*]}{.metadata.name} {.spec.holderIdentity}{"\\n"}{end}',
     );
     return /^cilium-l2announce-default\S*web (\S+)$/m.exec(leases)?.[1];
@@ -84,7 +88,7 @@ describe("addresses of Services where the cloud has no Octavia", () => {
       manifests: { metricsServer: false },
     };
     await run.first.prepare(file);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     rows.push(["the cluster is created", seconds, "-"]);
     client = run.first.client();
   });
@@ -97,7 +101,7 @@ describe("addresses of Services where the cloud has no Octavia", () => {
       access: { ...run.file.access, ingress: [`${OPERATOR}/32`] },
     };
     await run.first.synth(file);
-    const { seconds } = await applyWell(run.project, run.first);
+    const { seconds } = await expectApply(run.project, run.first);
     rows.push([`it gets ${ADDRESSES} addresses`, seconds, "-"]);
     const ids = (all: typeof before) => [...all.values()].map(({ id }) => id).sort();
     expect(ids(await servers(run.project.cloud))).toEqual(ids(before));
@@ -112,18 +116,24 @@ describe("addresses of Services where the cloud has no Octavia", () => {
       tolerations: [{ operator: "Exists" }],
       containers: [
         {
-          ...{ name: "web", image: IMAGE, readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 } },
+          name: "web",
+          image: IMAGE,
+          readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
           command: ["busybox", "sh", "-c", "echo well >/tmp/index.html; exec busybox httpd -f -p 8080 -h /tmp"],
         },
       ],
     };
     const items = [
       {
-        ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" } },
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: { name: "web" },
         spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
       },
       {
-        ...{ apiVersion: "v1", kind: "Service", metadata: { name: "web" } },
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name: "web" },
         spec: { type: "LoadBalancer", selector: labels, ports: [{ port: 80, targetPort: 8080 }] },
       },
     ];
@@ -161,29 +171,32 @@ describe("addresses of Services where the cloud has no Octavia", () => {
   });
 
   step("a Service's address fails over when its worker is deleted, and still works after the next apply", async () => {
-    await takeOver("the worker that answers is lost", (name) => lose(run.project.cloud, name));
-    const { seconds } = await applyWell(run.project, run.first);
+    await takeOver("the worker that answers is lost", (name) => deleteServer(run.project.cloud, name));
+    const { seconds } = await expectApply(run.project, run.first);
     rows.push(["the lost worker gets another server", seconds, "-"]);
     await answers();
     await run.first.expectNoDiff();
   });
 
-  step("addresses: 0 removes the workers' address pairs and the IP pool, and the section can then be removed", async () => {
-    await run.first.synth({ ...file, cloudProvider: { loadBalancers: { kind: "cilium", addresses: 0 } } });
-    await applyWell(run.project, run.first);
-    expect(await pairs()).toEqual(WORKERS.map(() => []));
-    expect(await client.kubectl("get", "ciliumloadbalancerippools", "-o", "name")).toBe("");
-    await run.first.expectNoDiff();
-    await run.first.synth({ ...file, access: run.file.access, cloudProvider: {} });
-    await applyWell(run.project, run.first);
-    await run.first.expectNoDiff();
-  });
+  step(
+    "addresses: 0 removes the workers' address pairs and the IP pool, and the section can then be removed",
+    async () => {
+      await run.first.synth({ ...file, cloudProvider: { loadBalancers: { kind: "cilium", addresses: 0 } } });
+      await expectApply(run.project, run.first);
+      expect(await pairs()).toEqual(WORKERS.map(() => []));
+      expect(await client.kubectl("get", "ciliumloadbalancerippools", "-o", "name")).toBe("");
+      await run.first.expectNoDiff();
+      await run.first.synth({ ...file, access: run.file.access, cloudProvider: {} });
+      await expectApply(run.project, run.first);
+      await run.first.expectNoDiff();
+    },
+  );
 
   step("a destroy leaves nothing behind, even with reserved Service addresses", async () => {
     await run.first.synth(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "service-addresses",
       file,

@@ -3,40 +3,40 @@ import { CLUSTER, CONTROL_PLANES } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { hasAddress } from "../lab/reach";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { ApiCalls } from "./support/api-calls";
-import { applyWell } from "./support/apply";
-import { type ExistingNetwork, existingNetwork } from "./support/existing-network";
+import { expectApply } from "./support/apply";
+import { createExistingNetwork, type ExistingNetwork } from "./support/existing-network";
 import { switchOff, switchOn } from "./support/machines";
+import { addPrivateRoute } from "./support/private-route";
 import { report } from "./support/report";
-import { leadInside } from "./support/way-inside";
+import * as neutron from "../support/neutron";
 
 describe("control planes share an address, and nothing stands before them", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   let team: ExistingNetwork;
-  let blockTheWay: (() => void) | undefined;
+  let removeRoute: (() => void) | undefined;
   let file: ClusterFile;
   let client: ClusterClient;
   let seconds: number;
-  let silence: number;
+  let outageSeconds: number;
 
   /** The control plane that has the address now; undefined while none has it. */
   const holder = async () => {
-    const shared = neutron.addressOf((await neutron.ports(run.project.cloud)).get(`${CLUSTER}-lb`));
+    const shared = neutron.getPortAddress((await neutron.ports(run.project.cloud)).get(`${CLUSTER}-lb`));
     const all = await servers(run.project.cloud);
     return CONTROL_PLANES.find((name) => hasAddress(all.get(name)?.id ?? "", shared));
   };
 
   step("the lab is set up with an existing network that is routed from the operator's machine", async () => {
-    team = await existingNetwork(run.project.cloud, "team", OPERATOR);
-    blockTheWay = leadInside(team.cidr, await neutron.routerAddress(run.project.cloud));
+    team = await createExistingNetwork(run.project.cloud, "team", OPERATOR);
+    removeRoute = addPrivateRoute(team.cidr, await neutron.getRouterAddress(run.project.cloud));
   });
 
   step("one apply brings up three control planes, one of which holds the virtual address", async () => {
@@ -48,7 +48,7 @@ describe("control planes share an address, and nothing stands before them", () =
       workers: {},
     };
     await run.first.prepare(file);
-    ({ seconds } = await applyWell(run.project, run.first));
+    ({ seconds } = await expectApply(run.project, run.first));
     client = run.first.client();
     const nodes = await client.nodes();
     expect([...nodes.keys()].sort()).toEqual(CONTROL_PLANES);
@@ -59,14 +59,14 @@ describe("control planes share an address, and nothing stands before them", () =
 
   step("the virtual address moves to another control plane when its holder is switched off", async () => {
     const before = (await holder()) ?? "";
-    const calls = new ApiCalls(await neutron.floatingIp(run.project.cloud), client.kubeconfig);
+    const calls = new ApiCalls(await neutron.getFloatingIp(run.project.cloud), client.kubeconfig);
     let over = false;
-    const watching = calls.silence(() => over);
+    const watching = calls.measureOutage(() => over);
     await switchOff(run.project.cloud, before);
     await waitUntil("another control plane to have the address", 180, holder);
     await waitUntil("the API to answer again", 60, async () => (await calls.call()) || undefined);
     over = true;
-    silence = Math.ceil(await watching);
+    outageSeconds = Math.ceil(await watching);
     expect(await holder()).not.toBe(before);
     await switchOn(run.project.cloud, before);
     await client.wait(300, "--for=condition=Ready", `node/${before}`);
@@ -75,19 +75,19 @@ describe("control planes share an address, and nothing stands before them", () =
   step("a destroy leaves only the existing network behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     await team.delete();
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "shared-address",
       file,
       "Three control planes in a network that exists, with a floating IP on the address that they share. Nova presses the power button of the one that has it; calls of the Kubernetes API go on meanwhile, each over a connection of its own.",
       {
         head: ["cluster", "nodes", "apply, in seconds", "its holder goes: longest time without an answer, in seconds"],
-        rows: [["`loadBalancer.kind: none`, `virtualAddress`", "Ready", seconds, silence]],
+        rows: [["`loadBalancer.kind: none`, `virtualAddress`", "Ready", seconds, outageSeconds]],
       },
     );
   });
 
   afterAll(() => {
-    blockTheWay?.();
+    removeRoute?.();
   });
 });

@@ -1,30 +1,30 @@
-import { CLUSTER, shippedFile, TALOS_IMAGE } from "../lab/cluster";
+import { buildShippedFile, CLUSTER, TALOS_IMAGE } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
-import { useRunOf } from "../lab/run";
-import { type Inventory, inventory } from "../support/inventory";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
-import { existingNetwork } from "./support/existing-network";
-import { makeService, placeOf } from "./support/made-by-kubernetes";
+import { useRunWith } from "../lab/run";
+import { type Inventory, takeInventory } from "../support/inventory";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
+import { createExistingNetwork } from "./support/existing-network";
+import { findClusterSubnet, makeService } from "./support/made-by-kubernetes";
 import { report, secondsSince } from "./support/report";
 
 describe("the shipped file, beside another installer's cluster of the same name", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRunOf(shippedFile, tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRunWith(buildShippedFile, scenario);
   const rows: (string | number)[][] = [];
   let before: Inventory;
 
   step("the lab is set up with a load balancer of an unrelated cluster that has the same name", async () => {
     const { cloud } = run.project;
-    const { subnetId } = await existingNetwork(cloud, "namesake", OPERATOR);
+    const { subnetId } = await createExistingNetwork(cloud, "namesake", OPERATOR);
     await makeService(cloud, CLUSTER, { subnetId, isRouted: true }, "ingress");
-    before = await inventory(cloud);
+    before = await takeInventory(cloud);
   });
 
   step("one apply brings up the cluster of the shipped cluster.yaml", async () => {
     await run.first.prepare(run.file);
-    rows.push(["the first apply", (await applyWell(run.project, run.first)).seconds]);
+    rows.push(["the first apply", (await expectApply(run.project, run.first)).seconds]);
   });
 
   check("npm run check finds that the shipped cluster works", async () => {
@@ -34,19 +34,25 @@ describe("the shipped file, beside another installer's cluster of the same name"
     expect(text).toMatch(new RegExp(`^${CLUSTER} +works`, "m"));
   });
 
-  step("a destroy deletes the load balancer of its own Service, but not that of a cluster with the same name", async () => {
-    const { cloud } = run.project;
-    await makeService(cloud, CLUSTER, await placeOf(cloud, CLUSTER));
-    const start = Date.now();
-    const options = ["-input=false", "-auto-approve", "-var=protect=false", "-suppress-forget-errors"];
-    const text = await run.first.tofu("destroy", ...options);
-    rows.push(["the destroy", secondsSince(start)]);
-    expect(text).toContain(`kube_service_${CLUSTER}_default_ingress stays, since it is in another network`);
-    expect(await inventory(cloud)).toEqual({ ...before, images: [...(before["images"] ?? []), TALOS_IMAGE].sort() });
-  });
+  step(
+    "a destroy deletes the load balancer of its own Service, but not that of a cluster with the same name",
+    async () => {
+      const { cloud } = run.project;
+      await makeService(cloud, CLUSTER, await findClusterSubnet(cloud, CLUSTER));
+      const start = Date.now();
+      const options = ["-input=false", "-auto-approve", "-var=protect=false", "-suppress-forget-errors"];
+      const text = await run.first.tofu("destroy", ...options);
+      rows.push(["the destroy", secondsSince(start)]);
+      expect(text).toContain(`kube_service_${CLUSTER}_default_ingress stays, since it is in another network`);
+      expect(await takeInventory(cloud)).toEqual({
+        ...before,
+        images: [...(before["images"] ?? []), TALOS_IMAGE].sort(),
+      });
+    },
+  );
 
   afterAll(() => {
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report("shipped-file", run.file, "`cluster.yaml` with the names of the lab's cloud.", {
       head: ["what", "s"],
       rows,

@@ -2,14 +2,14 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, imageOf, registryMirrors } from "../lab/cluster";
+import { buildImageConfig, CLUSTER, readMirrorPatch } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { publicPlaces, search } from "../lab/secrets";
-import { inventory } from "../support/inventory";
+import { readPublicOutputs, search } from "../lab/secrets";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady, type Node } from "../support/kubernetes";
-import { machineConfig, servers, userData } from "../support/nova";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
+import { parseMachineConfig, readUserData, servers } from "../support/nova";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
 import { report } from "./support/report";
 import { volumes } from "./support/volumes";
 
@@ -19,15 +19,15 @@ const PASSWORD = randomBytes(16).toString("hex");
 const TUNNEL = "tunnel.example.org";
 const REGISTRY = "registry.example.org:5000";
 const ISSUER = "https://login.example.org";
-const OTHER_IMAGE = imageOf({
+const OTHER_IMAGE = buildImageConfig({
   extensions: ["siderolabs/qemu-guest-agent", "siderolabs/gvisor"],
   kernelArgs: ["quiet"],
 });
 
 describe("what nodes need around them, and what control planes take as workers do", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let file: ClusterFile;
   let client: ClusterClient;
   let nodes: Map<string, Node>;
@@ -38,15 +38,26 @@ describe("what nodes need around them, and what control planes take as workers d
     mkdirSync(own);
     writeFileSync(join(own, "registry"), `robot:${PASSWORD}\n`);
     await run.project.commands.run("openssl", [
-      ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"],
-      ...["-subj", "/CN=Example CA", "-keyout", "/dev/null", "-out", join(own, "ca.pem")],
+      "req",
+      "-x509",
+      "-newkey",
+      "ec",
+      "-pkeyopt",
+      "ec_paramgen_curve:prime256v1",
+      "-nodes",
+      "-subj",
+      "/CN=Example CA",
+      "-keyout",
+      "/dev/null",
+      "-out",
+      join(own, "ca.pem"),
     ]);
-    file = wanted();
+    file = buildDesired();
   });
 
   step("a worker joins the cluster with discovery turned off", async () => {
     await run.first.prepare(file);
-    ({ seconds } = await applyWell(run.project, run.first));
+    ({ seconds } = await expectApply(run.project, run.first));
     client = run.first.client();
     nodes = await client.nodes();
     expect([CONTROL_PLANE, WORKER].map((name) => isReady(nodes.get(name)))).toEqual([true, true]);
@@ -80,11 +91,11 @@ describe("what nodes need around them, and what control planes take as workers d
   check("a registry password is in the machine config, but not in the state, cdktf.out or the logs", async () => {
     const auth = Buffer.from(`robot:${PASSWORD}`).toString("base64");
     const all = await servers(run.project.cloud);
-    const { main, others } = machineConfig(await userData(run.project.admin, all.get(WORKER)?.id ?? ""));
+    const { main, others } = parseMachineConfig(await readUserData(run.project.admin, all.get(WORKER)?.id ?? ""));
     expect(others.get("RegistryAuthConfig")).toMatchObject({ name: REGISTRY, auth });
     expect(main.machine.certSANs).toContain(TUNNEL);
     const secrets = [PASSWORD, auth].map((text) => ({ what: "the password", text }));
-    expect(search(publicPlaces(run.project, run.first), secrets)).toEqual([]);
+    expect(search(readPublicOutputs(run.project, run.first), secrets)).toEqual([]);
   });
 
   check("the API server runs with the configured OIDC issuer", async () => {
@@ -95,7 +106,7 @@ describe("what nodes need around them, and what control planes take as workers d
   step("a plan shows no changes, and a destroy leaves nothing behind", async () => {
     await run.first.expectNoDiff();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   step("the results are written to e2e/full/report.md", () => {
@@ -107,7 +118,7 @@ describe("what nodes need around them, and what control planes take as workers d
     );
   });
 
-  const wanted = (): ClusterFile => ({
+  const buildDesired = (): ClusterFile => ({
     ...run.file,
     talos: {
       ...run.file.talos,
@@ -143,6 +154,6 @@ describe("what nodes need around them, and what control planes take as workers d
     },
     workers: { general: { ...run.file.workers.general, count: 1, metadata: { team: "apps" }, image: OTHER_IMAGE } },
     // The lab's own patch turns discovery off too, and nothing may say so twice.
-    patches: { global: [{ machine: registryMirrors().machine }] },
+    patches: { global: [{ machine: readMirrorPatch().machine }] },
   });
 });

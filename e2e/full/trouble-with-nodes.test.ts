@@ -1,22 +1,22 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
-import { inventory } from "../support/inventory";
-import { isReady } from "../support/kubernetes";
 import { useRun } from "../lab/run";
-import { story } from "../support/story";
-import { applyWell } from "./support/apply";
-import { power, waitForSilence } from "./support/machines";
+import { takeInventory } from "../support/inventory";
+import { isReady } from "../support/kubernetes";
+import { createScenario } from "../support/scenario";
+import { expectApply } from "./support/apply";
+import { FaultRunner } from "./support/faults";
+import { setPower, waitUntilUnreachable } from "./support/machines";
 import { report } from "./support/report";
-import { Troubles } from "./support/troubles";
 
 const BOOTSTRAP = "null_resource.talos_bootstrap";
 const READY = "null_resource.nodes_ready";
 
 describe("trouble with the nodes ends in time, says why, and is over once it is mended", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
-  const troubles = new Troubles(run);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
+  const problems = new FaultRunner(run);
   let good: ClusterFile;
 
   step("one control plane and one worker are created, but not bootstrapped", async () => {
@@ -27,47 +27,50 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
       workers: { general: { ...file.workers.general, count: 1 } },
     };
     await run.first.prepare(good);
-    await applyWell(run.project, run.first, [`-exclude=${BOOTSTRAP}`]);
+    await expectApply(run.project, run.first, [`-exclude=${BOOTSTRAP}`]);
   });
 
-  step("if the first control plane is down at the bootstrap, the apply times out and names timeouts.talosApi", async () => {
-    const name = `${CLUSTER}-control-plane-0`;
-    await power(run.project.cloud, name, "stop");
-    await waitForSilence(run.project, name);
-    await troubles.expect({
-      name: "the first control plane is stopped in Nova, and the plan does not look (-refresh=false)",
-      resource: BOOTSTRAP,
-      bound: 20,
-      file: { ...good, timeouts: { ...good.timeouts, talosApi: 20 } },
-      options: ["-refresh=false"],
-      message:
-        /^the Talos API of \S+ does not answer through .* after 20s: .*See the server's console.*then apply again; timeouts\.talosApi/,
-    });
-    troubles.mended("the next apply starts the server and bootstraps it, as far as the next trouble");
-  });
+  step(
+    "if the first control plane is down at the bootstrap, the apply times out and names timeouts.talosApi",
+    async () => {
+      const name = `${CLUSTER}-control-plane-0`;
+      await setPower(run.project.cloud, name, "stop");
+      await waitUntilUnreachable(run.project, name);
+      await problems.expect({
+        name: "the first control plane is stopped in Nova, and the plan does not look (-refresh=false)",
+        resource: BOOTSTRAP,
+        timeoutSeconds: 20,
+        file: { ...good, timeouts: { ...good.timeouts, talosApi: 20 } },
+        options: ["-refresh=false"],
+        message:
+          /^the Talos API of \S+ does not answer through .* after 20s: .*See the server's console.*then apply again; timeouts\.talosApi/,
+      });
+      problems.recordFix("the next apply starts the server and bootstraps it, as far as the next trouble");
+    },
+  );
 
   step("a timeout while waiting for the Kubernetes API names timeouts.kubernetesApi", async () => {
-    await troubles.expect({
+    await problems.expect({
       name: "timeouts.kubernetesApi is too short",
       resource: BOOTSTRAP,
-      bound: 2,
+      timeoutSeconds: 2,
       file: { ...good, timeouts: { ...good.timeouts, kubernetesApi: 2 } },
       message:
         /^https:\/\/[\d.]+:6443 does not answer 200 or 401 after 2s but .*then apply again; timeouts\.kubernetesApi sets the timeout/,
     });
-    troubles.mended("the next apply finds etcd running and goes on, as far as the next trouble");
+    problems.recordFix("the next apply finds etcd running and goes on, as far as the next trouble");
   });
 
   step("a timeout while waiting for Ready nodes names timeouts.nodesReady, and a longer wait succeeds", async () => {
-    await troubles.expect({
+    await problems.expect({
       name: "timeouts.nodesReady is too short",
       resource: READY,
-      bound: 1,
+      timeoutSeconds: 1,
       file: { ...good, timeouts: { ...good.timeouts, nodesReady: 1 } },
       message:
         /^not every (node|worker) (is Ready|has registered) after 1s: .*then apply again; timeouts\.nodesReady sets the timeout/,
     });
-    await troubles.mend("a longer wait", good);
+    await problems.applyFix("a longer wait", good);
   });
 
   step("after the timeouts are fixed, all nodes are Ready and a plan shows no changes", async () => {
@@ -76,11 +79,11 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
     await run.first.expectNoDiff();
     const intro =
       "The time is that of the step which fails, the wait for what comes before its own included; the message is the last line that it prints.";
-    report("trouble-with-nodes", good, intro, troubles.table);
+    report("trouble-with-nodes", good, intro, problems.table);
   });
 
   step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 });

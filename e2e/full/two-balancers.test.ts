@@ -2,31 +2,31 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
+import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { ApiCalls } from "./support/api-calls";
-import { applyWell } from "./support/apply";
-import { lose, onLoadBalancer } from "./support/machines";
+import { expectApply } from "./support/apply";
+import { AvailabilityMonitor, IN_FLIGHT } from "./support/availability-monitor";
+import { deleteServer, runOnLoadBalancer } from "./support/machines";
 import { report } from "./support/report";
-import { IN_FLIGHT, Witness } from "./support/witness";
+import * as neutron from "../support/neutron";
 
 const NODES = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
 const BALANCERS = [`${CLUSTER}-lb-a`, `${CLUSTER}-lb-b`];
 
 describe("two load balancers with a virtual address", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   let single: ClusterFile;
   let file: ClusterFile;
   let client: ClusterClient;
   let address: string;
-  let witness: Witness;
+  let monitor: AvailabilityMonitor;
 
-  const holder = async () => (await onLoadBalancer(run.project, "hostname")).trim();
+  const holder = async () => (await runOnLoadBalancer(run.project, "hostname")).trim();
   const nodeIds = async () => {
     const all = await servers(run.project.cloud);
     return NODES.map((name) => all.get(name)?.id);
@@ -39,18 +39,18 @@ describe("two load balancers with a virtual address", () => {
       workers: { general: { ...run.file.workers.general, count: 1 } },
     };
     await run.first.prepare(single);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
-    address = await neutron.floatingIp(run.project.cloud);
-    witness = new Witness(run.project, client, new ApiCalls(address, client.kubeconfig));
+    address = await neutron.getFloatingIp(run.project.cloud);
+    monitor = new AvailabilityMonitor(run.project, client, new ApiCalls(address, client.kubeconfig));
   });
 
   step("adding a second load balancer keeps the floating IP and every node", async () => {
     const before = await nodeIds();
     file = { ...single, loadBalancer: { ...run.file.loadBalancer, count: 2, virtualAddress: true } };
     await run.first.synth(file);
-    await witness.notice("1 → 2, an apply", () => applyWell(run.project, run.first));
-    expect(await neutron.floatingIp(run.project.cloud)).toBe(address);
+    await monitor.observe("1 → 2, an apply", () => expectApply(run.project, run.first));
+    expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
     expect(await nodeIds()).toEqual(before);
     expect([...(await servers(run.project.cloud)).keys()].sort()).toEqual([...NODES, ...BALANCERS].sort());
     await run.first.expectNoDiff();
@@ -58,7 +58,7 @@ describe("two load balancers with a virtual address", () => {
 
   check("one of two load balancers holds the virtual address, and keepalived.conf lists both", async () => {
     expect(BALANCERS).toContain(await holder());
-    const text = await onLoadBalancer(run.project, "cat /etc/keepalived/keepalived.conf");
+    const text = await runOnLoadBalancer(run.project, "cat /etc/keepalived/keepalived.conf");
     for (const name of BALANCERS) expect(text).toContain(`@^${name} `);
   });
 
@@ -68,13 +68,15 @@ describe("two load balancers with a virtual address", () => {
       const name = await holder();
       expect(lost).not.toContain(name);
       lost.add(name);
-      const { failed, watched } = await witness.notice(`${name}, which has the address, is lost`, () =>
-        lose(run.project.cloud, name),
+      const { failed, watched } = await monitor.observe(`${name}, which has the address, is lost`, () =>
+        deleteServer(run.project.cloud, name),
       );
       expect(failed).toBeLessThanOrEqual(IN_FLIGHT);
       expect(watched).toBeLessThan(30);
       expect(await holder()).not.toBe(name);
-      expect((await witness.notice("it comes back, an apply", () => applyWell(run.project, run.first))).failed).toBe(0);
+      expect((await monitor.observe("it comes back, an apply", () => expectApply(run.project, run.first))).failed).toBe(
+        0,
+      );
       expect(await holder()).not.toBe(name);
     }
     expect([...lost].sort()).toEqual(BALANCERS);
@@ -83,8 +85,8 @@ describe("two load balancers with a virtual address", () => {
 
   step("the virtual address fails over when HAProxy stops on a server that keeps running", async () => {
     const name = await holder();
-    const { failed } = await witness.notice(`HAProxy of ${name} ends`, () =>
-      onLoadBalancer(run.project, "systemctl stop haproxy"),
+    const { failed } = await monitor.observe(`HAProxy of ${name} ends`, () =>
+      runOnLoadBalancer(run.project, "systemctl stop haproxy"),
     );
     expect(await holder()).not.toBe(name);
     // Until it is noticed, its machine refuses connections.
@@ -98,15 +100,17 @@ describe("two load balancers with a virtual address", () => {
       loadBalancer: { ...run.file.loadBalancer, count: 2, ingress: { pool: "general" } },
     };
     await run.first.synth(file);
-    const { failed } = await witness.notice("another configuration, an apply", () => applyWell(run.project, run.first));
+    const { failed } = await monitor.observe("another configuration, an apply", () =>
+      expectApply(run.project, run.first),
+    );
     expect(failed).toBe(0);
     expect([...(await client.nodes()).values()].every(isReady)).toBe(true);
   });
 
   step("a destroy leaves nothing", async () => {
-    witness.end();
+    monitor.end();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
   check("the results are written to e2e/full/report.md", () => {
@@ -114,7 +118,7 @@ describe("two load balancers with a virtual address", () => {
       "two-balancers",
       file,
       "One control plane and one worker. 200 calls a minute go through the floating IP meanwhile, each over a new connection. A watch begins anew when its connection ends; its seconds are those until it shows what was made after the event. A server is deleted in Nova, which ends its connections; those to a machine that loses its power end when the client asks for a sign of life, with kubectl after 30 seconds of silence.",
-      witness.table,
+      monitor.table,
     );
   });
 });

@@ -1,52 +1,52 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
-import { CONTROL_PLANES, imageOf, NODES } from "../lab/cluster";
+import { buildImageConfig, CONTROL_PLANES, NODES } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import { useRun } from "../lab/run";
-import { later } from "../lab/versions";
+import { bumpVersion } from "../lab/versions";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import * as neutron from "../support/neutron";
-import { story } from "../support/story";
-import { type Applied, apply, applyWell, complaints, lastWords } from "./support/apply";
+import { createScenario } from "../support/scenario";
+import { type Applied, apply, expectApply, listErrors, parseRolloutRows } from "./support/apply";
 import { BootWatch } from "./support/boots";
-import { freshRunner } from "./support/fresh-runner";
-import { killed, unlock, type Victim } from "./support/kill";
+import { createFreshRunner } from "./support/fresh-runner";
+import { killApply, unlock, type Victim } from "./support/kill";
 import { report } from "./support/report";
+import * as neutron from "../support/neutron";
 
 /** The lab runs every patch version with the programs of its minor version. */
-const [NEXT, BAD, MISSING] = [1, 2, 3].map((count) => later(NEW_CLUSTERS.talos, "patch", count)) as [
+const [NEXT, BAD, MISSING] = [1, 2, 3].map((count) => bumpVersion(NEW_CLUSTERS.talos, "patch", count)) as [
   string,
   string,
   string,
 ];
-const TOO_NEW = later(NEW_CLUSTERS.talos, "minor", 2);
-const NEXT_KUBERNETES = later(NEW_CLUSTERS.kubernetes, "patch");
+const TOO_NEW = bumpVersion(NEW_CLUSTERS.talos, "minor", 2);
+const NEXT_KUBERNETES = bumpVersion(NEW_CLUSTERS.kubernetes, "patch");
 const SCHEMATIC = { extensions: ["siderolabs/qemu-guest-agent", "siderolabs/gvisor"], kernelArgs: [] };
-const SAYS = " \\(local-exec\\): ";
+const STEP_OUTPUT = " \\(local-exec\\): ";
 const VICTIMS: readonly Victim[] = ["all", "tofu"];
 
 /** In an order in which one rollout, killed again and again, comes to all of them. */
 const TALOS_MOMENTS: readonly (readonly [name: string, line: string])[] = [
-  ["the installer is pulled", `${SAYS}\\S+ pulls `],
-  ["the first node is changed", `${SAYS}\\S+ is changed now`],
-  ["its pods leave", `${SAYS}\\S+ is cordoned`],
-  ["it installs", `${SAYS}\\S+ installs Talos`],
-  ["it reboots", `${SAYS}\\S+ reboots: at most`],
-  ["another one has rebooted", `${SAYS}\\S+ to reboot: done`],
-  ["another one is healthy", `${SAYS}\\S+ runs Talos ${NEXT}`],
-  ["a worker installs", `${SAYS}\\S+-general-\\d installs Talos`],
+  ["the installer is pulled", `${STEP_OUTPUT}\\S+ pulls `],
+  ["the first node is changed", `${STEP_OUTPUT}\\S+ is changed now`],
+  ["its pods leave", `${STEP_OUTPUT}\\S+ is cordoned`],
+  ["it installs", `${STEP_OUTPUT}\\S+ installs Talos`],
+  ["it reboots", `${STEP_OUTPUT}\\S+ reboots: at most`],
+  ["another one has rebooted", `${STEP_OUTPUT}\\S+ to reboot: done`],
+  ["another one is healthy", `${STEP_OUTPUT}\\S+ runs Talos ${NEXT}`],
+  ["a worker installs", `${STEP_OUTPUT}\\S+-general-\\d installs Talos`],
 ];
 const KUBERNETES_MOMENTS: readonly (readonly [name: string, line: string])[] = [
-  ["it begins", `${SAYS}Kubernetes is upgraded from`],
-  ["one API server is new", `${SAYS}kube-apiserver of \\S+ runs`],
-  ["one scheduler is new", `${SAYS}kube-scheduler of \\S+ runs`],
-  ["one kubelet is new", `${SAYS}kubelet of \\S+ runs`],
+  ["it begins", `${STEP_OUTPUT}Kubernetes is upgraded from`],
+  ["one API server is new", `${STEP_OUTPUT}kube-apiserver of \\S+ runs`],
+  ["one scheduler is new", `${STEP_OUTPUT}kube-scheduler of \\S+ runs`],
+  ["one kubelet is new", `${STEP_OUTPUT}kubelet of \\S+ runs`],
 ];
 
 describe("Talos and Kubernetes are upgraded by a line of the cluster file", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const talos: (string | number)[][] = [];
   const kubernetes: (string | number)[][] = [];
   const plans: string[] = [];
@@ -55,7 +55,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
   let runners = 0;
 
   const applyFresh = async (): Promise<Applied> =>
-    apply(run.project, await freshRunner(run, `runner-${runners++}`, file));
+    apply(run.project, await createFreshRunner(run, `runner-${runners++}`, file));
   /** What each node runs, as Kubernetes knows it: Talos and kubelet. */
   const releases = async () =>
     Array.from(await client.nodes(), ([, { status }]) => [
@@ -75,9 +75,9 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
   const killAtEach = async (moments: typeof TALOS_MOMENTS, rows: (string | number)[][]) => {
     for (const [i, [name, line]] of moments.entries()) {
       const victim = VICTIMS[i % VICTIMS.length] ?? "all";
-      const runner = await freshRunner(run, `runner-${runners++}`, file);
-      const { moment, seconds, text } = await killed(run.project, runner, new RegExp(line), victim);
-      if (i === 0) plans.push(...lastWords(text), "");
+      const runner = await createFreshRunner(run, `runner-${runners++}`, file);
+      const { moment, seconds, text } = await killApply(run.project, runner, new RegExp(line), victim);
+      if (i === 0) plans.push(...parseRolloutRows(text), "");
       if (moment === undefined) throw new Error(`this apply ended before its moment, ${name}:\n${text}`);
       await unlock(run.project, runner);
       rows.push([
@@ -96,7 +96,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
   step("a cluster of three control planes and two workers comes up healthy", async () => {
     file = { ...run.file, timeouts: { ...run.file.timeouts, drain: 120 } };
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
+    await expectApply(run.project, run.first);
     client = run.first.client();
     await expectHealthy(NEW_CLUSTERS.talos, NEW_CLUSTERS.kubernetes);
   });
@@ -104,7 +104,7 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
   step("a Talos upgrade whose installer image is missing fails without changing any node", async () => {
     file = { ...file, talos: { version: MISSING } };
     const applied = await applyFresh();
-    expect(complaints(applied)).toContainEqual(
+    expect(listErrors(applied)).toContainEqual(
       expect.stringMatching(new RegExp(` cannot pull \\S+${MISSING}: .*The node is not touched`)),
     );
     await expectVersions([NEW_CLUSTERS.talos]);
@@ -114,14 +114,14 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
   step("a Talos upgrade that skips a minor version is refused without changing any node", async () => {
     file = { ...file, talos: { version: TOO_NEW } };
     const applied = await applyFresh();
-    expect(complaints(applied)).toContainEqual(expect.stringMatching(/Write the newest v1\.\d+ first/));
+    expect(listErrors(applied)).toContainEqual(expect.stringMatching(/Write the newest v1\.\d+ first/));
     await expectVersions([NEW_CLUSTERS.talos]);
     talos.push(["a version that skips a minor", "-", `${applied.seconds}s`, "no node touched"]);
   });
 
   step("a Talos upgrade that is killed at eight points completes with one reboot per node", async () => {
     offerInstaller(SCHEMATIC, NEXT);
-    file = { ...file, talos: { version: NEXT }, image: { ...file.image, ...imageOf(SCHEMATIC) } };
+    file = { ...file, talos: { version: NEXT }, image: { ...file.image, ...buildImageConfig(SCHEMATIC) } };
     const watch = await BootWatch.start(run.project);
     await killAtEach(TALOS_MOMENTS, talos);
     const { boots, away } = watch.end();
@@ -140,13 +140,13 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     };
     const applied = await applyFresh();
     expect(applied.code).toBe(1);
-    const [said = ""] = complaints(applied).filter((message) => message.includes("is not healthy after"));
-    const [, name = "", address = ""] = /^(\S+) is not healthy .*talosctl -n (\S+) rollback/.exec(said) ?? [];
-    expect([CONTROL_PLANES, await neutron.nodeAddresses(run.project.cloud, CONTROL_PLANES)]).toEqual([
+    const [output = ""] = listErrors(applied).filter((message) => message.includes("is not healthy after"));
+    const [, name = "", address = ""] = /^(\S+) is not healthy .*talosctl -n (\S+) rollback/.exec(output) ?? [];
+    expect([CONTROL_PLANES, await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES)]).toEqual([
       expect.arrayContaining([name]),
       expect.objectContaining({ [name]: address }),
     ]);
-    talos.push(["a Talos that runs no pods", "-", `${applied.seconds}s`, `stops: ${said}`]);
+    talos.push(["a Talos that runs no pods", "-", `${applied.seconds}s`, `stops: ${output}`]);
     await client.talosctl("-n", address, "rollback");
     file = good;
     const back = await applyFresh();

@@ -4,28 +4,31 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { useRun } from "../lab/run";
-import { Bucket, credentialsFile, ec2Credential } from "../lab/s3";
-import { type Inventory, inventory } from "../support/inventory";
-import { story } from "../support/story";
+import { Bucket, ensureEc2Credential, renderCredentialsFile } from "../lab/s3";
+import { type Inventory, takeInventory } from "../support/inventory";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { applyWell } from "./support/apply";
-import { commandsOf } from "./support/manual";
+import { expectApply } from "./support/apply";
+import { readCommandBlocks } from "./support/manual";
 import { applyObjects } from "./support/objects";
 import { report, secondsSince } from "./support/report";
 import { openTlsStore, type TlsStore } from "./support/tls-store";
 import { volumes } from "./support/volumes";
 
 const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
-const [MAKE_KEY = "", INSTALL = "", BACK_UP = "", RESTORE = ""] = commandsOf("docs/backup.md", "Back up volumes");
+const [MAKE_KEY = "", INSTALL = "", BACK_UP = "", RESTORE = ""] = readCommandBlocks(
+  "docs/backup.md",
+  "Back up volumes",
+);
 
 /** The namespace of the manual's example. */
 const NAMESPACE = "shop";
 const REPLICAS = [0, 1];
 
 describe("volumes come back from a bucket, by the commands of the manual", () => {
-  const tale = story();
-  const { step } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step } = scenario;
+  const run = useRun(scenario);
   const rows: [string, number][] = [];
   let file: ClusterFile;
   let store: TlsStore | undefined;
@@ -34,7 +37,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
   let written: readonly string[];
 
   /** Runs commands of the manual, with the lab's store in the place of the example. */
-  const follow = (commands: string): Promise<string> => {
+  const runManualCommands = (commands: string): Promise<string> => {
     const script = commands
       .replace("https://s3.example.org", store?.url ?? "")
       .replace("--bucket velero", `--bucket ${bucket.name} --cacert ${store?.certificate}`);
@@ -42,9 +45,9 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
     return run.project.commands.run("bash", ["-euo", "pipefail", "-c", script], { cwd: run.first.directory, env });
   };
   /** The same for a backup or a restore, whose failure Velero only prints. */
-  const followWell = async (what: string, commands: string) => {
+  const expectCompleted = async (what: string, commands: string) => {
     const start = Date.now();
-    expect(await follow(commands)).toContain(" completed with status: Completed.");
+    expect(await runManualCommands(commands)).toContain(" completed with status: Completed.");
     rows.push([what, secondsSince(start)]);
   };
   const kubectl = (...args: string[]) => run.first.client().kubectl("-n", NAMESPACE, ...args);
@@ -67,27 +70,27 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
       openstack: { keepPersistentVolumes: false },
       cloudProvider: { volumes: {} },
     };
-    before = await inventory(run.project.cloud);
+    before = await takeInventory(run.project.cloud);
     await run.first.prepare(file);
-    await applyWell(run.project, run.first);
-    await applyObjects(run.first.client(), run.project.directory, ...writers());
+    await expectApply(run.project, run.first);
+    await applyObjects(run.first.client(), run.project.directory, ...buildWriterObjects());
     written = await checksums();
     expect(new Set(written).size).toBe(REPLICAS.length);
   });
 
   step("a Velero backup completes, and leaves no temporary volume or snapshot in Cinder", async () => {
     store = await openTlsStore(run.project.commands, run.project.directory);
-    const credential = await ec2Credential(run.project.cloud);
+    const credential = await ensureEc2Credential(run.project.cloud);
     bucket = new Bucket(`${run.project.name}-velero`, credential);
     bucket.create();
     const keys = join(run.first.directory, "keys");
     mkdirSync(keys);
-    writeFileSync(join(keys, "velero.ini"), credentialsFile(credential), { mode: 0o600 });
-    await follow(MAKE_KEY);
-    await follow(INSTALL);
-    await followWell("the namespace is backed up", BACK_UP);
+    writeFileSync(join(keys, "velero.ini"), renderCredentialsFile(credential), { mode: 0o600 });
+    await runManualCommands(MAKE_KEY);
+    await runManualCommands(INSTALL);
+    await expectCompleted("the namespace is backed up", BACK_UP);
     await waitUntil("only the two volumes to be left", 180, async () => {
-      const { volumes, "volume snapshots": snapshots } = await inventory(run.project.cloud);
+      const { volumes, "volume snapshots": snapshots } = await takeInventory(run.project.cloud);
       return (volumes?.length === REPLICAS.length && snapshots?.length === 0) || undefined;
     });
   });
@@ -98,19 +101,19 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
       return (await volumes(run.project.cloud)).length === 0 || undefined;
     });
     await run.first.client().wait(120, "--for=delete", `namespace/${NAMESPACE}`);
-    await followWell("the namespace is restored", RESTORE);
+    await expectCompleted("the namespace is restored", RESTORE);
     expect(await checksums()).toEqual(written);
   });
 
   step("Velero restores a namespace and its data into a new cluster after a destroy", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(before);
-    await applyWell(run.project, run.first);
-    await follow(INSTALL);
+    expect(await takeInventory(run.project.cloud)).toEqual(before);
+    await expectApply(run.project, run.first);
+    await runManualCommands(INSTALL);
     await waitUntil("Velero to find the backup", 120, async () => {
-      return /^shop +Completed /m.test(await follow("velero backup get")) || undefined;
+      return /^shop +Completed /m.test(await runManualCommands("velero backup get")) || undefined;
     });
-    await followWell("the namespace is restored in a new cluster", RESTORE);
+    await expectCompleted("the namespace is restored in a new cluster", RESTORE);
     expect(await checksums()).toEqual(written);
   });
 
@@ -126,12 +129,14 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
 });
 
 /** A StatefulSet whose replicas write random bytes to their volumes, if there are none yet. */
-function writers(): readonly object[] {
+function buildWriterObjects(): readonly object[] {
   const labels = { app: "data" };
   const metadata = { name: "data", namespace: NAMESPACE };
   const write = "busybox head -c 20000000 /dev/urandom >/data/new && busybox mv /data/new /data/random";
   const container = {
-    ...{ name: "data", image: "docker.io/library/busybox:1", volumeMounts: [{ name: "data", mountPath: "/data" }] },
+    name: "data",
+    image: "docker.io/library/busybox:1",
+    volumeMounts: [{ name: "data", mountPath: "/data" }],
     command: ["busybox", "sh", "-c", `[ -e /data/random ] || { ${write}; }; exec busybox sleep 1000000`],
     readinessProbe: { exec: { command: ["busybox", "ls", "/data/random"] }, periodSeconds: 1 },
   };
@@ -139,9 +144,13 @@ function writers(): readonly object[] {
   return [
     { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE } },
     {
-      ...{ apiVersion: "apps/v1", kind: "StatefulSet", metadata },
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      metadata,
       spec: {
-        ...{ serviceName: "data", replicas: REPLICAS.length, selector: { matchLabels: labels } },
+        serviceName: "data",
+        replicas: REPLICAS.length,
+        selector: { matchLabels: labels },
         template: { metadata: { labels }, spec: { terminationGracePeriodSeconds: 1, containers: [container] } },
         volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
       },

@@ -4,15 +4,15 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { type Schematic, schematicId } from "../../constructs/machine/schematic";
 import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
-import { inventory } from "../support/inventory";
-import * as neutron from "../support/neutron";
+import { takeInventory } from "../support/inventory";
 import { type Server, servers } from "../support/nova";
-import { story } from "../support/story";
+import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { applyWell } from "./support/apply";
-import { interrupted } from "./support/interrupt";
+import { expectApply } from "./support/apply";
+import { interruptApply } from "./support/interrupt";
 import { report, secondsSince } from "./support/report";
 import { Console, EMULATED_SECONDS, offerVirtualImage } from "./support/virtual-machines";
+import * as neutron from "../support/neutron";
 
 const [CONTROL_PLANE, WORKER] = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
 const FIRST: Schematic = { extensions: [], kernelArgs: [] };
@@ -24,13 +24,18 @@ const SLOW = { talosApi: EMULATED_SECONDS, kubernetesApi: EMULATED_SECONDS, node
 
 /** Pod that writes a file to the data volume. */
 const WRITER = {
-  ...{ apiVersion: "v1", kind: "Pod", metadata: { name: "writer", namespace: "kube-system" } },
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "writer", namespace: "kube-system" },
   spec: {
-    ...{ nodeName: WORKER, hostNetwork: true, restartPolicy: "Never" },
+    nodeName: WORKER,
+    hostNetwork: true,
+    restartPolicy: "Never",
     volumes: [{ name: "data", hostPath: { path: "/var/mnt/data" } }],
     containers: [
       {
-        ...{ name: "writer", image: "docker.io/library/busybox:1" },
+        name: "writer",
+        image: "docker.io/library/busybox:1",
         command: ["busybox", "sh", "-c", "echo kept >/data/file && busybox sync"],
         volumeMounts: [{ name: "data", mountPath: "/data" }],
       },
@@ -38,12 +43,12 @@ const WRITER = {
   },
 };
 
-const virtual = (schematic: Schematic) => ({ schematic, properties: { lab_machine: "talosvm" } });
+const buildVirtualImage = (schematic: Schematic) => ({ schematic, properties: { lab_machine: "talosvm" } });
 
 describe("a Talos that boots from its image, in a virtual machine", () => {
-  const tale = story();
-  const { step, check } = tale;
-  const run = useRun(tale);
+  const scenario = createScenario();
+  const { step, check } = scenario;
+  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   /** Address of the virtual machine. */
   let address: string;
@@ -79,15 +84,15 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       const { image, talos, controlPlane, timeouts } = run.file;
       await run.first.prepare({
         ...run.file,
-        image: { ...image, ...virtual(FIRST) },
+        image: { ...image, ...buildVirtualImage(FIRST) },
         talos: { ...talos, diskEncryption: true },
         loadBalancer: { kind: "none" },
         controlPlane: { ...controlPlane, count: 1, schedulable: true, etcdVolume: { sizeGiB: 2 }, volumes: [DATA] },
         workers: {},
         timeouts: { ...timeouts, ...SLOW },
       });
-      await interrupted(run.project, run.first, /the Kubernetes API on https/, 0, "Ctrl-C", []);
-      address = neutron.addressOf((await neutron.ports(run.project.cloud)).get(CONTROL_PLANE));
+      await interruptApply(run.project, run.first, /the Kubernetes API on https/, 0, "Ctrl-C", []);
+      address = neutron.getPortAddress((await neutron.ports(run.project.cloud)).get(CONTROL_PLANE));
     });
 
     check("Talos in a VM detects the openstack platform, and uses the server's name as its hostname", async () => {
@@ -100,7 +105,10 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
     timed("a control plane VM keeps its disks and its etcd data across a reboot", async () => {
       const members = () => waitUntil("etcd to answer", EMULATED_SECONDS, () => talosctl("etcd", "members"));
       const before = await members();
-      await new Console(await serverOf(CONTROL_PLANE)).saysAfter(() => talosctl("reboot", "--wait=false"), ...BOOT);
+      await new Console(await getServer(CONTROL_PLANE)).expectOutputAfter(
+        () => talosctl("reboot", "--wait=false"),
+        ...BOOT,
+      );
       await expectDisks();
       expect(await members()).toBe(before);
     });
@@ -114,7 +122,13 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       loadBalancer: { kind: "none" },
       controlPlane: { ...run.file.controlPlane, count: 1 },
       workers: {
-        general: { ...run.file.workers.general, count: 1, image: virtual(schematic), volumes: [DATA], replace },
+        general: {
+          ...run.file.workers.general,
+          count: 1,
+          image: buildVirtualImage(schematic),
+          volumes: [DATA],
+          replace,
+        },
       },
       // Each pod costs the emulated processor minutes.
       cni: { kind: "none" },
@@ -130,8 +144,8 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
 
     timed("an apply creates a worker VM, and a pod writes to its data volume", async () => {
       await run.first.prepare(fileWith(FIRST));
-      await applyWell(run.project, run.first);
-      address = neutron.addressOf((await neutron.ports(run.project.cloud)).get(WORKER));
+      await expectApply(run.project, run.first);
+      address = neutron.getPortAddress((await neutron.ports(run.project.cloud)).get(WORKER));
       const manifest = join(run.project.directory, "writer.json");
       writeFileSync(manifest, JSON.stringify(WRITER));
       const client = run.first.client();
@@ -142,10 +156,10 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
     });
 
     timed("the Talos installer upgrades a worker VM in place to another schematic", async () => {
-      const server = await serverOf(WORKER);
+      const server = await getServer(WORKER);
       await run.first.synth(fileWith(SECOND));
-      await new Console(server).saysAfter(() => applyWell(run.project, run.first), ...BOOT);
-      expect((await serverOf(WORKER)).id).toBe(server.id);
+      await new Console(server).expectOutputAfter(() => expectApply(run.project, run.first), ...BOOT);
+      expect((await getServer(WORKER)).id).toBe(server.id);
       await expectNode(SECOND);
     });
 
@@ -153,20 +167,20 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       const wipe = ["--graceful=false", "--reboot", "--wait=false", "--system-labels-to-wipe=STATE,EPHEMERAL"];
       const identity = () => field("identities.cluster.talos.dev", "local", "nodeId");
       const before = await identity();
-      await new Console(await serverOf(WORKER)).saysAfter(() => talosctl("reset", ...wipe), ...BOOT);
+      await new Console(await getServer(WORKER)).expectOutputAfter(() => talosctl("reset", ...wipe), ...BOOT);
       expect(await identity()).not.toBe(before);
     });
 
     timed("a rollout brings a worker VM that was reset back to the desired state", async () => {
-      await applyWell(run.project, run.first, ["-replace=null_resource.rollout"]);
+      await expectApply(run.project, run.first, ["-replace=null_resource.rollout"]);
       await expectNode(SECOND);
     });
 
     timed("a replaced worker VM keeps the data on its volume", async () => {
-      const before = await serverOf(WORKER);
+      const before = await getServer(WORKER);
       await run.first.synth(fileWith(SECOND, { [WORKER]: 1 }));
-      await applyWell(run.project, run.first);
-      expect((await serverOf(WORKER)).id).not.toBe(before.id);
+      await expectApply(run.project, run.first);
+      expect((await getServer(WORKER)).id).not.toBe(before.id);
       await expectNode(SECOND);
     });
 
@@ -174,14 +188,14 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
   });
 
   afterAll(() => {
-    if (!tale.passed()) return;
+    if (!scenario.passed()) return;
     report("virtual-machines", run.file, "One virtual machine at a time, with one emulated processor.", {
       head: ["what", "seconds"],
       rows,
     });
   });
 
-  async function serverOf(name: string): Promise<Server> {
+  async function getServer(name: string): Promise<Server> {
     const server = (await servers(run.project.cloud)).get(name);
     if (server === undefined) throw new Error(`${name} has no server`);
     return server;
@@ -189,6 +203,6 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
 
   async function destroy(): Promise<void> {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await inventory(run.project.cloud)).toEqual(run.before);
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   }
 });

@@ -21,7 +21,7 @@ export interface Target {
 }
 
 /** The nodes' image in the JSON that was synthesized last. */
-export function target(run: Run): Target {
+export function readImageTarget(run: Run): Target {
   const { resource } = JSON.parse(readFileSync(join(run.first.stack, "cdk.tf.json"), "utf8")) as {
     resource: Record<string, Record<string, { readonly image_source_url: string }>>;
   };
@@ -47,14 +47,14 @@ export interface GlanceImage {
 }
 
 /** What Glance has under the image's name and can be booted from. */
-export async function usable(run: Run): Promise<GlanceImage[]> {
+export async function listActiveImages(run: Run): Promise<GlanceImage[]> {
   const path = `/v2/images?name=${TALOS_IMAGE}`;
   const { images } = await run.project.cloud.get<{ images: GlanceImage[] }>("image", path);
   return images.filter(({ status }) => status === "active");
 }
 
 /** What Glance says of the whole image that the factory has at this address. */
-export const whole = (run: Run): object => {
-  const content = run.images.contentOf(target(run).address);
+export const matchCompleteImage = (run: Run): object => {
+  const content = run.images.getContent(readImageTarget(run).address);
   return expect.objectContaining({ size: content.length, os_hash_value: hash("sha512", content) }) as object;
 };

@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import type { Ended } from "../support/commands";
 import { ClusterClient } from "../support/kubernetes";
-import { CLUSTER, fqdnOf } from "./cluster";
+import { CLUSTER, getFqdn } from "./cluster";
 import type { LabProject } from "./project";
 
 const REPOSITORY = join(__dirname, "..", "..");
@@ -63,11 +63,11 @@ export class Checkout {
 
   /** Where OpenTofu runs. */
   public get stack(): string {
-    return this.stackOf(this.cluster);
+    return this.getStackDirectory(this.cluster);
   }
 
   /** Where OpenTofu runs for a cluster of this name. */
-  public stackOf(cluster: string): string {
+  public getStackDirectory(cluster: string): string {
     return join(this.directory, "cdktf.out", "stacks", cluster);
   }
 
@@ -82,7 +82,7 @@ export class Checkout {
   }
 
   /** Uses the credentials that were written into this checkout, for the APIs of that name. */
-  public client(api = fqdnOf(this.project, this.cluster)): ClusterClient {
+  public client(api = getFqdn(this.project, this.cluster)): ClusterClient {
     return new ClusterClient(this.project.commands, {
       kubeconfig: join(this.kubeconfigsDir, `kubeconfig-${api}`),
       talosconfig: join(this.talosconfigDir, "talosconfig"),
@@ -90,7 +90,7 @@ export class Checkout {
   }
 
   /** Takes over secrets.yaml, as another machine does that works on the same cluster. */
-  public takeSecretsOf(other: Checkout): void {
+  public copySecretsFrom(other: Checkout): void {
     mkdirSync(this.talosconfigDir, { recursive: true, mode: 0o700 });
     cpSync(join(other.talosconfigDir, "secrets.yaml"), join(this.talosconfigDir, "secrets.yaml"));
   }
@@ -114,7 +114,7 @@ export class Checkout {
 
   /** Runs tofu in the stack, and returns what it printed. */
   public tofu(...args: string[]): Promise<string> {
-    return this.project.commands.run("tofu", withoutColour(args), { cwd: this.stack });
+    return this.project.commands.run("tofu", addNoColor(args), { cwd: this.stack });
   }
 
   /** Runs a command of `tofu state`, which knows no colours. */
@@ -124,12 +124,12 @@ export class Checkout {
 
   /** Runs tofu in the stack, however it ends. */
   public attempt(...args: string[]): Promise<Ended> {
-    return this.project.commands.attempt("tofu", withoutColour(args), { cwd: this.stack });
+    return this.project.commands.attempt("tofu", addNoColor(args), { cwd: this.stack });
   }
 
   /** Starts tofu in the stack, with its standard input open. */
   public start(...args: string[]): ChildProcess {
-    return this.project.commands.start("tofu", withoutColour(args), { cwd: this.stack, interactive: true });
+    return this.project.commands.start("tofu", addNoColor(args), { cwd: this.stack, interactive: true });
   }
 
   /** Plans, and expects no difference between the file and the cloud. */
@@ -145,7 +145,7 @@ export class Checkout {
   }
 }
 
-const withoutColour = ([command = "", ...rest]: readonly string[]): string[] => [command, "-no-color", ...rest];
+const addNoColor = ([command = "", ...rest]: readonly string[]): string[] => [command, "-no-color", ...rest];
 
 function copy(from: string, to: string): void {
   mkdirSync(to, { recursive: true });

@@ -28,9 +28,9 @@ type Shipped = {
 };
 
 /** The file that a fresh clone has, with the names of the lab's cloud in it and nothing else. */
-export function shippedFile(project: LabProject, factoryUrl: string) {
+export function buildShippedFile(project: LabProject, factoryUrl: string) {
   const shipped = parse(readFileSync(join(__dirname, "..", "..", "cluster.yaml"), "utf8")) as Shipped;
-  return laidOver(shipped, {
+  return deepMerge(shipped, {
     name: CLUSTER,
     domain: project.zone,
     // Which machine stands behind a server is said by its image.
@@ -47,20 +47,20 @@ export function shippedFile(project: LabProject, factoryUrl: string) {
     workers: { general: { flavor: "l2.c2r4.20" } },
     access: { kubernetesApi: [`${OPERATOR}/32`], talosApi: [`${OPERATOR}/32`] },
     cni: { cilium: { helmImage: HELM_IMAGE } },
-    patches: { global: [registryMirrors()] },
+    patches: { global: [readMirrorPatch()] },
     state: { kind: "s3" as const, endpoint: S3_ENDPOINT, bucket: project.bucket.name, region: "RegionOne" },
   });
 }
 
 /** The shipped file with the pod network that starts fastest. */
-export const flannelFile = (project: LabProject, factoryUrl: string) =>
-  laidOver(shippedFile(project, factoryUrl), { cni: { kind: "flannel" as const } });
+export const buildFlannelFile = (project: LabProject, factoryUrl: string) =>
+  deepMerge(buildShippedFile(project, factoryUrl), { cni: { kind: "flannel" as const } });
 
 /** The cluster file of the tests that are about something else than the defaults: some keys more, waits that end sooner. */
-export const clusterFile = (project: LabProject, factoryUrl: string) =>
-  laidOver(flannelFile(project, factoryUrl), {
+export const buildClusterFile = (project: LabProject, factoryUrl: string) =>
+  deepMerge(buildFlannelFile(project, factoryUrl), {
     // A destroy is to leave nothing.
-    image: { ...imageOf({ extensions: ["siderolabs/qemu-guest-agent"], kernelArgs: [] }), keep: false },
+    image: { ...buildImageConfig({ extensions: ["siderolabs/qemu-guest-agent"], kernelArgs: [] }), keep: false },
     protect: false,
     network: { create: { cidr: "10.77.0.0/24" } },
     dns: { ttl: 30 },
@@ -74,17 +74,17 @@ export const clusterFile = (project: LabProject, factoryUrl: string) =>
   });
 
 /** What an image is made of. The lab boots none, so what Talos says of it is among its properties. */
-export const imageOf = (schematic: { extensions: string[]; kernelArgs: string[] }) => ({
+export const buildImageConfig = (schematic: { extensions: string[]; kernelArgs: string[] }) => ({
   schematic,
   properties: { lab_machine: "talos", lab_schematic: schematicId(schematic) },
 });
 
 /** Mappings are merged key by key; what is no mapping takes the place of what was there. */
-function laidOver<Base extends object, Over extends object>(base: Base, over: Over): Base & Over {
+function deepMerge<Base extends object, Over extends object>(base: Base, over: Over): Base & Over {
   const merged = { ...base } as Record<string, unknown>;
   for (const [key, value] of Object.entries(over) as [string, unknown][]) {
     const before = merged[key];
-    merged[key] = isMapping(before) && isMapping(value) ? laidOver(before, value) : value;
+    merged[key] = isMapping(before) && isMapping(value) ? deepMerge(before, value) : value;
   }
   return merged as Base & Over;
 }
@@ -93,7 +93,7 @@ const isMapping = (value: unknown): value is object =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The name of a cluster's APIs. */
-export const fqdnOf = (project: LabProject, cluster = CLUSTER): string => `${cluster}.${project.zone}`;
+export const getFqdn = (project: LabProject, cluster = CLUSTER): string => `${cluster}.${project.zone}`;
 
 /** Names of the nodes, control planes first. */
 export const CONTROL_PLANES = [0, 1, 2].map((index) => `${CLUSTER}-control-plane-${index}`);
@@ -101,7 +101,7 @@ export const WORKERS = [0, 1].map((index) => `${CLUSTER}-general-${index}`);
 export const NODES = [...CONTROL_PLANES, ...WORKERS];
 
 /** The patch that an operator behind a mirror of registries has. */
-export const registryMirrors = (): Patch =>
+export const readMirrorPatch = (): Patch =>
   parse(readFileSync(join(__dirname, "..", "..", "lab", "talos", "patch.yaml"), "utf8")) as Patch;
 
 /** A type, not an interface, so that it is a JSON object to TypeScript too. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parseDocument } from "yaml";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import type { Checkout } from "./checkout";
-import { HELM_IMAGE, imageOf, registryMirrors } from "./cluster";
+import { HELM_IMAGE, buildImageConfig, readMirrorPatch } from "./cluster";
 import { OPERATOR } from "./project";
 import type { Run } from "./run";
 import { S3_ENDPOINT } from "./s3";
@@ -36,13 +36,13 @@ export interface Counterparts {
 }
 
 /** Puts what examples name beside them beside the cluster files of a checkout, as whoever copies one has to. */
-export function takeAlong({ directory }: Checkout): void {
+export function copyExampleFiles({ directory }: Checkout): void {
   for (const name of ["ca.pem", "dns"]) cpSync(join(DIRECTORY, name), join(directory, name), { recursive: true });
 }
 
 /** An example as it is applied to the lab: with the lab's names, one node in each pool, and nothing that a destroy leaves. */
-export function onTheLab({ project, images }: Run, example: string, there: Counterparts): ClusterFile {
-  const { machine, cluster } = registryMirrors();
+export function adaptExample({ project, images }: Run, example: string, there: Counterparts): ClusterFile {
+  const { machine, cluster } = readMirrorPatch();
   const { registries, ...forNodes } = machine;
   const [registry = ""] = registries.mirrors["*"]?.endpoints ?? [];
   const file = parseDocument(
@@ -91,7 +91,9 @@ export function onTheLab({ project, images }: Run, example: string, there: Count
       set({ [`${volume}.zone`]: "nova", [`${volume}.keep`]: false }); // Cinder's default zone
       file.deleteIn(["workers", name, "volumes", index, "filesystem"]); // nodes in container mode see no disks
     }
-    replace({ [`workers.${name}.image`]: imageOf({ extensions: [...extensions], kernelArgs: [...kernelArgs] }) });
+    replace({
+      [`workers.${name}.image`]: buildImageConfig({ extensions: [...extensions], kernelArgs: [...kernelArgs] }),
+    });
   }
   if (!SPREAD.includes(example)) set({ "controlPlane.count": 1 });
   const pools = ["controlPlane", ...Object.keys(workers).map((name) => `workers.${name}`)];

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { serve } from "../support/serve";
-import { type Format, FORMATS, Images, type Wanted } from "./factory/images";
+import { type DownloadFault, send, sendError } from "./factory/faults";
+import { type Format, FORMATS, Images, type ImageSpec } from "./factory/images";
 import { readSchematic } from "./factory/schematics";
-import { fails, send, type Trouble } from "./factory/troubles";
 
 /** A stand-in for Image Factory: takes schematics, and serves the images of those that it was given. */
 export interface ImageServer {
@@ -17,13 +17,13 @@ export interface ImageServer {
   /** IDs of the schematics that were posted. */
   readonly posted: string[];
   /** What becomes of an image that is asked for. */
-  trouble: Trouble;
+  problem: DownloadFault;
   /** What becomes of a schematic that is posted: it is taken, or refused, or this is a mirror of files that knows of none. */
   schematics: "take" | "refuse" | "none";
   /** Whether an image is fetched from a store that the factory sends its clients to, as the public one's is. */
   store: boolean;
   /** What Glance is to have of an image, by its address. */
-  contentOf(address: string): Buffer;
+  getContent(address: string): Buffer;
   close(): void;
 }
 
@@ -46,15 +46,15 @@ export async function startImageServer({ known }: ImageServerOptions = {}): Prom
     files: images.files,
     fetched: [],
     posted: [],
-    trouble: "none",
+    problem: "none",
     schematics: "take",
     store: true,
-    contentOf: (address) => images.content(wantedBy(address)),
+    getContent: (address) => images.content(parseImagePath(address)),
     close: () => undefined,
   };
-  const answer = async (request: IncomingMessage, response: ServerResponse) => {
+  const respond = async (request: IncomingMessage, response: ServerResponse) => {
     const { method = "", url = "" } = request;
-    const body = await bodyOf(request);
+    const body = await readBody(request);
     if (url === "/schematics" && method === "POST" && served.schematics !== "none") {
       if (served.schematics === "refuse") throw new Error("unknown extension");
       const registered = readSchematic(body);
@@ -64,18 +64,18 @@ export async function startImageServer({ known }: ImageServerOptions = {}): Prom
       return;
     }
     if (!url.startsWith("/image/") && !url.startsWith(STORE)) {
-      fails(response, 404, "route not registered");
+      sendError(response, 404, "route not registered");
     } else if (!["GET", "HEAD"].includes(method)) {
-      fails(response, 405, "method not registered");
+      sendError(response, 405, "method not registered");
     } else {
       sendImage(method, url, response);
     }
   };
 
   const sendImage = (method: string, url: string, response: ServerResponse) => {
-    const wanted = wantedBy(url.replace(STORE, "/image"));
-    if (!knownIds.has(wanted.schematic)) {
-      fails(response, 404, `schematic ${wanted.schematic} not found`);
+    const desired = parseImagePath(url.replace(STORE, "/image"));
+    if (!knownIds.has(desired.schematic)) {
+      sendError(response, 404, `schematic ${desired.schematic} not found`);
       return;
     }
     const fromStore = url.startsWith(STORE);
@@ -83,22 +83,22 @@ export async function startImageServer({ known }: ImageServerOptions = {}): Prom
       response.writeHead(302, { location: url.replace("/image", STORE) }).end();
       return;
     }
-    const packed = images.packed(wanted);
+    const packed = images.packed(desired);
     const headers = {
-      "content-type": fromStore ? "application/octet-stream" : TYPES[wanted.format],
-      "content-disposition": `attachment; filename="openstack-amd64.${wanted.format}"`,
+      "content-type": fromStore ? "application/octet-stream" : TYPES[desired.format],
+      "content-disposition": `attachment; filename="openstack-amd64.${desired.format}"`,
     };
     if (method === "HEAD") {
       response.writeHead(200, { ...headers, "content-length": packed.length }).end();
       return;
     }
     served.fetched.push(url.replace(STORE, "/image"));
-    send(response, served.trouble, packed, headers);
+    send(response, served.problem, packed, headers);
   };
 
   const { url, close } = await serve((request, response) => {
-    void answer(request, response).catch((error: unknown) => {
-      fails(response, 400, error instanceof Error ? error.message : String(error));
+    void respond(request, response).catch((error: unknown) => {
+      sendError(response, 400, error instanceof Error ? error.message : String(error));
     });
   });
   return Object.assign(served, {
@@ -123,7 +123,7 @@ const TYPES: Readonly<Record<Format, string>> = {
 };
 
 /** Throws what the factory does not take for the address of an image. */
-function wantedBy(address: string): Wanted {
+function parseImagePath(address: string): ImageSpec {
   const [, schematic, version, name] = /^\/image\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(address) ?? [];
   const format = FORMATS.find((known) => name === `openstack-amd64.${known}`);
   if (schematic === undefined || format === undefined) {
@@ -133,7 +133,7 @@ function wantedBy(address: string): Wanted {
   return { schematic, version: version ?? "", format };
 }
 
-async function bodyOf(request: IncomingMessage): Promise<string> {
+async function readBody(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   for await (const chunk of request) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks).toString();

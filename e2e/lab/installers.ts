@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { type Schematic, schematicId } from "../../constructs/machine/schematic";
-import { labDirectory } from "./directory";
+import { getLabDirectory } from "./directory";
 
 /** Where Image Factory has its installers, and where the lab has those that break a node. */
 export type InstallerName = "openstack-installer" | "broken-installer";
@@ -14,7 +14,7 @@ export function offerInstaller(
 ): void {
   const registry = `127.0.0.1:${process.env["P_REGISTRY"] ?? "5055"}`;
   execFileSync(
-    join(labDirectory(), "cache", "bin", "crane"),
+    join(getLabDirectory(), "cache", "bin", "crane"),
     ["copy", "--insecure", `${registry}/lab/installer:1`, `${registry}/${name}/${schematicId(schematic)}:${version}`],
     { stdio: "pipe" },
   );

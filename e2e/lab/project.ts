@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Commands } from "../support/commands";
-import { labDirectory, labScript } from "./directory";
+import { getLabDirectory, getLabScript } from "./directory";
 import { type Cloud, connect } from "../support/openstack";
-import { adoptAbandonedRuns, newRun, removeRun } from "./runs";
-import { Bucket, ec2Credential } from "./s3";
+import { adoptAbandonedRuns, createRun, removeRun } from "./runs";
+import { Bucket, ensureEc2Credential } from "./s3";
 
 /** A project of the lab, made for one test run, with what an operator has at hand before the first apply. */
 export interface LabProject {
@@ -34,19 +34,19 @@ export interface LabProject {
 /** The machines' resolver, which also knows the zones of Designate; and the operator's address, as the machines see it. */
 export const OPERATOR = "203.0.113.253";
 
-const cloudsFile = (project: string) => join(labDirectory(), "clouds.d", `${project}.yaml`);
+const cloudsFile = (project: string) => join(getLabDirectory(), "clouds.d", `${project}.yaml`);
 
 /** Makes a project with a key pair, an image for the load balancer, a DNS zone, EC2 credentials and a bucket. */
 export async function createProject(): Promise<LabProject> {
   deleteAbandoned();
-  const { name, directory } = newRun();
-  execFileSync(labScript("openstack", "project.sh"), ["create", name], { stdio: "ignore" });
+  const { name, directory } = createRun();
+  execFileSync(getLabScript("openstack", "project.sh"), ["create", name], { stdio: "ignore" });
   const cloud = await connect(name, cloudsFile(name));
   const privateKey = await addKeyPair(cloud, name, directory);
   await addImage(cloud, { name: "debian-12" });
   const zone = `${name}.example`;
   await cloud.send("POST", "dns", "/v2/zones", { name: `${zone}.`, email: `admin@${zone}`, ttl: 60 });
-  const credential = await ec2Credential(cloud);
+  const credential = await ensureEc2Credential(cloud);
   const bucket = new Bucket(`${name}-state`, credential);
   bucket.create();
   mkdirSync(join(directory, "tmp"));
@@ -65,7 +65,7 @@ export async function createProject(): Promise<LabProject> {
   return {
     name,
     cloud,
-    admin: await connect("lab-admin", join(labDirectory(), "clouds.yaml")),
+    admin: await connect("lab-admin", join(getLabDirectory(), "clouds.yaml")),
     cloudsFile: cloudsFile(name),
     directory,
     privateKey,
@@ -111,5 +111,5 @@ function deleteAbandoned(): void {
 
 function deleteProject(name: string): void {
   if (!existsSync(cloudsFile(name))) return;
-  execFileSync(labScript("openstack", "project.sh"), ["delete", name], { stdio: "ignore" });
+  execFileSync(getLabScript("openstack", "project.sh"), ["delete", name], { stdio: "ignore" });
 }

@@ -3,14 +3,14 @@ import { existsSync } from "node:fs";
 import { connect } from "node:net";
 
 /** An address of this machine that no list of admin networks names; answers find their way back to it. */
-export const STRANGER = "100.64.77.1";
+export const UNLISTED_ADDRESS = "100.64.77.1";
 
 /** IPv6 addresses of this machine, by lab/machines/ipv6.py: the one that it sends from, with its network, and another. */
 export const IPV6 = { operator: "2001:db8:1::1", network: "2001:db8:1::/48", stranger: "2001:db8:2::1" } as const;
 
 /** Gives this machine the stranger's address, if it has not got it yet. */
-export function becomeStranger(): void {
-  execFileSync("ip", ["address", "replace", `${STRANGER}/32`, "dev", "lo"]);
+export function addUnlistedAddress(): void {
+  execFileSync("ip", ["address", "replace", `${UNLISTED_ADDRESS}/32`, "dev", "lo"]);
 }
 
 /** Whether a TCP connection can be made, from one of this machine's addresses. */
@@ -36,11 +36,11 @@ export const routerReaches = (routerId: string, address: string, port: number): 
   namespaceReaches(`lab-r-${routerId.slice(0, 8)}`, address, port);
 
 /** Whether the machine of a server is there; Nova says that a server is off, or gone, before it is. */
-export const isThere = (serverId: string): boolean => existsSync(`/run/netns/lab-${serverId.slice(0, 8)}`);
+export const isMachineRunning = (serverId: string): boolean => existsSync(`/run/netns/lab-${serverId.slice(0, 8)}`);
 
 /** Whether the machine of a server has an address at one of its interfaces now. */
 export const hasAddress = (serverId: string, address: string): boolean =>
-  isThere(serverId) &&
+  isMachineRunning(serverId) &&
   spawnSync("ip", ["-n", `lab-${serverId.slice(0, 8)}`, "-o", "address", "show", "to", address]).stdout.length > 0;
 
 /** From a network namespace of the lab, where nothing is installed. */

@@ -2,15 +2,15 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { ClusterFile } from "../../constructs/config/cluster";
+import { type Inventory, takeInventory } from "../support/inventory";
+import type { Scenario } from "../support/scenario";
 import { Checkout } from "./checkout";
-import { clusterFile } from "./cluster";
+import { buildClusterFile } from "./cluster";
 import { type ImageServer, startImageServer } from "./image-server";
-import { type Inventory, inventory } from "../support/inventory";
 import { createProject, type LabProject } from "./project";
-import type { Story } from "../support/story";
 
 /** What the tests of a story share. */
-export interface Run<File = ReturnType<typeof clusterFile>> {
+export interface Run<File = ReturnType<typeof buildClusterFile>> {
   readonly project: LabProject;
   readonly images: ImageServer;
   /** The cluster file. */
@@ -27,14 +27,14 @@ const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 const hasCilium = ({ cni }: Partial<ClusterFile>): boolean => (cni?.kind ?? "cilium") === "cilium";
 
 /** Gives a story a project of its own, and takes it away at the end; what is returned is filled by the first step. */
-export const useRun = (tale: Story): Run => useRunOf(clusterFile, tale);
+export const useRun = (scenario: Scenario): Run => useRunWith(buildClusterFile, scenario);
 
 /** The same with another cluster file. */
-export function useRunOf<File extends Partial<ClusterFile>>(
+export function useRunWith<File extends Partial<ClusterFile>>(
   makeFile: (project: LabProject, factoryUrl: string) => File,
-  tale: Story,
+  scenario: Scenario,
 ): Run<File> {
-  const { step, passed } = tale;
+  const { step, passed } = scenario;
   const run: { -readonly [K in keyof Run<File>]?: Run<File>[K] } = {};
 
   step("a project is made, with key pair, zone, bucket and an image factory", async () => {
@@ -43,7 +43,7 @@ export function useRunOf<File extends Partial<ClusterFile>>(
     run.file = makeFile(project, run.images.url);
     // Not among the operator's commands, which know the names of the lab alone.
     if (hasCilium(run.file)) await promisify(execFile)(LAB, ["cilium"]);
-    run.before = await inventory(project.cloud);
+    run.before = await takeInventory(project.cloud);
     run.first = new Checkout(project, "first");
   });
 

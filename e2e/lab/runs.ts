@@ -1,14 +1,14 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { labDirectory } from "./directory";
+import { getLabDirectory } from "./directory";
 
 /** Directories of the test runs, by the name of their project. */
-const RUNS = () => join(labDirectory(), "runs");
+const getRunsDirectory = () => join(getLabDirectory(), "runs");
 
 /** A name that no other run has, and a directory for its files. */
-export function newRun(): { readonly name: string; readonly directory: string } {
+export function createRun(): { readonly name: string; readonly directory: string } {
   const name = `e2e-${Date.now().toString(36)}`;
-  const directory = join(RUNS(), name);
+  const directory = join(getRunsDirectory(), name);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   writeFileSync(join(directory, "pid"), String(process.pid));
   return { name, directory };
@@ -16,9 +16,9 @@ export function newRun(): { readonly name: string; readonly directory: string } 
 
 /** Takes over the runs whose process is gone: they were killed, or failed and left their files to be looked at. */
 export function adoptAbandonedRuns(): string[] {
-  if (!existsSync(RUNS())) return [];
-  return readdirSync(RUNS()).filter((name) => {
-    const pid = join(RUNS(), name, "pid");
+  if (!existsSync(getRunsDirectory())) return [];
+  return readdirSync(getRunsDirectory()).filter((name) => {
+    const pid = join(getRunsDirectory(), name, "pid");
     // Without it, another run has just begun, or is just taking this one over.
     if (!existsSync(pid) || existsSync(`/proc/${readFileSync(pid, "utf8")}`)) return false;
     try {
@@ -33,5 +33,5 @@ export function adoptAbandonedRuns(): string[] {
 
 /** Removes the files of a run. */
 export const removeRun = (name: string): void => {
-  rmSync(join(RUNS(), name), { recursive: true, force: true });
+  rmSync(join(getRunsDirectory(), name), { recursive: true, force: true });
 };

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { labScript } from "./directory";
+import { getLabScript } from "./directory";
 import type { Cloud } from "../support/openstack";
 
 /** EC2 credentials of a user of the cloud. */
@@ -46,10 +46,10 @@ export class Bucket {
   /** Body of the answer; undefined for the second status. */
   private request(method: string, path: string, expected: number, absent?: number, body?: string): string | undefined {
     const { access, secret } = this.credential;
-    const answer = execFileSync(
+    const result = execFileSync(
       "python3",
       [
-        labScript("openstack", "s3.py"),
+        getLabScript("openstack", "s3.py"),
         S3_ENDPOINT,
         "RegionOne",
         method,
@@ -63,15 +63,15 @@ export class Bucket {
         env: { ...process.env, AWS_ACCESS_KEY_ID: access, AWS_SECRET_ACCESS_KEY: secret },
       },
     );
-    const status = Number(answer.slice(0, 3));
+    const status = Number(result.slice(0, 3));
     if (status === absent) return undefined;
-    if (status !== expected) throw new Error(`${method} s3://${this.name}${path}: ${answer}`);
-    return answer.slice(4).trimEnd();
+    if (status !== expected) throw new Error(`${method} s3://${this.name}${path}: ${result}`);
+    return result.slice(4).trimEnd();
   }
 }
 
 /** The first EC2 credential of the cloud's user; made if there is none. */
-export async function ec2Credential(cloud: Cloud): Promise<Ec2Credential> {
+export async function ensureEc2Credential(cloud: Cloud): Promise<Ec2Credential> {
   const path = `/v3/users/${cloud.userId}/credentials/OS-EC2`;
   const { credentials } = await cloud.get<{ credentials: Ec2Credential[] }>("identity", path);
   const [first] = credentials;
@@ -83,5 +83,5 @@ export async function ec2Credential(cloud: Cloud): Promise<Ec2Credential> {
 }
 
 /** A credential as a file that AWS' own tools read too. */
-export const credentialsFile = ({ access, secret }: Ec2Credential): string =>
+export const renderCredentialsFile = ({ access, secret }: Ec2Credential): string =>
   `[default]\naws_access_key_id = ${access}\naws_secret_access_key = ${secret}\n`;

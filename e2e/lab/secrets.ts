@@ -19,10 +19,10 @@ export interface Haystack {
 }
 
 /** Every value of a YAML file: as it stands there, in base64, and the lines of what base64 stands for. */
-export function needles(yaml: string, wanted: (path: string) => boolean = () => true): Needle[] {
+export function extractNeedles(yaml: string, desired: (path: string) => boolean = () => true): Needle[] {
   const found: Needle[] = [];
   const walk = (value: unknown, path: string) => {
-    if (typeof value === "string" && wanted(path)) found.push(...forms(path, value));
+    if (typeof value === "string" && desired(path)) found.push(...listEncodings(path, value));
     else if (typeof value === "object" && value !== null) {
       for (const [key, inner] of Object.entries(value)) walk(inner, path === "" ? key : `${path}.${key}`);
     }
@@ -31,7 +31,7 @@ export function needles(yaml: string, wanted: (path: string) => boolean = () => 
   return found;
 }
 
-function forms(path: string, value: string): Needle[] {
+function listEncodings(path: string, value: string): Needle[] {
   const base64 = Buffer.from(value).toString("base64").replace(/=+$/, "");
   const decoded = Buffer.from(value, "base64").toString();
   const lines = decoded.startsWith("-----BEGIN")
@@ -45,18 +45,18 @@ function forms(path: string, value: string): Needle[] {
 }
 
 /** What was found where: one line each, without the secret. */
-export function search(haystacks: readonly Haystack[], wanted: readonly Needle[]): string[] {
+export function search(haystacks: readonly Haystack[], desired: readonly Needle[]): string[] {
   return haystacks.flatMap(({ name, text }) => {
-    const texts = unpacked(text);
-    return wanted.filter((needle) => texts.some((t) => t.includes(needle.text))).map(({ what }) => `${name}: ${what}`);
+    const texts = unpack(text);
+    return desired.filter((needle) => texts.some((t) => t.includes(needle.text))).map(({ what }) => `${name}: ${what}`);
   });
 }
 
 /** The text, and what is packed into it: user data is compressed, and in base64. */
-function unpacked(text: string, depth = 3): string[] {
+function unpack(text: string, depth = 3): string[] {
   if (depth === 0) return [text];
   const inner = Array.from(text.matchAll(/[A-Za-z0-9+/]{24,}={0,2}/g), ([chunk]) => decode(chunk));
-  return [text, ...inner.flatMap((t) => (t === undefined ? [] : unpacked(t, depth - 1)))];
+  return [text, ...inner.flatMap((t) => (t === undefined ? [] : unpack(t, depth - 1)))];
 }
 
 function decode(chunk: string): string | undefined {
@@ -73,11 +73,11 @@ function decode(chunk: string): string | undefined {
 }
 
 /** The regular files below a directory; links lead to what is not the cluster's, such as the providers. */
-export function filesBelow(directory: string): string[] {
+export function listFiles(directory: string): string[] {
   return readdirSync(directory).flatMap((entry) => {
     const path = join(directory, entry);
     const stat = lstatSync(path);
-    return stat.isDirectory() ? filesBelow(path) : stat.isFile() ? [path] : [];
+    return stat.isDirectory() ? listFiles(path) : stat.isFile() ? [path] : [];
   });
 }
 
@@ -86,7 +86,7 @@ export const haystacks = (paths: readonly string[]): Haystack[] =>
   paths.map((name) => ({ name, text: readFileSync(name, "latin1") }));
 
 /** What an apply leaves where others may look: the state, the synthesized program, and what the commands printed. */
-export const publicPlaces = (project: LabProject, checkout: Checkout): Haystack[] => [
+export const readPublicOutputs = (project: LabProject, checkout: Checkout): Haystack[] => [
   { name: "state", text: project.bucket.get(STATE_KEY) ?? "" },
-  ...haystacks([...filesBelow(join(checkout.directory, "cdktf.out")), project.commands.log]),
+  ...haystacks([...listFiles(join(checkout.directory, "cdktf.out")), project.commands.log]),
 ];

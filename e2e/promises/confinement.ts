@@ -1,14 +1,18 @@
 import { WORKERS } from "../lab/cluster";
 import type { LabProject } from "../lab/project";
-import * as neutron from "../support/neutron";
-import type { Story } from "../support/story";
+import type { Scenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { LOGGED_USER, type Promised } from "./pods";
+import { LOGGED_USER, type WorkloadContext } from "./pods";
+import * as neutron from "../support/neutron";
 
 /** What patches/cluster.yaml promises for pods: user namespaces, and a seccomp profile that logs. */
-export function confinementChecks({ check }: Story, promised: () => Promised, project: () => LabProject): void {
-  const read = (pod: string, path: string) => promised().client.kubectl("exec", pod, "--", "cat", path);
-  const firstWorker = async () => (await neutron.nodeAddresses(project().cloud, WORKERS))[WORKERS[0] ?? ""] ?? "";
+export function registerConfinementChecks(
+  { check }: Scenario,
+  context: () => WorkloadContext,
+  project: () => LabProject,
+): void {
+  const read = (pod: string, path: string) => context().client.kubectl("exec", pod, "--", "cat", path);
+  const firstWorker = async () => (await neutron.getNodeAddresses(project().cloud, WORKERS))[WORKERS[0] ?? ""] ?? "";
 
   check("root in a pod with hostUsers: false is an unprivileged user on the node", async () => {
     const map = async (pod: string) => (await read(pod, "/proc/self/uid_map")).trim().split(/\s+/).map(Number);
@@ -16,11 +20,11 @@ export function confinementChecks({ check }: Story, promised: () => Promised, pr
     const [inside, outside = 0, size] = await map("mapped");
     expect([inside, size]).toEqual([0, 65536]);
     expect(outside).toBeGreaterThanOrEqual(65536);
-    const { client } = promised();
+    const { client } = context();
     const asked = ["get", "kernelparamspecs", "proc.sys.user.max_user_namespaces", "-o", "jsonpath={.spec.value}"];
-    const said = await client.talosctl("-n", await firstWorker(), ...asked);
+    const output = await client.talosctl("-n", await firstWorker(), ...asked);
     // A talosctl that is newer than the node says so first.
-    expect(said.trim().split("\n").at(-1)).toBe("11255");
+    expect(output.trim().split("\n").at(-1)).toBe("11255");
   });
 
   check("the seccomp profile profiles/audit.json logs a pod's system calls without blocking them", async () => {
@@ -31,7 +35,7 @@ export function confinementChecks({ check }: Story, promised: () => Promised, pr
     await waitUntil(
       "a logged call",
       60,
-      async () => line.exec(await promised().client.talosctl("-n", node, "dmesg"))?.[0],
+      async () => line.exec(await context().client.talosctl("-n", node, "dmesg"))?.[0],
     );
   });
 }

@@ -1,7 +1,7 @@
 import { NODES } from "../lab/cluster";
-import type { Story } from "../support/story";
+import type { Scenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import type { Promised } from "./pods";
+import type { WorkloadContext } from "./pods";
 
 interface Requests {
   readonly items: readonly {
@@ -11,9 +11,9 @@ interface Requests {
 }
 
 /** What the approver and metrics-server are shipped for: the kubelets' own certificates, and what needs them. */
-export function kubeletChecks({ check }: Story, promised: () => Promised): void {
+export function registerKubeletChecks({ check }: Scenario, context: () => WorkloadContext): void {
   check("the cluster's CA has signed a serving certificate for every kubelet", async () => {
-    const requests = JSON.parse(await promised().client.kubectl("get", "csr", "-o", "json")) as Requests;
+    const requests = JSON.parse(await context().client.kubectl("get", "csr", "-o", "json")) as Requests;
     const signed = requests.items
       .filter(({ spec, status }) => spec.signerName === "kubernetes.io/kubelet-serving" && status.certificate)
       .map(({ spec }) => spec.username);
@@ -21,12 +21,12 @@ export function kubeletChecks({ check }: Story, promised: () => Promised): void 
   });
 
   check("kubectl logs and kubectl exec work for pods on workers", async () => {
-    expect(await promised().client.kubectl("logs", "client")).toBe("ready\n");
-    expect(await promised().client.kubectl("exec", "web", "--", "hostname")).toBe("web\n");
+    expect(await context().client.kubectl("logs", "client")).toBe("ready\n");
+    expect(await context().client.kubectl("exec", "web", "--", "hostname")).toBe("web\n");
   });
 
   check("kubectl top shows CPU and memory usage for every node", async () => {
-    const { client } = promised();
+    const { client } = context();
     const lines = await waitUntil("figures of every node", 120, async () => {
       const table = (await client.kubectl("top", "nodes", "--no-headers")).trim().split("\n");
       return table.length === NODES.length ? table : undefined;

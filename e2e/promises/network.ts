@@ -1,21 +1,25 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CLUSTER, fqdnOf, WORKERS } from "../lab/cluster";
+import { CLUSTER, getFqdn, WORKERS } from "../lab/cluster";
 import { type LabProject, OPERATOR } from "../lab/project";
 import { routerReaches, serverReaches } from "../lab/reach";
-import * as neutron from "../support/neutron";
 import { servers } from "../support/nova";
-import type { Story } from "../support/story";
+import type { Scenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
-import { NODE_PORT, type Promised } from "./pods";
+import { NODE_PORT, type WorkloadContext } from "./pods";
+import * as neutron from "../support/neutron";
 
 /** The pod network, as pods see it; and what of it is open to others. */
-export function networkChecks({ check }: Story, promised: () => Promised, project: () => LabProject): void {
-  const inPod = (...command: string[]) => promised().client.kubectl("exec", "client", "--", ...command);
+export function registerNetworkChecks(
+  { check }: Scenario,
+  context: () => WorkloadContext,
+  project: () => LabProject,
+): void {
+  const inPod = (...command: string[]) => context().client.kubectl("exec", "client", "--", ...command);
   // The busybox of the lab ends in a fault when its wget has a time limit, and its nc limits only the connecting.
   const get = (host: string, port: number) =>
     inPod("sh", "-c", `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | busybox timeout 5 busybox nc ${host} ${port}`);
-  const nodes = () => neutron.nodeAddresses(project().cloud, WORKERS);
+  const nodes = () => neutron.getNodeAddresses(project().cloud, WORKERS);
 
   check("a pod reaches a Service on another node, by its DNS name and by the local node port", async () => {
     expect(await get("web.default.svc.cluster.local", 80)).toContain("it works");
@@ -24,7 +28,7 @@ export function networkChecks({ check }: Story, promised: () => Promised, projec
   });
 
   check("a deny-all NetworkPolicy blocks traffic from another node until it is deleted", async () => {
-    const { client, directory } = promised();
+    const { client, directory } = context();
     const policy = join(directory, "policy.json");
     const spec = { podSelector: { matchLabels: { app: "web" } }, policyTypes: ["Ingress"] };
     const kind = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed" } };
@@ -46,7 +50,7 @@ export function networkChecks({ check }: Story, promised: () => Promised, projec
 
   check("a node port that is in no access list is open on the node, and closed from outside", async () => {
     const ids = await servers(project().cloud);
-    const router = await neutron.routerId(project().cloud);
+    const router = await neutron.getRouterId(project().cloud);
     const loadBalancer = [...ids].find(([name]) => name.endsWith("-lb"))?.[1].id ?? "";
     for (const [name, address] of Object.entries(await nodes())) {
       expect([name, serverReaches(ids.get(name)?.id ?? "", address, NODE_PORT)]).toEqual([name, true]);
@@ -56,11 +60,11 @@ export function networkChecks({ check }: Story, promised: () => Promised, projec
   });
 
   check("pods resolve cluster names, and external names through the node's resolver", async () => {
-    const service = await promised().client.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
+    const service = await context().client.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
     expect(await inPod("nslookup", "web.default.svc.cluster.local")).toContain(`Address: ${service}`);
     // Nodes have the cluster's name with the address inside the network, and since 1.14 Talos tells pods, too.
-    const inside = neutron.addressOf((await neutron.ports(project().cloud)).get(`${CLUSTER}-lb`));
-    expect(await inPod("nslookup", fqdnOf(project()))).toContain(`Address: ${inside}`);
+    const inside = neutron.getPortAddress((await neutron.ports(project().cloud)).get(`${CLUSTER}-lb`));
+    expect(await inPod("nslookup", getFqdn(project()))).toContain(`Address: ${inside}`);
     expect(await inPod("nslookup", "quay.io")).toContain(OPERATOR);
     await expect(inPod("nslookup", `nobody.${project().zone}`)).rejects.toThrow(/NXDOMAIN|can't find/);
   });

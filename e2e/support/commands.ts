@@ -30,7 +30,7 @@ export class Commands {
   ) {
     this.log = join(directory, "commands.log");
     appendFileSync(this.log, "");
-    this.wrapper = nameServer === undefined ? [] : resolvingAt(nameServer, join(directory, "resolv.conf"));
+    this.wrapper = nameServer === undefined ? [] : buildResolverWrapper(nameServer, join(directory, "resolv.conf"));
   }
 
   /** The same operator without a variable of the environment. */
@@ -57,7 +57,7 @@ export class Commands {
 
   /** Runs a command to its end, however it ends. */
   public attempt(command: string, args: readonly string[], options?: RunOptions): Promise<Ended> {
-    return ended(this.start(command, args, options));
+    return waitForExit(this.start(command, args, options));
   }
 
   /** What a command printed, once it has ended well. */
@@ -68,13 +68,13 @@ export class Commands {
   }
 }
 
-function resolvingAt(nameServer: string, resolvConf: string): readonly string[] {
+function buildResolverWrapper(nameServer: string, resolvConf: string): readonly string[] {
   writeFileSync(resolvConf, `nameserver ${nameServer}\n`);
   return ["unshare", "--mount", "bash", "-c", 'mount --bind "$0" /etc/resolv.conf && exec "$@"', resolvConf];
 }
 
 /** Waits for the end of a command that was started. */
-export async function ended(child: ChildProcess): Promise<Ended> {
+export async function waitForExit(child: ChildProcess): Promise<Ended> {
   const chunks: Buffer[] = [];
   for (const channel of [child.stdout, child.stderr]) channel?.on("data", (chunk: Buffer) => chunks.push(chunk));
   const code = await new Promise<number | null>((resolve, reject) => child.on("close", resolve).on("error", reject));
@@ -82,7 +82,7 @@ export async function ended(child: ChildProcess): Promise<Ended> {
 }
 
 /** Waits until a command that was started prints this. */
-export async function prints(child: ChildProcess, expected: string): Promise<void> {
+export async function waitForOutput(child: ChildProcess, expected: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     let text = "";
     child.stdout?.on("data", (chunk: Buffer) => {

@@ -11,9 +11,16 @@ export interface Release {
 }
 
 /** Helm's release of Cilium, as its Secret in the cluster says it; undefined if there is none. */
-export async function ciliumRelease(client: ClusterClient): Promise<Release | undefined> {
+export async function readCiliumRelease(client: ClusterClient): Promise<Release | undefined> {
   const releases = await client.kubectl(
-    ...["-n", "kube-system", "get", "secrets", "-l", "owner=helm,name=cilium,status=deployed", "-o", "json"],
+    "-n",
+    "kube-system",
+    "get",
+    "secrets",
+    "-l",
+    "owner=helm,name=cilium,status=deployed",
+    "-o",
+    "json",
   );
   const [release] = (JSON.parse(releases) as { items: { data: { release: string } }[] }).items;
   if (release === undefined) return undefined;

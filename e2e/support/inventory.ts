@@ -11,13 +11,13 @@ interface Named {
 const NEUTRON = ["networks", "subnets", "routers", "ports", "security-groups"] as const;
 
 /** Everything that a project has in any service, sorted; two of them are equal if nothing came and nothing is left. */
-export async function inventory(cloud: Cloud): Promise<Inventory> {
+export async function takeInventory(cloud: Cloud): Promise<Inventory> {
   const list = async <T = Named>(service: string, path: string, key: string) =>
     (await cloud.get<Record<string, T[]>>(service, path))[key] ?? [];
   const owned = `project_id=${cloud.projectId}`;
   const found: Record<string, string[]> = {
-    servers: (await list("compute", "/servers", "servers")).map(named),
-    "server groups": (await list("compute", "/os-server-groups", "server_groups")).map(named),
+    servers: (await list("compute", "/servers", "servers")).map(getName),
+    "server groups": (await list("compute", "/os-server-groups", "server_groups")).map(getName),
     "key pairs": (await list<{ keypair: { name: string } }>("compute", "/os-keypairs", "keypairs")).map(
       ({ keypair }) => keypair.name,
     ),
@@ -28,26 +28,26 @@ export async function inventory(cloud: Cloud): Promise<Inventory> {
         "floatingips",
       )
     ).map(({ floating_ip_address: address, tags = [] }) => [address, ...tags].join(" ")),
-    images: (await list("image", `/v2/images?owner=${cloud.projectId}`, "images")).map(named),
-    volumes: cloud.has("volumev3") ? (await list("volumev3", "/volumes", "volumes")).map(named) : [],
-    "volume snapshots": cloud.has("volumev3") ? (await list("volumev3", "/snapshots", "snapshots")).map(named) : [],
+    images: (await list("image", `/v2/images?owner=${cloud.projectId}`, "images")).map(getName),
+    volumes: cloud.has("volumev3") ? (await list("volumev3", "/volumes", "volumes")).map(getName) : [],
+    "volume snapshots": cloud.has("volumev3") ? (await list("volumev3", "/snapshots", "snapshots")).map(getName) : [],
     "load balancers": cloud.has("load-balancer")
-      ? (await list("load-balancer", "/v2/lbaas/loadbalancers", "loadbalancers")).map(named)
+      ? (await list("load-balancer", "/v2/lbaas/loadbalancers", "loadbalancers")).map(getName)
       : [],
     recordsets: cloud.has("dns") ? await recordsets(cloud) : [],
   };
   for (const kind of NEUTRON) {
-    found[kind] = (await list("network", `/v2.0/${kind}?${owned}`, kind.replace("-", "_"))).map(named);
+    found[kind] = (await list("network", `/v2.0/${kind}?${owned}`, kind.replace("-", "_"))).map(getName);
   }
   for (const names of Object.values(found)) names.sort();
   return found;
 }
 
 /** Names that two things of a kind have. */
-export const doubles = (found: Inventory): string[] =>
+export const findDuplicates = (found: Inventory): string[] =>
   Object.values(found).flatMap((names) => names.filter((name, i) => names.indexOf(name) !== i));
 
-const named = ({ name, id }: Named) => (name === undefined || name === "" ? id : name);
+const getName = ({ name, id }: Named) => (name === undefined || name === "" ? id : name);
 
 /** Records of all zones but those that make a zone. */
 async function recordsets(cloud: Cloud): Promise<string[]> {
@@ -58,7 +58,7 @@ async function recordsets(cloud: Cloud): Promise<string[]> {
     ),
   );
   return all
-    .flatMap((answer) => answer.recordsets)
+    .flatMap((result) => result.recordsets)
     .filter(({ type }) => type !== "SOA" && type !== "NS")
     .map(({ name, type }) => `${name} ${type}`);
 }

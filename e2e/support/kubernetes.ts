@@ -65,5 +65,5 @@ export class ClusterClient {
 export const isReady = (node: Node | undefined): boolean =>
   node?.status.conditions.some(({ type, status }) => type === "Ready" && status === "True") ?? false;
 
-export const internalAddress = (node: Node | undefined): string | undefined =>
+export const getInternalAddress = (node: Node | undefined): string | undefined =>
   node?.status.addresses.find(({ type }) => type === "InternalIP")?.address;

@@ -33,7 +33,7 @@ interface ApiRule {
 /** What the line of a rule ends with that is open to everybody because nothing was said. */
 export const NEITHER = "neither prefix nor group";
 
-const groupName = (group: GroupName) => `${CLUSTER}-${group}`;
+const getGroupName = (group: GroupName) => `${CLUSTER}-${group}`;
 
 /** The cluster's ports by name, without those of routers and DHCP, which have none. */
 export async function ports(cloud: Cloud): Promise<Map<string, Port>> {
@@ -42,17 +42,17 @@ export async function ports(cloud: Cloud): Promise<Map<string, Port>> {
 }
 
 /** The address of a port, of one family; Neutron lists them in any order. */
-export const addressOf = (port: Port | undefined, family: 4 | 6 = 4): string =>
+export const getPortAddress = (port: Port | undefined, family: 4 | 6 = 4): string =>
   port?.fixed_ips.find(({ ip_address: address }) => isIP(address) === family)?.ip_address ?? "";
 
 /** Addresses of the nodes' ports, by node. */
-export async function nodeAddresses(cloud: Cloud, nodes: readonly string[]): Promise<Record<string, string>> {
+export async function getNodeAddresses(cloud: Cloud, nodes: readonly string[]): Promise<Record<string, string>> {
   const found = await ports(cloud);
-  return Object.fromEntries(nodes.map((node) => [node, addressOf(found.get(node))]));
+  return Object.fromEntries(nodes.map((node) => [node, getPortAddress(found.get(node))]));
 }
 
 /** The floating IP of the load balancer. */
-export async function floatingIp(cloud: Cloud): Promise<string> {
+export async function getFloatingIp(cloud: Cloud): Promise<string> {
   const path = `/v2.0/floatingips?project_id=${cloud.projectId}`;
   const { floatingips } = await cloud.get<{ floatingips: { floating_ip_address: string; port_id: string }[] }>(
     "network",
@@ -68,20 +68,20 @@ interface Router {
 }
 
 /** The router of the cluster's network. */
-async function router(cloud: Cloud): Promise<Router | undefined> {
+async function findRouter(cloud: Cloud): Promise<Router | undefined> {
   const path = `/v2.0/routers?project_id=${cloud.projectId}`;
   return (await cloud.get<{ routers: Router[] }>("network", path)).routers[0];
 }
 
 /** ID of the router of the cluster's network. */
-export const routerId = async (cloud: Cloud): Promise<string> => (await router(cloud))?.id ?? "";
+export const getRouterId = async (cloud: Cloud): Promise<string> => (await findRouter(cloud))?.id ?? "";
 
 /** What the outside sees of the nodes: the router's own address. */
-export const routerAddress = async (cloud: Cloud): Promise<string> =>
-  (await router(cloud))?.external_gateway_info.external_fixed_ips[0]?.ip_address ?? "";
+export const getRouterAddress = async (cloud: Cloud): Promise<string> =>
+  (await findRouter(cloud))?.external_gateway_info.external_fixed_ips[0]?.ip_address ?? "";
 
 /** Security groups of the project by ID. */
-export async function groupNames(cloud: Cloud): Promise<Map<string, string>> {
+export async function listGroupNames(cloud: Cloud): Promise<Map<string, string>> {
   const { security_groups: groups } = await cloud.get<{ security_groups: SecurityGroup[] }>(
     "network",
     `/v2.0/security-groups?project_id=${cloud.projectId}`,
@@ -90,15 +90,15 @@ export async function groupNames(cloud: Cloud): Promise<Map<string, string>> {
 }
 
 /** Every rule of the cluster's groups, one line each. */
-export async function rules(cloud: Cloud): Promise<string[]> {
-  const names = await groupNames(cloud);
-  const wanted = new Set((Object.keys(GROUPS) as GroupName[]).map(groupName));
+export async function listRules(cloud: Cloud): Promise<string[]> {
+  const names = await listGroupNames(cloud);
+  const desired = new Set((Object.keys(GROUPS) as GroupName[]).map(getGroupName));
   const path = `/v2.0/security-group-rules?project_id=${cloud.projectId}`;
   const all = (await cloud.get<{ security_group_rules: ApiRule[] }>("network", path)).security_group_rules;
   return all
-    .filter((rule) => wanted.has(names.get(rule.security_group_id) ?? ""))
+    .filter((rule) => desired.has(names.get(rule.security_group_id) ?? ""))
     .map((rule) =>
-      line(
+      formatRule(
         names.get(rule.security_group_id),
         rule.direction,
         rule.ethertype,
@@ -111,21 +111,21 @@ export async function rules(cloud: Cloud): Promise<string[]> {
 }
 
 /** The table of the program in the same lines. */
-export const expectedRules = (table: readonly FirewallRule[]): string[] =>
+export const formatExpectedRules = (table: readonly FirewallRule[]): string[] =>
   table
     .map(({ group, direction, ethertype, protocol, ports: range, remote }) =>
-      line(
-        groupName(group),
+      formatRule(
+        getGroupName(group),
         direction,
         ethertype,
         protocol,
         range,
-        "cidr" in remote ? remote.cidr : groupName(remote.group),
+        "cidr" in remote ? remote.cidr : getGroupName(remote.group),
       ),
     )
     .sort();
 
-const line = (
+const formatRule = (
   group: string | undefined,
   direction: string,
   ethertype: string,

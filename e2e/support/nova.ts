@@ -41,13 +41,13 @@ export async function deleteServers(cloud: Cloud, names: readonly string[]): Pro
 }
 
 /** Server groups of the project, by name. */
-export async function serverGroups(cloud: Cloud): Promise<Map<string, ServerGroup>> {
+export async function listServerGroups(cloud: Cloud): Promise<Map<string, ServerGroup>> {
   const { server_groups: all } = await cloud.get<{ server_groups: ServerGroup[] }>("compute", "/os-server-groups");
   return new Map(all.map((group) => [group.name, group]));
 }
 
 /** What Nova gives a server at its first boot, as text; only administrators may see it. */
-export async function userData(admin: Cloud, id: string): Promise<string> {
+export async function readUserData(admin: Cloud, id: string): Promise<string> {
   const { server } = await admin.get<{ server: Record<string, string> }>("compute", `/servers/${id}`);
   const data = Buffer.from(server["OS-EXT-SRV-ATTR:user_data"] ?? "", "base64");
   return (data[0] === 0x1f && data[1] === 0x8b ? gunzipSync(data) : data).toString();
@@ -82,7 +82,7 @@ export interface V1Alpha1 {
 }
 
 /** The documents of a machine config: the main one, and the others by kind. */
-export function machineConfig(text: string): { readonly main: V1Alpha1; readonly others: Map<string, unknown> } {
+export function parseMachineConfig(text: string): { readonly main: V1Alpha1; readonly others: Map<string, unknown> } {
   const documents = parseAllDocuments(text).map((document) => document.toJS() as { kind?: string });
   const main = documents.find(({ kind }) => kind === undefined);
   const others = documents.filter(({ kind }) => kind !== undefined);

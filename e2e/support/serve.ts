@@ -9,8 +9,8 @@ export interface Served {
 }
 
 /** Starts a server on a free port, of loopback or of another address. */
-export async function serve(answer: RequestListener | Server, address = "127.0.0.1"): Promise<Served> {
-  const server = typeof answer === "function" ? createServer(answer) : answer;
+export async function serve(result: RequestListener | Server, address = "127.0.0.1"): Promise<Served> {
+  const server = typeof result === "function" ? createServer(result) : result;
   await new Promise<void>((resolve) => server.listen(0, address, resolve));
   return {
     url: `http://${address}:${(server.address() as AddressInfo).port}`,

@@ -6,8 +6,8 @@ export async function waitUntil<T>(what: string, seconds: number, probe: () => P
   for (;;) {
     let seen = "nothing";
     try {
-      const answer = await probe();
-      if (answer !== undefined) return answer;
+      const result = await probe();
+      if (result !== undefined) return result;
     } catch (error) {
       seen = (error as Error).message;
     }

@@ -25,7 +25,7 @@ export interface AddressPool extends KubernetesObject {
 }
 
 /** The pool of one address. */
-export const poolOf = (
+export const buildAddressPool = (
   { name, address, floatingIp }: ServiceAddress,
   labels: Readonly<Record<string, string>>,
 ): Json => ({
@@ -49,7 +49,7 @@ export function isInPools(pools: readonly AddressPool[], address: string): boole
 }
 
 /** Floating IP of a Service's address; undefined if it has none. */
-export const floatingIpOf = (pools: readonly AddressPool[], address: string): string | undefined =>
+export const findFloatingIp = (pools: readonly AddressPool[], address: string): string | undefined =>
   pools.find(({ spec }) => spec.blocks?.some(({ cidr }) => cidr === `${address}/32`))?.metadata.annotations?.[
     FLOATING_IP
   ];

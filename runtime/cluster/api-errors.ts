@@ -2,7 +2,7 @@
  * What is shown of a refusal of Kubernetes: the groups of the first of these patterns that matches, which hold names of objects and
  * fields. Any other text may quote a value, and Talos does not say whether an object is from a secret manifest.
  */
-const WITHOUT_VALUES = [
+const SAFE_PATTERNS = [
   /^(namespaces "[^"]*" not found|no matches for kind "\w*" in version "[^"]*")/,
   /^(admission webhook "[^"]*" denied the request|\S+ "[^"]*" is forbidden)/,
   /^(The \S+ "[^"]*" is invalid: [\w./[\]-]+: )Invalid value: .*: (field is immutable)$/,
@@ -17,11 +17,11 @@ const WITHOUT_VALUES = [
  * @param prefix - what the client has put before it, without the colon
  * @param source - a command that prints the whole error
  */
-export function withoutValues(prefix: string, error: string, source: string): string {
+export function redactValues(prefix: string, error: string, source: string): string {
   // Paths name the items of a list by their values.
-  const refusal = error.replace(/\[\w+=[^\]]*\]/g, "[]");
-  const match = WITHOUT_VALUES.map((pattern) => pattern.exec(refusal)).find((one) => one !== null);
+  const message = error.replace(/\[\w+=[^\]]*\]/g, "[]");
+  const match = SAFE_PATTERNS.map((pattern) => pattern.exec(message)).find((one) => one !== null);
   const shown = match?.slice(1).join("") ?? "";
-  const isWhole = shown === refusal || shown.endsWith("immutable");
-  return `${[prefix, shown].filter(Boolean).join(": ") || "it is refused"}${isWhole ? "" : ` (${source} says more)`}`;
+  const isComplete = shown === message || shown.endsWith("immutable");
+  return `${[prefix, shown].filter(Boolean).join(": ") || "it is refused"}${isComplete ? "" : ` (${source} says more)`}`;
 }

@@ -1,8 +1,8 @@
-import { type Check, no, orFail, unknown, YES } from "../result";
+import { type Check, err, no, OK, unwrap } from "../result";
 import { waitFor } from "../wait";
 import type { Cluster } from "./cluster";
 import type { ClusterNode } from "./nodes";
-import { inWords, type Service } from "./talos";
+import { describeService, type Service } from "./talos";
 import { adviseReplace } from "./versions";
 
 /** Beginning of the reason of `hasBooted` for a boot that waits. */
@@ -19,14 +19,16 @@ const holdsUpBoot = ({ state, health }: Service): boolean =>
  */
 export async function hasBooted({ talos }: Cluster, { address }: ClusterNode): Promise<Check> {
   const status = await talos.get<{ readonly stage: string }>(address, "machinestatus", "machine");
-  if (!status.known) return unknown(`its stage cannot be read: ${status.reason}`);
+  if (!status.ok) return err(`its stage cannot be read: ${status.reason}`);
   const { stage } = status.value;
-  if (stage === "running") return YES;
+  if (stage === "running") return OK;
   if (stage !== "booting") return no(`Talos is in the stage ${stage}`);
   // The conditions in the status leave out a service that has never started.
-  const services = await talos.services(address);
-  const waiting = services.known
-    ? [...services.value].flatMap(([name, service]) => (holdsUpBoot(service) ? inWords(name, address, service) : []))
+  const services = await talos.listServices(address);
+  const waiting = services.ok
+    ? [...services.value].flatMap(([name, service]) =>
+        holdsUpBoot(service) ? describeService(name, address, service) : [],
+      )
     : [`its services cannot be listed: ${services.reason}`];
   return no([STILL_BOOTING, ...waiting].join("; "));
 }
@@ -34,20 +36,20 @@ export async function hasBooted({ talos }: Cluster, { address }: ClusterNode): P
 /** What ends a boot that waits, by the reason of `hasBooted`; empty if no extension is the cause. */
 export function adviseBoot(node: string, reason: string): string {
   if (!reason.includes("; ext-")) return "";
-  const supply = reason.includes("org.qemu.guest_agent")
+  const remedy = reason.includes("org.qemu.guest_agent")
     ? `See that the image has the property hw_qemu_guest_agent=yes, and ${adviseReplace(node)}`
     : reason.includes("extension service config")
       ? "Add its ExtensionServiceConfig in a patch"
       : "Give the service what it waits for";
-  return `Talos reboots a node after 70 minutes of this. ${supply}, or take the extension out of image.schematic (if it is the last one, write extensions: [])`;
+  return `Talos reboots a node after 70 minutes of this. ${remedy}, or take the extension out of image.schematic (if it is the last one, write extensions: [])`;
 }
 
 /** Waits until a node has ended its boot. */
-export async function needBooted(cluster: Cluster, node: ClusterNode, seconds: number): Promise<void> {
+export async function requireBooted(cluster: Cluster, node: ClusterNode, timeoutSeconds: number): Promise<void> {
   const { name, address } = node;
-  orFail(
-    await waitFor(seconds, `${name} to end its boot`, () => hasBooted(cluster, node)),
+  unwrap(
+    await waitFor(timeoutSeconds, `${name} to end its boot`, () => hasBooted(cluster, node)),
     (reason) =>
-      `${name} has not ended its boot after ${seconds}s: ${reason}. ${adviseBoot(name, reason) || `See its console and 'talosctl -n ${address} service', and repair it`}, or revert the change; then apply again`,
+      `${name} has not ended its boot after ${timeoutSeconds}s: ${reason}. ${adviseBoot(name, reason) || `See its console and 'talosctl -n ${address} service', and repair it`}, or revert the change; then apply again`,
   );
 }

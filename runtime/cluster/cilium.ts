@@ -1,9 +1,9 @@
-import { say } from "../log";
-import { all, type Answer, type Check, Failure, isNo, known, no, orFail, unknown, YES, type Yes } from "../result";
+import { log } from "../log";
+import { type Check, checkAll, err, Failure, isNo, no, OK, ok, type Result, type Status, unwrap } from "../result";
 import { waitFor } from "../wait";
 import type { Cluster } from "./cluster";
-import { conditionOf, type KubernetesNode, type KubernetesObject, type Pod } from "./kubernetes";
-import { minor } from "./versions";
+import { findCondition, type KubernetesNode, type KubernetesObject, type Pod } from "./kubernetes";
+import { getMinor } from "./versions";
 
 const INSTALL = "cilium-install";
 const IN_SYSTEM = ["--namespace", "kube-system"];
@@ -30,18 +30,18 @@ interface DaemonSet extends KubernetesObject {
 
 /** Check that all Jobs that install Cilium have ended. Gives a running one its rights back. */
 async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promise<Check> {
-  const open = jobs.find(
-    ({ status }) => !["Complete", "Failed"].some((type) => conditionOf(status, type) !== undefined),
+  const unfinished = jobs.find(
+    ({ status }) => !["Complete", "Failed"].some((type) => findCondition(status, type) !== undefined),
   );
-  if (open === undefined) return YES;
+  if (unfinished === undefined) return OK;
   const binding = await kubernetes.find(["clusterrolebinding", INSTALL]);
-  if (!binding.known) return binding;
+  if (!binding.ok) return binding;
   if (binding.value === undefined) {
     const rights = ["--clusterrole=cluster-admin", `--serviceaccount=kube-system:${INSTALL}`];
-    const given = await kubernetes.do(["create", "clusterrolebinding", INSTALL, ...rights]);
-    if (!given.known) return given;
+    const created = await kubernetes.do(["create", "clusterrolebinding", INSTALL, ...rights]);
+    if (!created.ok) return created;
   }
-  return no(`the Job ${open.metadata.name} is still running`);
+  return no(`the Job ${unfinished.metadata.name} is still running`);
 }
 
 /**
@@ -52,92 +52,94 @@ async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promi
  * 1.13 on not again, so a Job for changed values may find none. It retries for two hours and gets the binding here. `talosctl
  * upgrade-k8s` also restores the binding, until the next apply.
  */
-export async function endCiliumRights(cluster: Cluster, seconds: number): Promise<void> {
+export async function revokeCiliumRights(cluster: Cluster, timeoutSeconds: number): Promise<void> {
   const { kubernetes } = cluster;
-  const ended: Check = await waitFor(Math.min(seconds, 120), "Cilium to be installed", async () => {
+  const ended: Check = await waitFor(Math.min(timeoutSeconds, 120), "Cilium to be installed", async () => {
     const listed = await kubernetes.list<Job>(["jobs", ...IN_SYSTEM]);
-    if (!listed.known) return listed;
+    if (!listed.ok) return listed;
     const jobs = listed.value.filter(({ metadata }) => metadata.name.startsWith(INSTALL));
-    if (jobs.length === 0) return YES;
-    return await all(
+    if (jobs.length === 0) return OK;
+    return await checkAll(
       () => isInstalled(cluster, jobs),
       () => kubernetes.do(["delete", "clusterrolebinding", INSTALL, "--ignore-not-found"]),
     );
   });
-  if (ended.known) return;
+  if (ended.ok) return;
   if (!isNo(ended)) throw new Failure(`${INSTALL} may still have cluster-admin rights: ${ended.reason}. Apply again`);
-  say(`${INSTALL} keeps its cluster-admin rights until the next apply: ${ended.reason}`);
+  log.info(`${INSTALL} keeps its cluster-admin rights until the next apply: ${ended.reason}`);
 }
 
 /**
  * Waits until a Job has installed Cilium with its new version or values, and lets agents that are older than their options read them.
  * They restart a few at a time, and the network of their pods stays up. The reason of a failure ends with advice.
  */
-export async function needCilium(cluster: Cluster, name: string, seconds: number): Promise<Yes> {
+export async function waitForCilium(cluster: Cluster, name: string, timeoutSeconds: number): Promise<Status> {
   const { kubernetes } = cluster;
-  const job = await waitFor(seconds, `${name} to end`, async (): Promise<Answer<Job>> => {
+  const job = await waitFor(timeoutSeconds, `${name} to end`, async (): Promise<Result<Job>> => {
     const found = await kubernetes.find<Job>(["job", name, ...IN_SYSTEM]);
-    if (!found.known) return found;
-    if (found.value === undefined) return unknown("Talos has not created it yet");
-    const hasEnded = ["Complete", "Failed"].some((type) => conditionOf(found.value?.status ?? {}, type) !== undefined);
-    return hasEnded ? known(found.value) : unknown(await lastWords(cluster, name));
+    if (!found.ok) return found;
+    if (found.value === undefined) return err("Talos has not created it yet");
+    const hasEnded = ["Complete", "Failed"].some(
+      (type) => findCondition(found.value?.status ?? {}, type) !== undefined,
+    );
+    return hasEnded ? ok(found.value) : err(await readLastLogLine(cluster, name));
   });
-  if (!job.known) return unknown(`${job.reason}. Resolve that, or correct cni.cilium, then apply again`);
-  if (conditionOf(job.value.status, "Failed") !== undefined) {
-    return unknown(`${await lastWords(cluster, name)}. Correct cni.cilium, then apply again`);
+  if (!job.ok) return err(`${job.reason}. Resolve that, or correct cni.cilium, then apply again`);
+  if (findCondition(job.value.status, "Failed") !== undefined) {
+    return err(`${await readLastLogLine(cluster, name)}. Correct cni.cilium, then apply again`);
   }
-  await endCiliumRights(cluster, seconds);
+  await revokeCiliumRights(cluster, timeoutSeconds);
   // Agents are replaced two at a time.
-  const limit = seconds + 30 * cluster.nodes.length;
-  const replaced = () => waitFor(limit, "the agents of Cilium to be replaced", () => areReplaced(cluster));
-  const restarted = () => waitFor(60, "the options of Cilium's agents", () => restartOldAgents(cluster));
-  const runs = await all(replaced, restarted, replaced);
-  if (runs.known) return YES;
-  return unknown(
+  const limit = timeoutSeconds + 30 * cluster.nodes.length;
+  const waitForAgents = () => waitFor(limit, "the agents of Cilium to be replaced", () => areReplaced(cluster));
+  const restartAgents = () => waitFor(60, "the options of Cilium's agents", () => restartOldAgents(cluster));
+  const runs = await checkAll(waitForAgents, restartAgents, waitForAgents);
+  if (runs.ok) return OK;
+  return err(
     `${runs.reason}. See 'kubectl -n kube-system get pods -l k8s-app=cilium' and their logs; resolve that, or correct cni.cilium, then apply again`,
   );
 }
 
 /** Restarts the agents if any of them is older than its options. */
-async function restartOldAgents({ kubernetes }: Cluster): Promise<Yes> {
+async function restartOldAgents({ kubernetes }: Cluster): Promise<Status> {
   const options = await kubernetes.find<ConfigMap>([
     "configmap",
     "cilium-config",
     ...IN_SYSTEM,
     "--show-managed-fields",
   ]);
-  if (!options.known) return options;
+  if (!options.ok) return options;
   const times = options.value?.metadata.managedFields?.map(({ time = "" }) => time) ?? [];
   const changed = times.sort().at(-1) ?? "";
   const agents = await kubernetes.list<Pod>(["pods", ...IN_SYSTEM, "--selector", "k8s-app=cilium"]);
-  if (!agents.known) return agents;
-  if (!agents.value.some(({ status }) => (status.startTime ?? changed) < changed)) return YES;
-  say("the agents of Cilium restart for their new options, a few at a time");
+  if (!agents.ok) return agents;
+  if (!agents.value.some(({ status }) => (status.startTime ?? changed) < changed)) return OK;
+  log.info("the agents of Cilium restart for their new options, a few at a time");
   return await kubernetes.do(["rollout", "restart", "daemonset/cilium", "deployment/cilium-operator", ...IN_SYSTEM]);
 }
 
 /** Last line in the log of a Job. */
-async function lastWords({ kubernetes }: Cluster, job: string): Promise<string> {
-  const said = await kubernetes.call(["logs", `job/${job}`, ...IN_SYSTEM, "--tail=1"]);
-  return (said.known && said.value.trim()) || `see kubectl describe job/${job} --namespace kube-system`;
+async function readLastLogLine({ kubernetes }: Cluster, job: string): Promise<string> {
+  const output = await kubernetes.call(["logs", `job/${job}`, ...IN_SYSTEM, "--tail=1"]);
+  return (output.ok && output.value.trim()) || `see kubectl describe job/${job} --namespace kube-system`;
 }
 
 /** Check that the DaemonSet has replaced its agents by ready ones. A node that is down gets its agent later. */
-async function areReplaced({ kubernetes }: Cluster): Promise<Yes> {
+async function areReplaced({ kubernetes }: Cluster): Promise<Status> {
   const found = await kubernetes.find<DaemonSet>(["daemonset", "cilium", ...IN_SYSTEM]);
-  if (!found.known || found.value === undefined) return found.known ? YES : found;
+  if (!found.ok || found.value === undefined) return found.ok ? OK : found;
   const { metadata, spec, status } = found.value;
-  const { observedGeneration = 0, desiredNumberScheduled: wanted, updatedNumberScheduled = 0 } = status;
-  if (observedGeneration < metadata.generation) return unknown("Kubernetes has not seen the new agents of Cilium");
+  const { observedGeneration = 0, desiredNumberScheduled: desired, updatedNumberScheduled = 0 } = status;
+  if (observedGeneration < metadata.generation) return err("Kubernetes has not seen the new agents of Cilium");
   // With OnDelete, the values ask that agents stay until they are deleted by hand.
-  const updated = spec?.updateStrategy?.type === "OnDelete" ? wanted : updatedNumberScheduled;
-  const done = Math.min(updated, wanted - (status.numberUnavailable ?? 0));
-  if (done >= wanted) return YES;
+  const updated = spec?.updateStrategy?.type === "OnDelete" ? desired : updatedNumberScheduled;
+  const done = Math.min(updated, desired - (status.numberUnavailable ?? 0));
+  if (done >= desired) return OK;
   const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
-  if (!nodes.known) return nodes;
+  if (!nodes.ok) return nodes;
   // Not those that report NotReady, which a broken agent may cause.
-  const down = nodes.value.filter((node) => conditionOf(node.status, "Ready")?.status === "Unknown").length;
-  return done >= wanted - down ? YES : unknown(`${done} of ${wanted} agents of Cilium are new and ready`);
+  const down = nodes.value.filter((node) => findCondition(node.status, "Ready")?.status === "Unknown").length;
+  return done >= desired - down ? OK : err(`${done} of ${desired} agents of Cilium are new and ready`);
 }
 
 const VERSION = "CILIUM_VERSION";
@@ -145,18 +147,18 @@ const VERSION = "CILIUM_VERSION";
 const VERSION_LINE = new RegExp(`(name: ${VERSION}\\n\\s*value: *)(\\S+)`, "g");
 
 /** Versions in Kubernetes: that of the agents, and that of a Job. Each is undefined if there is none. */
-async function versionsOf(
+async function readCiliumVersions(
   { kubernetes }: Cluster,
   name: string,
-): Promise<Answer<Readonly<Record<"agents" | "job", string | undefined>>>> {
+): Promise<Result<Readonly<Record<"agents" | "job", string | undefined>>>> {
   const agents = await kubernetes.find<Job>(["daemonset", "cilium", ...IN_SYSTEM]);
-  if (!agents.known) return agents;
+  if (!agents.ok) return agents;
   const job = await kubernetes.find<Job>(["job", name, ...IN_SYSTEM]);
-  if (!job.known) return job;
+  if (!job.ok) return job;
   // Image: quay.io/cilium/cilium:v1.20.2@sha256:…
   const image = agents.value?.spec.template.spec.containers.find((one) => one.name === "cilium-agent")?.image ?? "";
   const variables = job.value?.spec.template.spec.containers.flatMap(({ env = [] }) => env);
-  return known({
+  return ok({
     agents: /:v?(\d+\.\d+\.\d+)(@|$)/.exec(image)?.[1],
     job: variables?.find((one) => one.name === VERSION)?.value,
   });
@@ -169,17 +171,22 @@ async function versionsOf(
  *
  * @param version - `cni.cilium.version` without "v"; empty if it is not set
  */
-export async function keepCilium(cluster: Cluster, version: string, running: string, wanted: string): Promise<string> {
-  const job = [...wanted.matchAll(/^ *name: (cilium-install-[0-9a-f]+)$/gm)].at(-1)?.[1];
-  if (job === undefined) return wanted;
+export async function preserveCiliumVersion(
+  cluster: Cluster,
+  version: string,
+  running: string,
+  desired: string,
+): Promise<string> {
+  const job = [...desired.matchAll(/^ *name: (cilium-install-[0-9a-f]+)$/gm)].at(-1)?.[1];
+  if (job === undefined) return desired;
   const configured = [...running.matchAll(VERSION_LINE)].at(-1)?.[2];
-  const seen = await waitFor(10, "the installed version of Cilium", () => versionsOf(cluster, job));
+  const seen = await waitFor(10, "the installed version of Cilium", () => readCiliumVersions(cluster, job));
   // The new config may be what repairs Kubernetes. The old one will do if its Job stays, or if no other node can have installed one.
   const isEnough = configured !== undefined && (running.includes(job) || cluster.controlPlanes.length === 1);
   const installed =
-    !seen.known && isEnough
+    !seen.ok && isEnough
       ? undefined
-      : orFail(
+      : unwrap(
           seen,
           (reason) =>
             `the installed version of Cilium is unknown: ${reason}. Apply again; to repair Kubernetes, first apply without the change of cni.cilium`,
@@ -188,11 +195,11 @@ export async function keepCilium(cluster: Cluster, version: string, running: str
   if (version === "") {
     // An existing Job is immutable, so a changed one would fail an upgrade of Kubernetes.
     const kept = installed?.job ?? runs;
-    return kept === undefined ? wanted : wanted.replace(VERSION_LINE, (_, before: string) => before + kept);
+    return kept === undefined ? desired : desired.replace(VERSION_LINE, (_, before: string) => before + kept);
   }
-  const step = runs === undefined ? 0 : minor(version) - minor(runs);
-  if (runs === undefined || Math.abs(step) <= 1) return wanted;
+  const step = runs === undefined ? 0 : getMinor(version) - getMinor(runs);
+  if (runs === undefined || Math.abs(step) <= 1) return desired;
   throw new Failure(
-    `the cluster runs Cilium ${runs}, and cni.cilium.version is ${version}: Cilium is upgraded one minor at a time. Write the newest 1.${minor(runs) + Math.sign(step)} first and apply, then ${version}. Cilium is not touched`,
+    `the cluster runs Cilium ${runs}, and cni.cilium.version is ${version}: Cilium is upgraded one minor at a time. Write the newest 1.${getMinor(runs) + Math.sign(step)} first and apply, then ${version}. Cilium is not touched`,
   );
 }

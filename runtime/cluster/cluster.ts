@@ -1,11 +1,11 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { keep, workBeside } from "../files";
-import { type Answer, orFail, unknown, YES, type Yes } from "../result";
+import { ensureWorkDir, writePrivate } from "../files";
+import { err, OK, type Result, type Status, unwrap } from "../result";
 import { clock, waitFor } from "../wait";
 import { Kubernetes } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
-import { needSecrets, type Secrets, writeTalosconfig } from "./secrets";
+import { requireSecrets, type Secrets, writeTalosconfig } from "./secrets";
 import { Talos } from "./talos";
 
 /** Addresses and files that an apply needs to reach a cluster. */
@@ -38,7 +38,7 @@ export class Cluster {
   public readonly talos: Talos;
   public readonly kubernetes: Kubernetes;
   /** Working directory of this process. */
-  public readonly work: string;
+  public readonly workDir: string;
   public nodes: readonly ClusterNode[];
   readonly #sharedAddress: boolean;
   /** The talosconfig that this object has written, and when. */
@@ -52,9 +52,9 @@ export class Cluster {
     this.secrets = { cluster: input.cluster, file: input.secrets };
     this.nodes = input.nodes;
     this.#sharedAddress = input.sharedAddress;
-    this.work = workBeside(input.secrets);
-    this.talos = new Talos(join(this.work, "talosconfig"), this.talosEndpoints, seconds, () => this.#renewIfOld());
-    this.kubernetes = new Kubernetes(join(this.work, "kubeconfig"), () => this.#fetchKubeconfig(), seconds);
+    this.workDir = ensureWorkDir(input.secrets);
+    this.talos = new Talos(join(this.workDir, "talosconfig"), this.talosEndpoints, seconds, () => this.#renewIfOld());
+    this.kubernetes = new Kubernetes(join(this.workDir, "kubeconfig"), () => this.#fetchKubeconfig(), seconds);
   }
 
   /**
@@ -65,14 +65,14 @@ export class Cluster {
    */
   public static async open(input: ClusterInput, seconds = 30): Promise<Cluster> {
     const cluster = new Cluster(input, seconds);
-    await needSecrets(cluster.secrets);
+    await requireSecrets(cluster.secrets);
     await cluster.renewTalosconfig();
     return cluster;
   }
 
   /** Replaces the talosconfig of this process by one that is valid for a day, and for so many seconds more. */
   public async renewTalosconfig(seconds = 0): Promise<void> {
-    const [path, draft] = [join(this.work, "talosconfig"), join(this.work, "talosconfig.new")];
+    const [path, draft] = [join(this.workDir, "talosconfig"), join(this.workDir, "talosconfig.new")];
     await writeTalosconfig(this.secrets, STEP_HOURS + Math.ceil(seconds / 3600), draft);
     renameSync(draft, path);
     this.#issued = { text: readFileSync(path, "utf8"), at: clock.now() };
@@ -81,7 +81,7 @@ export class Cluster {
   async #renewIfOld(): Promise<void> {
     if (clock.now() - this.#issued.at < (STEP_HOURS / 2) * 3600) return;
     // A rotation puts one of the new CA there, before secrets.yaml has that CA.
-    if (readFileSync(join(this.work, "talosconfig"), "utf8") !== this.#issued.text) return;
+    if (readFileSync(join(this.workDir, "talosconfig"), "utf8") !== this.#issued.text) return;
     await (this.#renewing ??= this.renewTalosconfig().finally(() => (this.#renewing = undefined)));
   }
 
@@ -99,38 +99,38 @@ export class Cluster {
   }
 
   /** Writes the operator's talosconfig, with the endpoint and every control plane. */
-  public async keepTalosconfig(path: string): Promise<void> {
-    const made = join(this.work, "operator");
+  public async saveTalosconfig(path: string): Promise<void> {
+    const tempFile = join(this.workDir, "operator");
     const nodes = this.controlPlanes.map(({ address }) => address);
-    await writeTalosconfig(this.secrets, OPERATOR_HOURS, made, { endpoints: this.talosEndpoints, nodes });
-    keep(path, readFileSync(made, "utf8"));
+    await writeTalosconfig(this.secrets, OPERATOR_HOURS, tempFile, { endpoints: this.talosEndpoints, nodes });
+    writePrivate(path, readFileSync(tempFile, "utf8"));
   }
 
   /** Waits for the admin kubeconfig and returns its path. */
-  public async needKubeconfig(
+  public async requireKubeconfig(
     seconds: number,
     message = (reason: string) => `talosctl cannot get the kubeconfig: ${reason}`,
   ): Promise<string> {
-    orFail(await waitFor(seconds, "the kubeconfig", () => this.#fetchKubeconfig()), message);
-    return join(this.work, "kubeconfig");
+    unwrap(await waitFor(seconds, "the kubeconfig", () => this.#fetchKubeconfig()), message);
+    return join(this.workDir, "kubeconfig");
   }
 
   /** Takes the kubeconfig from the first control plane that answers. */
-  async #fetchKubeconfig(): Promise<Yes> {
-    let last: Answer<string> = unknown("no control plane is known");
+  async #fetchKubeconfig(): Promise<Status> {
+    let last: Result<string> = err("no control plane is known");
     // Merged into a file that is there, it would get another context, and keep the old credentials beside it.
-    const inside = join(this.work, "kubeconfig.inside");
+    const internalKubeconfig = join(this.workDir, "kubeconfig.inside");
     for (const { address } of this.controlPlanes) {
-      last = await this.talos.call(address, ["kubeconfig", inside, "--merge=false", "--force"]);
-      if (!last.known) continue;
+      last = await this.talos.call(address, ["kubeconfig", internalKubeconfig, "--merge=false", "--force"]);
+      if (!last.ok) continue;
       // The kubeconfig has the internal address of the API; clients outside need the endpoint.
-      const toClients = (_: string, scheme: string) => `${scheme}${this.endpoint}:6443`;
-      const text = readFileSync(inside, "utf8").replace(/^( *server: https:\/\/).*/m, toClients);
+      const toExternalUrl = (_: string, scheme: string) => `${scheme}${this.endpoint}:6443`;
+      const text = readFileSync(internalKubeconfig, "utf8").replace(/^( *server: https:\/\/).*/m, toExternalUrl);
       // A kubectl of this process may be reading the old one.
-      writeFileSync(join(this.work, "kubeconfig.new"), text, { mode: 0o600 });
-      renameSync(join(this.work, "kubeconfig.new"), join(this.work, "kubeconfig"));
-      return YES;
+      writeFileSync(join(this.workDir, "kubeconfig.new"), text, { mode: 0o600 });
+      renameSync(join(this.workDir, "kubeconfig.new"), join(this.workDir, "kubeconfig"));
+      return OK;
     }
-    return last.known ? YES : last;
+    return last.ok ? OK : last;
   }
 }

@@ -1,7 +1,7 @@
-import { lastLine } from "../exec";
-import { say } from "../log";
-import { all, type Answer, isNo, known, orFail, unknown, YES, type Yes } from "../result";
-import { clock, listed, waitFor } from "../wait";
+import { getLastLine } from "../exec";
+import { log } from "../log";
+import { checkAll, err, isNo, OK, ok, type Result, type Status, unwrap } from "../result";
+import { clock, listOrFail, waitFor } from "../wait";
 import type { Cluster } from "./cluster";
 import { areReady } from "./health";
 import type { Taint } from "./kubernetes";
@@ -26,73 +26,78 @@ export const isForced = ({ name }: ClusterNode): boolean =>
   (process.env["FORCE_NODES"] ?? "").split(/\s+/).includes(name);
 
 /** The lock that a drain checks, since it can take minutes. */
-interface Holder {
+interface LockHolder {
   check: (node: ClusterNode) => Promise<void>;
 }
 
-async function cordon({ kubernetes }: Cluster, { name }: ClusterNode): Promise<Yes> {
-  const node = await kubernetes.node(name);
-  if (!node.known) return node;
-  if (node.value.spec.unschedulable === true) return YES;
-  return await all(
+async function cordon({ kubernetes }: Cluster, { name }: ClusterNode): Promise<Status> {
+  const node = await kubernetes.getNode(name);
+  if (!node.ok) return node;
+  if (node.value.spec.unschedulable === true) return OK;
+  return await checkAll(
     () => kubernetes.annotate(name, { [CORDONED]: "yes" }),
     () => kubernetes.do(["cordon", name]),
   );
 }
 
 /** Uncordons a node, and lets it into the load balancers of Services; it undoes only what an apply has done. */
-export async function uncordon({ kubernetes }: Cluster, { name }: ClusterNode): Promise<Yes> {
-  const node = await kubernetes.node(name);
-  if (!node.known) return node;
+export async function uncordon({ kubernetes }: Cluster, { name }: ClusterNode): Promise<Status> {
+  const node = await kubernetes.getNode(name);
+  if (!node.ok) return node;
   const { annotations = {} } = node.value.metadata;
-  const stays = annotations[LEAVING] === undefined ? YES : await kubernetes.annotate(name, { [LEAVING]: undefined });
-  const rejoined = stays.known ? await rejoinBalancers(kubernetes, node.value) : stays;
-  if (!rejoined.known || annotations[CORDONED] === undefined) return rejoined;
-  return await all(
+  const unmarked = annotations[LEAVING] === undefined ? OK : await kubernetes.annotate(name, { [LEAVING]: undefined });
+  const rejoined = unmarked.ok ? await rejoinBalancers(kubernetes, node.value) : unmarked;
+  if (!rejoined.ok || annotations[CORDONED] === undefined) return rejoined;
+  return await checkAll(
     () => kubernetes.do(["uncordon", name]),
     () => kubernetes.annotate(name, { [CORDONED]: undefined }),
   );
 }
 
 /** One attempt to drain a node. Pods of DaemonSets stay; data in emptyDir volumes is lost. */
-async function drained({ kubernetes }: Cluster, node: ClusterNode): Promise<Yes> {
+async function tryDrain({ kubernetes }: Cluster, node: ClusterNode): Promise<Status> {
   const force = isForced(node) ? ["--force", "--disable-eviction"] : [];
   const args = ["drain", node.name, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=20s", ...force];
-  const answer = await kubernetes.refusal(args);
-  return answer === undefined ? YES : unknown(whatStays(answer));
+  const errorOutput = await kubernetes.runForError(args);
+  return errorOutput === undefined ? OK : err(parseDrainFailure(errorOutput));
 }
 
 /** Check that Kubernetes has detached the volumes of the pods that have left. Those of DaemonSets stay in use. */
-async function areDetached({ kubernetes }: Cluster, { name }: ClusterNode, drainedAt: number): Promise<Yes> {
-  const node = await kubernetes.node(name);
-  if (!node.known) return node;
+async function areDetached({ kubernetes }: Cluster, { name }: ClusterNode, drainedAt: number): Promise<Status> {
+  const node = await kubernetes.getNode(name);
+  if (!node.ok) return node;
   const { volumesAttached = [], volumesInUse = [] } = node.value.status;
   const isReported = clock.now() - drainedAt >= UNMOUNT_SECONDS;
   const left = volumesAttached.find((volume) => !isReported || !volumesInUse.includes(volume.name));
-  return left === undefined ? YES : unknown(`the volume ${left.name} is still attached`);
+  return left === undefined ? OK : err(`the volume ${left.name} is still attached`);
 }
 
 /** Reason of a failed `kubectl drain`, parsed from its messages, since it has no structured output. */
-function whatStays(output: string): string {
+function parseDrainFailure(output: string): string {
   // error when evicting pods/"web-0" -n "shop" (will retry after 5s): Cannot evict pod as it would violate the pod's disruption budget.
-  const kept = [...output.matchAll(/evicting pods\/"([^"]*)" -n "([^"]*)".*disruption budget/g)];
-  if (kept.length > 0) {
-    const pods = new Set(kept.map(([, pod = "", namespace = ""]) => `${namespace}/${pod}`));
+  const blocked = [...output.matchAll(/evicting pods\/"([^"]*)" -n "([^"]*)".*disruption budget/g)];
+  if (blocked.length > 0) {
+    const pods = new Set(blocked.map(([, pod = "", namespace = ""]) => `${namespace}/${pod}`));
     return `a disruption budget keeps ${[...pods].sort().join(",")}`;
   }
   // cannot delete Pods that declare no controller (use --force to override): shop/once, shop/twice, continuing command...
-  const alone = /declare no controller[^:]*: (\S+\/[^\s,]+(?:, \S+\/[^\s,]+)*)/.exec(output)?.[1];
-  return alone === undefined ? lastLine(output) : `no controller would recreate ${alone}`;
+  const unmanaged = /declare no controller[^:]*: (\S+\/[^\s,]+(?:, \S+\/[^\s,]+)*)/.exec(output)?.[1];
+  return unmanaged === undefined ? getLastLine(output) : `no controller would recreate ${unmanaged}`;
 }
 
 /**
  * Cordons and drains a node, and takes it out of the load balancers of Services. If pods remain, uncordons it and fails. It does not
  * wait for the pods of a node that stays not Ready: they serve no traffic, and no kubelet would confirm that they have ended.
  */
-export async function drain(cluster: Cluster, node: ClusterNode, seconds: number, lock?: Holder): Promise<void> {
+export async function drain(
+  cluster: Cluster,
+  node: ClusterNode,
+  timeoutSeconds: number,
+  lock?: LockHolder,
+): Promise<void> {
   const { name } = node;
-  const before = await listed(`the Node ${name}`, () => cluster.kubernetes.node(name));
-  orFail(
+  const before = await listOrFail(`the Node ${name}`, () => cluster.kubernetes.getNode(name));
+  unwrap(
     await waitFor(60, `${name} to be cordoned`, async () => {
       // The apply that has taken the lock over would not undo this cordon.
       await lock?.check(node);
@@ -100,51 +105,57 @@ export async function drain(cluster: Cluster, node: ClusterNode, seconds: number
     }),
     (reason) => `${name} cannot be cordoned: ${reason}. Apply again`,
   );
-  say(`${name} is cordoned, its pods move to other nodes`);
+  log.info(`${name} is cordoned, its pods move to other nodes`);
   let [drainedAt, notReadySince] = [Infinity, Infinity];
-  const moved = await waitFor(seconds, `the pods of ${name} to move to other nodes`, async () => {
+  const moved = await waitFor(timeoutSeconds, `the pods of ${name} to move to other nodes`, async () => {
     await lock?.check(node);
     // Before each try: kubectl cordons the node too, but without the annotation by which an apply knows to uncordon it.
     const cordoned = await cordon(cluster, node);
-    let empty = cordoned.known && drainedAt === Infinity ? await drained(cluster, node) : cordoned;
-    if (empty.known) {
+    let empty = cordoned.ok && drainedAt === Infinity ? await tryDrain(cluster, node) : cordoned;
+    if (empty.ok) {
       drainedAt = Math.min(drainedAt, clock.now());
-      empty = isForced(node) ? YES : await areDetached(cluster, node, drainedAt);
+      empty = isForced(node) ? OK : await areDetached(cluster, node, drainedAt);
     }
-    if (empty.known) return empty;
+    if (empty.ok) return empty;
     const ready = await areReady(cluster, [node]);
     notReadySince = isNo(ready) ? Math.min(notReadySince, clock.now()) : Infinity;
-    if (clock.now() - notReadySince < Math.min(BROKEN_AFTER, seconds / 2)) return empty;
-    say(`${name} is not Ready, so its pods are not waited for`);
-    return YES;
+    if (clock.now() - notReadySince < Math.min(BROKEN_AFTER, timeoutSeconds / 2)) return empty;
+    log.info(`${name} is not Ready, so its pods are not waited for`);
+    return OK;
   });
   // An earlier apply may have left it cordoned for a reason, such as a volume that is not mounted.
-  if (!moved.known && before.spec.unschedulable !== true) {
+  if (!moved.ok && before.spec.unschedulable !== true) {
     await lock?.check(node);
     await waitFor(60, `${name} to take pods again`, () => uncordon(cluster, node));
   }
-  orFail(
+  unwrap(
     moved,
     (reason) =>
-      `${name} is not touched, its pods have not moved after ${seconds}s: ${reason}. Resolve that, then apply again; timeouts.drain sets the timeout. To delete these pods: FORCE_NODES=${name} tofu apply`,
+      `${name} is not touched, its pods have not moved after ${timeoutSeconds}s: ${reason}. Resolve that, then apply again; timeouts.drain sets the timeout. To delete these pods: FORCE_NODES=${name} tofu apply`,
   );
   // Not before the drain: with `externalTrafficPolicy: Local`, a pod that a budget keeps is reached through its own node only.
   await leaveBalancers(cluster, name);
 }
 
 /** True if the cluster file has another node for pods, whatever state that is in: disruption budgets decide the rest. */
-async function hasSecondNode(cluster: Cluster, node: ClusterNode): Promise<Answer<boolean>> {
+async function hasSecondNode(cluster: Cluster, node: ClusterNode): Promise<Result<boolean>> {
   const { kubernetes, workers, controlPlanes } = cluster;
-  if (workers.some(({ name }) => name !== node.name)) return known(true);
-  if (workers.length === 0) return known(controlPlanes.length > 1);
-  const seen = await kubernetes.nodes(controlPlanes.map(({ name }) => name));
-  if (!seen.known) return seen;
+  if (workers.some(({ name }) => name !== node.name)) return ok(true);
+  if (workers.length === 0) return ok(controlPlanes.length > 1);
+  const seen = await kubernetes.getNodes(controlPlanes.map(({ name }) => name));
+  if (!seen.ok) return seen;
   const isReserved = ({ key, effect }: Taint) => key === CONTROL_PLANE && effect === "NoSchedule";
-  return known([...seen.value.values()].some(({ spec }) => !(spec.taints ?? []).some(isReserved)));
+  return ok([...seen.value.values()].some(({ spec }) => !(spec.taints ?? []).some(isReserved)));
 }
 
 /** Drains a node, unless it is the only one for pods. */
-export async function movePods(cluster: Cluster, node: ClusterNode, seconds: number, lock?: Holder): Promise<void> {
-  if (await listed("the nodes for pods", () => hasSecondNode(cluster, node))) await drain(cluster, node, seconds, lock);
-  else say(`the pods of ${node.name} stay there: no other node can take them`);
+export async function movePods(
+  cluster: Cluster,
+  node: ClusterNode,
+  timeoutSeconds: number,
+  lock?: LockHolder,
+): Promise<void> {
+  if (await listOrFail("the nodes for pods", () => hasSecondNode(cluster, node)))
+    await drain(cluster, node, timeoutSeconds, lock);
+  else log.info(`the pods of ${node.name} stay there: no other node can take them`);
 }

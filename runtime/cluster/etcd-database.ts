@@ -1,8 +1,8 @@
 import { isMapping } from "../common/json";
-import { documentsIn } from "../node/differences";
-import { type Answer, known, unknown } from "../result";
+import { parseConfigDocuments } from "../node/differences";
+import { err, ok, type Result } from "../result";
 import type { Cluster } from "./cluster";
-import { tableIn } from "./etcd";
+import { parseTalosctlTable } from "./etcd";
 import type { ClusterNode } from "./nodes";
 
 /** Database of a member of etcd. Sizes are in bytes, rounded as talosctl prints them. */
@@ -21,24 +21,24 @@ const QUOTA = 2 * 1024 ** 3;
 const UNITS = ["B", "kB", "MB", "GB", "TB"];
 
 /** The database on a control plane. A member that is being defragmented gives no answer. */
-export async function databaseOn({ talos }: Cluster, { address }: ClusterNode): Promise<Answer<Database>> {
-  const answer = await talos.call(address, ["etcd", "status"]);
-  if (!answer.known) return answer;
-  const [row = {}] = tableIn(answer.value);
-  const [size, inUse] = [bytesIn(row["DB SIZE"]), bytesIn(row["IN USE"])];
-  if (size === undefined || inUse === undefined) return unknown(`${address} does not tell the size of its database`);
-  return known({ size, inUse, isLeader: row["MEMBER"] === row["LEADER"] });
+export async function getDatabaseStatus({ talos }: Cluster, { address }: ClusterNode): Promise<Result<Database>> {
+  const result = await talos.call(address, ["etcd", "status"]);
+  if (!result.ok) return result;
+  const [row = {}] = parseTalosctlTable(result.value);
+  const [size, inUse] = [parseBytes(row["DB SIZE"]), parseBytes(row["IN USE"])];
+  if (size === undefined || inUse === undefined) return err(`${address} does not tell the size of its database`);
+  return ok({ size, inUse, isLeader: row["MEMBER"] === row["LEADER"] });
 }
 
 /** Bytes of a text such as "9.9 MB (49.62%)". */
-function bytesIn(text = ""): number | undefined {
+function parseBytes(text = ""): number | undefined {
   const [, number, unit = ""] = /^(\d[\d.]*) (B|[kMGT]B)\b/.exec(text) ?? [];
   return number === undefined ? undefined : Number(number) * 1000 ** UNITS.indexOf(unit);
 }
 
 /** Size in bytes at which etcd refuses every change, from the machine config of its node. */
-export function quotaIn(machineConfig: string): number {
-  const cluster = documentsIn(machineConfig)[""]?.["cluster"];
+export function parseEtcdQuota(machineConfig: string): number {
+  const cluster = parseConfigDocuments(machineConfig)[""]?.["cluster"];
   const etcd = isMapping(cluster) ? cluster["etcd"] : undefined;
   const args = isMapping(etcd) ? etcd["extraArgs"] : undefined;
   const bytes = Number(isMapping(args) ? args["quota-backend-bytes"] : undefined);
@@ -46,5 +46,5 @@ export function quotaIn(machineConfig: string): number {
 }
 
 /** A size in bytes, for people. */
-export const sizeInWords = (bytes: number): string =>
+export const formatSize = (bytes: number): string =>
   bytes < 1e9 ? `${Math.round(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;

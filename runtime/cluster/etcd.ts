@@ -1,7 +1,7 @@
-import { type Answer, known, unknown, YES, type Yes } from "../result";
+import { err, OK, ok, type Result, type Status } from "../result";
 import type { Cluster } from "./cluster";
 import type { ClusterNode } from "./nodes";
-import { inWords } from "./talos";
+import { describeService } from "./talos";
 
 /** A member of etcd. */
 export interface Member {
@@ -11,7 +11,7 @@ export interface Member {
 }
 
 /** The member on a node; undefined if there is none. A member may have several peer URLs. */
-export const memberOn = ({ address }: ClusterNode, members: readonly Member[]): Member | undefined =>
+export const findEtcdMember = ({ address }: ClusterNode, members: readonly Member[]): Member | undefined =>
   members.find(({ peerUrls }) => peerUrls.includes(`https://${address}:2380`));
 
 /**
@@ -19,30 +19,30 @@ export const memberOn = ({ address }: ClusterNode, members: readonly Member[]): 
  *
  * @param last - a control plane that is asked after the others, since it may be down
  */
-export async function etcdMembers(
+export async function listEtcdMembers(
   { talos, controlPlanes }: Cluster,
   last?: ClusterNode,
-): Promise<Answer<readonly Member[]>> {
+): Promise<Result<readonly Member[]>> {
   let reason = "no control plane could be asked";
   const isLast = ({ name }: ClusterNode) => Number(name === last?.name);
   for (const { address } of [...controlPlanes].sort((a, b) => isLast(a) - isLast(b))) {
-    const answer = await talos.call(address, ["etcd", "members"]);
-    if (!answer.known) {
-      if (address !== last?.address || controlPlanes.length === 1) ({ reason } = answer);
+    const result = await talos.call(address, ["etcd", "members"]);
+    if (!result.ok) {
+      if (address !== last?.address || controlPlanes.length === 1) ({ reason } = result);
       continue;
     }
-    const members = tableIn(answer.value).flatMap((row) => {
+    const members = parseTalosctlTable(result.value).flatMap((row) => {
       const peerUrls = row["PEER URLS"] ?? "";
       if (peerUrls === "") return [];
       return [{ id: row["ID"] ?? "", peerUrls: peerUrls.split(","), isLearner: row["LEARNER"] === "true" }];
     });
-    if (members.length > 0) return known(members);
+    if (members.length > 0) return ok(members);
   }
-  return unknown(reason);
+  return err(reason);
 }
 
 /** Parses a table of talosctl: cells begin below the heads of their columns. */
-export function tableIn(text: string): readonly Readonly<Record<string, string>>[] {
+export function parseTalosctlTable(text: string): readonly Readonly<Record<string, string>>[] {
   const [head = "", ...rows] = text.split("\n").filter((line) => line.trim() !== "");
   const columns = [...head.matchAll(/\S+(?: \S+)*/g)];
   return rows.map((row) =>
@@ -53,24 +53,24 @@ export function tableIn(text: string): readonly Readonly<Record<string, string>>
 }
 
 /** Active alarm of etcd: NOSPACE, CORRUPT or an empty string. Every member reports the alarms of all. */
-export async function etcdAlarm({ talos, controlPlanes }: Cluster): Promise<Answer<string>> {
-  let answer: Answer<string> = unknown("no control plane could be asked");
+export async function getEtcdAlarm({ talos, controlPlanes }: Cluster): Promise<Result<string>> {
+  let result: Result<string> = err("no control plane could be asked");
   for (const { address } of controlPlanes) {
     // Short time limit, since this runs inside other waits.
-    answer = await talos.call(address, ["etcd", "alarm", "list"], 5);
-    if (answer.known) return known([...new Set(tableIn(answer.value).map((row) => row["ALARM"] ?? ""))].join(" "));
+    result = await talos.call(address, ["etcd", "alarm", "list"], 5);
+    if (result.ok) return ok([...new Set(parseTalosctlTable(result.value).map((row) => row["ALARM"] ?? ""))].join(" "));
   }
-  return answer;
+  return result;
 }
 
 /** Adds the alarm of etcd to the reason of a failed check. etcd still serves reads then, so Talos reports it as healthy. */
-export const withAlarm = (cluster: Cluster, probe: () => Promise<Yes>) => async (): Promise<Yes> => {
-  const answer = await probe();
-  if (answer.known) return answer;
-  const alarm = await etcdAlarm(cluster);
-  if (!alarm.known || alarm.value === "") return answer;
-  return unknown(
-    `${answer.reason}; etcd has the alarm ${alarm.value} and refuses every change, see 'etcd is full' in docs/backup.md`,
+export const appendEtcdAlarm = (cluster: Cluster, probe: () => Promise<Status>) => async (): Promise<Status> => {
+  const result = await probe();
+  if (result.ok) return result;
+  const alarm = await getEtcdAlarm(cluster);
+  if (!alarm.ok || alarm.value === "") return result;
+  return err(
+    `${result.reason}; etcd has the alarm ${alarm.value} and refuses every change, see 'etcd is full' in docs/backup.md`,
   );
 };
 
@@ -78,31 +78,31 @@ export const withAlarm = (cluster: Cluster, probe: () => Promise<Yes>) => async 
  * Check that every control plane is a healthy voter of etcd. Learners become voters one after the other, which takes a while; the
  * reason shows the progress of each.
  */
-export async function everyControlPlaneVotes(cluster: Cluster): Promise<Yes> {
+export async function areAllHealthyVoters(cluster: Cluster): Promise<Status> {
   const { talos, controlPlanes } = cluster;
-  const states = await Promise.all(controlPlanes.map(({ address }) => talos.service(address, "etcd")));
+  const states = await Promise.all(controlPlanes.map(({ address }) => talos.getService(address, "etcd")));
   const waiting = controlPlanes.flatMap((node, i) => {
     const state = states[i];
-    return state?.known === true && state.value.state === "Running" && state.value.health === "OK"
+    return state?.ok === true && state.value.state === "Running" && state.value.health === "OK"
       ? []
       : [{ node, state }];
   });
-  if (waiting.length === 0) return YES;
-  const answer = await etcdMembers(cluster);
-  const members = answer.known ? answer.value : [];
+  if (waiting.length === 0) return OK;
+  const result = await listEtcdMembers(cluster);
+  const members = result.ok ? result.value : [];
   const progress = waiting.map(({ node, state }) => {
-    const reason = state?.known === true ? inWords("etcd", node.address, state.value) : (state?.reason ?? "");
-    return progressOf(node, state?.known === true ? state.value.state : "", reason, members);
+    const reason = state?.ok === true ? describeService("etcd", node.address, state.value) : (state?.reason ?? "");
+    return describeProgress(node, state?.ok === true ? state.value.state : "", reason, members);
   });
   const healthy = controlPlanes.length - waiting.length;
   // etcd takes no new member while one is unreachable.
-  const own = controlPlanes.map((node) => memberOn(node, members));
+  const own = controlPlanes.map((node) => findEtcdMember(node, members));
   for (const { id, peerUrls } of members.filter((member) => !own.includes(member))) {
     progress.push(
       `the member on ${peerUrls.join(",")} is no control plane of the cluster file (if its server is gone for good: talosctl etcd remove-member ${id})`,
     );
   }
-  return unknown(`${healthy} of ${controlPlanes.length} are healthy voters; ${progress.join(", ")}`);
+  return err(`${healthy} of ${controlPlanes.length} are healthy voters; ${progress.join(", ")}`);
 }
 
 /**
@@ -110,8 +110,8 @@ export async function everyControlPlaneVotes(cluster: Cluster): Promise<Yes> {
  * address does not answer, and the next one starts 15 s later; health is checked every 20 s.
  * https://github.com/siderolabs/talos/blob/v1.13.9/internal/app/machined/pkg/system/services/etcd.go
  */
-function progressOf(node: ClusterNode, state: string, reason: string, members: readonly Member[]): string {
-  const member = memberOn(node, members);
+function describeProgress(node: ClusterNode, state: string, reason: string, members: readonly Member[]): string {
+  const member = findEtcdMember(node, members);
   if (member?.isLearner === true) {
     return `${node.name} is a learner, which Talos tries to promote every 15 to 45 s`;
   }
@@ -119,8 +119,8 @@ function progressOf(node: ClusterNode, state: string, reason: string, members: r
     return `${node.name} has become a voter, and Talos checks its health every 20 s`;
   }
   if (member === undefined && members.length > 0 && state === "Preparing") {
-    const waits = members.some(({ isLearner }) => isLearner);
-    return waits
+    const hasLearner = members.some(({ isLearner }) => isLearner);
+    return hasLearner
       ? `${node.name} waits to join, since etcd accepts one learner at a time`
       : `${node.name} is about to join`;
   }
@@ -128,23 +128,23 @@ function progressOf(node: ClusterNode, state: string, reason: string, members: r
 }
 
 /** True if a node runs etcd, or has data of a member on its disk. */
-export async function isEtcdMember({ talos }: Cluster, { address }: ClusterNode): Promise<Answer<boolean>> {
-  const service = await talos.service(address, "etcd");
-  if (!service.known) return service;
+export async function isEtcdMember({ talos }: Cluster, { address }: ClusterNode): Promise<Result<boolean>> {
+  const service = await talos.getService(address, "etcd");
+  if (!service.ok) return service;
   const { state } = service.value;
-  if (state === "Running") return known(true);
+  if (state === "Running") return ok(true);
   // In earlier states the disk may not be mounted. A node that waits for the bootstrap is in state Preparing, or Failed between
   // attempts.
-  if (state !== "Preparing" && state !== "Failed") return unknown(inWords("etcd", address, service.value));
-  const names = await talos.names(address, "/var/lib/etcd");
-  if (!names.known) return names;
-  if (names.value.includes("member")) return known(true);
-  if (state === "Preparing") return known(false);
+  if (state !== "Preparing" && state !== "Failed") return err(describeService("etcd", address, service.value));
+  const names = await talos.listDirectory(address, "/var/lib/etcd");
+  if (!names.ok) return names;
+  if (names.value.includes("member")) return ok(true);
+  if (state === "Preparing") return ok(false);
   // Talos unmounts a separate etcd volume when etcd has failed, which leaves an empty directory.
   const volume = await talos.get<{ readonly type: string }>(address, "volumestatus", "ETCD");
-  if (!volume.known) return volume;
-  if (volume.value.type === "directory") return known(false);
-  return unknown(
+  if (!volume.ok) return volume;
+  if (volume.value.type === "directory") return ok(false);
+  return err(
     `etcd on ${address} has failed, and the volume with its data is not mounted; to have it mounted: talosctl -n ${address} reboot`,
   );
 }

@@ -1,6 +1,6 @@
 /** Objects of others that the forced apply of a program's objects would change. */
-import { Failure, known } from "../result";
-import { listed } from "../wait";
+import { Failure, ok } from "../result";
+import { listOrFail } from "../wait";
 import type { Cluster } from "./cluster";
 import type { KubernetesObject } from "./kubernetes";
 
@@ -10,14 +10,14 @@ export interface TypedObject extends KubernetesObject {
 }
 
 /** Objects of a kind that a CustomResourceDefinition adds; none if the cluster lacks it. */
-export const customObjects = <T extends KubernetesObject>(
+export const listCustomObjects = <T extends KubernetesObject>(
   { kubernetes }: Cluster,
   what: string,
   resource: string,
 ): Promise<readonly T[]> =>
-  listed(what, async () => {
+  listOrFail(what, async () => {
     const all = await kubernetes.list<T>([resource]);
-    return !all.known && all.reason.includes("the server doesn't have a resource type") ? known([]) : all;
+    return !all.ok && all.reason.includes("the server doesn't have a resource type") ? ok([]) : all;
   });
 
 /**
@@ -25,27 +25,27 @@ export const customObjects = <T extends KubernetesObject>(
  * killed, or a deleted namespace, leaves. Definitions of resources are meant to be updated, and cannot be deleted without their objects.
  */
 export async function refuseOverwriting({ kubernetes }: Cluster, objects: readonly TypedObject[]): Promise<void> {
-  for (const wanted of objects.filter(({ kind }) => kind !== "CustomResourceDefinition")) {
-    const { name, namespace } = wanted.metadata;
-    const args = [wanted.kind.toLowerCase(), name, ...(namespace === undefined ? [] : ["--namespace", namespace])];
-    const present = await listed(`the ${wanted.kind} ${name}`, () => kubernetes.find(args));
-    if (present === undefined || !conflicts(wanted, present)) continue;
+  for (const desired of objects.filter(({ kind }) => kind !== "CustomResourceDefinition")) {
+    const { name, namespace } = desired.metadata;
+    const args = [desired.kind.toLowerCase(), name, ...(namespace === undefined ? [] : ["--namespace", namespace])];
+    const present = await listOrFail(`the ${desired.kind} ${name}`, () => kubernetes.find(args));
+    if (present === undefined || !conflicts(desired, present)) continue;
     const remedy =
-      wanted.kind === "Namespace"
-        ? `give it the labels ${JSON.stringify(wanted.metadata.labels)}`
+      desired.kind === "Namespace"
+        ? `give it the labels ${JSON.stringify(desired.metadata.labels)}`
         : `if nothing needs it, run 'kubectl delete ${args.join(" ")}'`;
     throw new Failure(
-      `the cluster already has another ${wanted.kind} ${name}, which cloudProvider would overwrite: ${remedy}; then apply again`,
+      `the cluster already has another ${desired.kind} ${name}, which cloudProvider would overwrite: ${remedy}; then apply again`,
     );
   }
 }
 
 /** True if both have a field, with different values. The API server adds defaults, so fields that only one has do not count. */
-function conflicts(wanted: unknown, present: unknown): boolean {
+function conflicts(desired: unknown, present: unknown): boolean {
   if (present === undefined) return false;
-  if (typeof wanted !== "object" || typeof present !== "object" || wanted === null || present === null) {
-    return wanted !== present;
+  if (typeof desired !== "object" || typeof present !== "object" || desired === null || present === null) {
+    return desired !== present;
   }
-  if (Array.isArray(wanted) && Array.isArray(present) && wanted.length !== present.length) return true;
-  return Object.entries(wanted).some(([key, value]) => conflicts(value, (present as Record<string, unknown>)[key]));
+  if (Array.isArray(desired) && Array.isArray(present) && desired.length !== present.length) return true;
+  return Object.entries(desired).some(([key, value]) => conflicts(value, (present as Record<string, unknown>)[key]));
 }

@@ -1,12 +1,12 @@
-import { all, type Answer, type Check, known, no, YES } from "../result";
+import { type Check, checkAll, no, OK, ok, type Result } from "../result";
 import { clock } from "../wait";
 import type { Cluster } from "./cluster";
-import { conditionOf, type KubernetesNode, type KubernetesObject, type Pod, reportsReady } from "./kubernetes";
+import { findCondition, type KubernetesNode, type KubernetesObject, type Pod, reportsReady } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
 import { areMounted } from "./volumes";
 
 /** Versions of a static pod's settings, which Talos writes into its annotations. */
-const settingsOf = ({ metadata: { annotations = {} } }: KubernetesObject): string =>
+const getConfigVersions = ({ metadata: { annotations = {} } }: KubernetesObject): string =>
   Object.keys(annotations)
     .filter((key) => /^talos\.dev\/.*-version$/.test(key))
     .sort()
@@ -19,68 +19,69 @@ const settingsOf = ({ metadata: { annotations = {} } }: KubernetesObject): strin
  */
 export async function servesApi({ kubernetes, talos }: Cluster, nodes: readonly ClusterNode[]): Promise<Check> {
   const pods = await kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", "tier=control-plane"]);
-  if (!pods.known) return pods;
+  if (!pods.ok) return pods;
   for (const { name, address } of nodes) {
     const own = pods.value.filter(({ spec }) => spec.nodeName === name);
     const ready = own.filter(reportsReady).length;
     if (ready < 3 || ready < own.length) return no(`${ready} of the control plane's pods on ${name} are Ready`);
-    const wanted = await talos.list<KubernetesObject>(address, "staticpods");
-    if (!wanted.known) return wanted;
-    const late = [...wanted.value.values()]
+    const desired = await talos.list<KubernetesObject>(address, "staticpods");
+    if (!desired.ok) return desired;
+    const outdated = [...desired.value.values()]
       .filter(({ metadata }) => metadata.labels?.["tier"] === "control-plane")
       .find((pod) => {
         const running = own.find(({ metadata }) => metadata.name === `${pod.metadata.name}-${name}`);
-        return running === undefined || settingsOf(running) !== settingsOf(pod);
+        return running === undefined || getConfigVersions(running) !== getConfigVersions(pod);
       });
-    if (late !== undefined) return no(`${late.metadata.name} on ${name} has not started with its new settings yet`);
+    if (outdated !== undefined)
+      return no(`${outdated.metadata.name} on ${name} has not started with its new settings yet`);
   }
-  return YES;
+  return OK;
 }
 
 /** Check that a control plane runs an API server, by Talos alone: for when Kubernetes does not answer. */
 export const runsApiServer = ({ talos }: Cluster, { name, address }: ClusterNode): Promise<Check> =>
-  all(
+  checkAll(
     () => talos.isHealthy(address, "etcd"),
     () => talos.isHealthy(address, "kubelet"),
     async () => {
       const pods = await talos.list<Pod["status"]>(address, "staticpodstatus");
-      if (!pods.known) return pods;
+      if (!pods.ok) return pods;
       const status = pods.value.get(`kube-system/kube-apiserver-${name}`) ?? {};
-      return reportsReady({ status }) ? YES : no(`the API server on ${name} is not Ready`);
+      return reportsReady({ status }) ? OK : no(`the API server on ${name} is not Ready`);
     },
   );
 
 /** True if a node is Ready, or would be if it had a pod network and none is expected. */
 export function isReady({ status }: KubernetesNode, podNetwork: boolean): boolean {
-  const ready = conditionOf(status, "Ready");
+  const ready = findCondition(status, "Ready");
   if (ready?.status === "True") return true;
   return !podNetwork && ready?.status === "False" && ready.message?.includes("NetworkPluginNotReady") === true;
 }
 
 /** Those of these nodes that are not Ready, or that Kubernetes does not know. */
-export async function notReady(
+export async function listNotReady(
   { kubernetes, podNetwork }: Cluster,
   names: readonly string[],
-): Promise<Answer<readonly string[]>> {
-  const seen = await kubernetes.nodes(names);
-  if (!seen.known) return seen;
+): Promise<Result<readonly string[]>> {
+  const seen = await kubernetes.getNodes(names);
+  if (!seen.ok) return seen;
   const isMissing = (node: KubernetesNode | undefined) => node === undefined || !isReady(node, podNetwork);
-  return known(names.filter((name) => isMissing(seen.value.get(name))));
+  return ok(names.filter((name) => isMissing(seen.value.get(name))));
 }
 
 /** Check that these nodes are Ready. */
 export async function areReady(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<Check> {
-  const missing = await notReady(
+  const missing = await listNotReady(
     cluster,
     nodes.map(({ name }) => name),
   );
-  if (!missing.known) return missing;
+  if (!missing.ok) return missing;
   const last = missing.value.at(-1);
-  return last === undefined ? YES : no(`${missing.value.length} of ${nodes.length} not Ready, among them ${last}`);
+  return last === undefined ? OK : no(`${missing.value.length} of ${nodes.length} not Ready, among them ${last}`);
 }
 
 /** What the health of a changed node is measured against. */
-export interface Expected {
+export interface HealthExpectations {
   /** Critical DaemonSets whose pod on the node was failing before the change, as `kube-system/cilium`. */
   readonly excused?: readonly string[];
   /** Data volumes that must be mounted. */
@@ -90,11 +91,11 @@ export interface Expected {
 const CRITICAL = ["system-node-critical", "system-cluster-critical"];
 
 /** Critical DaemonSets whose pod on a node is not Ready. The node is Ready without them, since the CNI's config stays on its disk. */
-async function unreadyDaemons(cluster: Cluster, { name }: ClusterNode): Promise<Answer<readonly string[]>> {
+async function listUnreadyDaemonSets(cluster: Cluster, { name }: ClusterNode): Promise<Result<readonly string[]>> {
   const args = ["pods", "--all-namespaces", "--field-selector", `spec.nodeName=${name}`];
   const pods = await cluster.kubernetes.list<Pod>(args);
-  if (!pods.known) return pods;
-  return known(
+  if (!pods.ok) return pods;
+  return ok(
     pods.value.flatMap((pod) => {
       const { hostNetwork = false, priorityClassName = "" } = pod.spec;
       const owner = pod.metadata.ownerReferences?.find(({ kind }) => kind === "DaemonSet");
@@ -107,30 +108,30 @@ async function unreadyDaemons(cluster: Cluster, { name }: ClusterNode): Promise<
 }
 
 /** Seconds that pods get to start on a node that has just become Ready. */
-const POD_START = 30;
+const POD_START_SECONDS = 30;
 
 /** Critical DaemonSets that fail on a node by themselves. On a node that is not Ready, or has just returned, all pods do. */
-export async function failingDaemons(cluster: Cluster, node: ClusterNode): Promise<Answer<readonly string[]>> {
-  const unready = await unreadyDaemons(cluster, node);
-  if (!unready.known || unready.value.length === 0) return unready;
-  const missing = await notReady(cluster, [node.name]);
-  if (!missing.known) return missing;
-  if (missing.value.length > 0) return known([]);
-  await clock.sleep(POD_START);
-  const later = await unreadyDaemons(cluster, node);
-  return later.known ? known(later.value.filter((name) => unready.value.includes(name))) : later;
+export async function listFailingDaemonSets(cluster: Cluster, node: ClusterNode): Promise<Result<readonly string[]>> {
+  const unready = await listUnreadyDaemonSets(cluster, node);
+  if (!unready.ok || unready.value.length === 0) return unready;
+  const missing = await listNotReady(cluster, [node.name]);
+  if (!missing.ok) return missing;
+  if (missing.value.length > 0) return ok([]);
+  await clock.sleep(POD_START_SECONDS);
+  const later = await listUnreadyDaemonSets(cluster, node);
+  return later.ok ? ok(later.value.filter((name) => unready.value.includes(name))) : later;
 }
 
-async function runsDaemons(cluster: Cluster, node: ClusterNode, excused: readonly string[]): Promise<Check> {
-  const unready = await unreadyDaemons(cluster, node);
-  if (!unready.known) return unready;
+async function runsDaemonSets(cluster: Cluster, node: ClusterNode, excused: readonly string[]): Promise<Check> {
+  const unready = await listUnreadyDaemonSets(cluster, node);
+  if (!unready.ok) return unready;
   const failing = unready.value.find((name) => !excused.includes(name));
-  return failing === undefined ? YES : no(`the pod of the DaemonSet ${failing} on ${node.name} is not Ready`);
+  return failing === undefined ? OK : no(`the pod of the DaemonSet ${failing} on ${node.name} is not Ready`);
 }
 
 /** Check of a node's services, and that it is Ready. */
 export const isUp = (cluster: Cluster, node: ClusterNode): Promise<Check> =>
-  all(
+  checkAll(
     () => cluster.talos.isHealthy(node.address, "kubelet"),
     ...(isControlPlane(node)
       ? [() => cluster.talos.isHealthy(node.address, "etcd"), () => servesApi(cluster, [node])]
@@ -142,27 +143,27 @@ export const isUp = (cluster: Cluster, node: ClusterNode): Promise<Check> =>
  * Definition of a healthy node, for all steps. A change also needs `hasBooted`, which is no part of this: a node whose boot has not
  * ended serves all the same, so it must not be taken for one that is lost already.
  */
-export const isHealthy = (cluster: Cluster, node: ClusterNode, expected: Expected = {}): Promise<Check> =>
-  all(
+export const isHealthy = (cluster: Cluster, node: ClusterNode, expected: HealthExpectations = {}): Promise<Check> =>
+  checkAll(
     () => isUp(cluster, node),
-    () => runsDaemons(cluster, node, expected.excused ?? []),
+    () => runsDaemonSets(cluster, node, expected.excused ?? []),
     () => areMounted(cluster, node, expected.volumes ?? []),
   );
 
 /** Seconds between two checks of a node that has to stay healthy. */
-const PAUSE = 10;
+const CHECK_INTERVAL = 10;
 
 /** Checks again and again for so many seconds, since a crashing pod is Ready for a moment after each start. */
 export async function staysHealthy(
   cluster: Cluster,
   node: ClusterNode,
-  expected: Expected = {},
-  seconds = PAUSE,
+  expected: HealthExpectations = {},
+  seconds = CHECK_INTERVAL,
 ): Promise<Check> {
-  for (let passed = 0; ; passed += PAUSE) {
+  for (let passed = 0; ; passed += CHECK_INTERVAL) {
     const healthy = await isHealthy(cluster, node, expected);
-    if (!healthy.known || passed >= seconds) return healthy;
-    await clock.sleep(PAUSE);
+    if (!healthy.ok || passed >= seconds) return healthy;
+    await clock.sleep(CHECK_INTERVAL);
   }
 }
 
@@ -170,10 +171,10 @@ export async function staysHealthy(
  * Check that every other control plane of the cluster file is healthy. The node's own health is ignored, since it may be the one to
  * repair. Whether etcd can lose the node is a question for `mayStop`.
  */
-export async function othersHealthy(cluster: Cluster, node: ClusterNode): Promise<Check> {
+export async function areOthersHealthy(cluster: Cluster, node: ClusterNode): Promise<Check> {
   const others = cluster.controlPlanes.filter(({ name }) => name !== node.name);
-  if (others.length === 0) return YES;
-  return await all(
+  if (others.length === 0) return OK;
+  return await checkAll(
     ...others.map(
       ({ address }) =>
         () =>

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { ask, type Call, programs } from "../exec";
-import { type Answer, known, unknown, YES, type Yes } from "../result";
-import { clock, insist } from "../wait";
+import { type Command, exec, programs } from "../exec";
+import { err, OK, ok, type Result, type Status } from "../result";
+import { clock, retryQuery } from "../wait";
 
 /** Fields of a Kubernetes object that an apply reads. */
 export interface KubernetesObject {
@@ -16,7 +16,7 @@ export interface KubernetesObject {
 }
 
 /** Namespace and name of an object, as `default/web`. */
-export const idOf = ({ metadata }: KubernetesObject): string => `${metadata.namespace ?? ""}/${metadata.name}`;
+export const getObjectId = ({ metadata }: KubernetesObject): string => `${metadata.namespace ?? ""}/${metadata.name}`;
 
 interface Condition {
   readonly type: string;
@@ -77,132 +77,145 @@ interface ContainerStatus {
 }
 
 /** Finds a condition of a node, a pod or a job by type. */
-export const conditionOf = (
+export const findCondition = (
   { conditions = [] }: { readonly conditions?: readonly Condition[] },
   type: string,
 ): Condition | undefined => conditions.find((condition) => condition.type === type);
 
 /** True if a node or a pod reports that it is Ready. */
-export const reportsReady = ({ status }: { readonly status: Parameters<typeof conditionOf>[0] }): boolean =>
-  conditionOf(status, "Ready")?.status === "True";
+export const reportsReady = ({ status }: { readonly status: Parameters<typeof findCondition>[0] }): boolean =>
+  findCondition(status, "Ready")?.status === "True";
 
 /** Minimum request timeout of kubectl in seconds. */
-const SHORTEST = 5;
+const MIN_REQUEST_TIMEOUT = 5;
 
 /** Number of nodes that one call labels. */
-const AT_ONCE = 5;
+const LABEL_BATCH_SIZE = 5;
 
 /** Largest number of nodes that are asked for by name; for more, all are listed. */
-const BY_NAME = 100;
+const MAX_NODES_BY_NAME = 100;
 
 /** Seconds after which the kubeconfig is fetched again, since a patch may give it a short life. */
-const KUBECONFIG_AGE = 1800;
+const KUBECONFIG_MAX_AGE = 1800;
 
 /** Client of the Kubernetes API that runs kubectl. */
 export class Kubernetes {
   readonly #kubeconfig: string;
-  readonly #fetch: () => Promise<Yes>;
-  readonly #seconds: number;
-  #fetching: Promise<Yes> | undefined;
+  readonly #fetch: () => Promise<Status>;
+  readonly #timeoutSeconds: number;
+  #fetching: Promise<Status> | undefined;
   #fetchedAt = clock.now();
 
   /** @param fetch - writes the kubeconfig, called if the file does not exist */
-  public constructor(kubeconfig: string, fetch: () => Promise<Yes>, seconds = 30) {
-    this.#seconds = seconds;
+  public constructor(kubeconfig: string, fetch: () => Promise<Status>, timeoutSeconds = 30) {
+    this.#timeoutSeconds = timeoutSeconds;
     this.#kubeconfig = kubeconfig;
     this.#fetch = fetch;
   }
 
-  public async call(args: readonly string[], input?: string): Promise<Answer<string>> {
+  public async call(args: readonly string[], input?: string): Promise<Result<string>> {
     const fetched = await this.#fetchOnce();
-    return fetched.known ? await ask(this.#call(args, this.#seconds, input)) : fetched;
+    return fetched.ok ? await exec(this.#buildCall(args, this.#timeoutSeconds, input)) : fetched;
   }
 
   /** Complete error output of kubectl; undefined if it succeeds. */
-  public async refusal(args: readonly string[], input?: string, seconds = this.#seconds): Promise<string | undefined> {
+  public async runForError(
+    args: readonly string[],
+    input?: string,
+    timeoutSeconds = this.#timeoutSeconds,
+  ): Promise<string | undefined> {
     const fetched = await this.#fetchOnce();
-    if (!fetched.known) return fetched.reason;
-    const { status, stderr, stdout } = await programs.run(this.#call(args, seconds, input));
-    return status === 0 ? undefined : stderr.trim() || stdout.trim() || `kubectl gave no answer in ${seconds}s`;
+    if (!fetched.ok) return fetched.reason;
+    const { status, stderr, stdout } = await programs.run(this.#buildCall(args, timeoutSeconds, input));
+    return status === 0 ? undefined : stderr.trim() || stdout.trim() || `kubectl gave no answer in ${timeoutSeconds}s`;
   }
 
-  #call(args: readonly string[], seconds: number, input?: string): Call {
-    const options = ["--kubeconfig", this.#kubeconfig, `--request-timeout=${Math.max(SHORTEST, seconds - 10)}s`];
-    return { program: "kubectl", args: [...options, ...args], seconds, ...(input === undefined ? {} : { input }) };
+  #buildCall(args: readonly string[], timeoutSeconds: number, input?: string): Command {
+    const options = [
+      "--kubeconfig",
+      this.#kubeconfig,
+      `--request-timeout=${Math.max(MIN_REQUEST_TIMEOUT, timeoutSeconds - 10)}s`,
+    ];
+    return {
+      program: "kubectl",
+      args: [...options, ...args],
+      timeoutSeconds,
+      ...(input === undefined ? {} : { input }),
+    };
   }
 
-  async #fetchOnce(): Promise<Yes> {
+  async #fetchOnce(): Promise<Status> {
     const exists = existsSync(this.#kubeconfig);
-    if (exists && clock.now() - this.#fetchedAt < KUBECONFIG_AGE) return YES;
+    if (exists && clock.now() - this.#fetchedAt < KUBECONFIG_MAX_AGE) return OK;
     this.#fetching ??= this.#fetch();
     const fetched = await this.#fetching;
     this.#fetching = undefined;
-    if (fetched.known) this.#fetchedAt = clock.now();
-    return exists ? YES : fetched;
+    if (fetched.ok) this.#fetchedAt = clock.now();
+    return exists ? OK : fetched;
   }
 
   /** Reads an object; undefined if it does not exist. */
-  public async find<T extends KubernetesObject>(args: readonly string[]): Promise<Answer<T | undefined>> {
-    const answer = await this.call(["get", ...args, "--ignore-not-found", "-o", "json"]);
-    if (!answer.known) return answer;
-    return known(answer.value.trim() === "" ? undefined : (JSON.parse(answer.value) as T));
+  public async find<T extends KubernetesObject>(args: readonly string[]): Promise<Result<T | undefined>> {
+    const result = await this.call(["get", ...args, "--ignore-not-found", "-o", "json"]);
+    if (!result.ok) return result;
+    return ok(result.value.trim() === "" ? undefined : (JSON.parse(result.value) as T));
   }
 
-  public async list<T extends KubernetesObject>(args: readonly string[]): Promise<Answer<readonly T[]>> {
-    const answer = await this.call(["get", ...args, "-o", "json"]);
-    return answer.known ? known((JSON.parse(answer.value) as { readonly items: readonly T[] }).items) : answer;
+  public async list<T extends KubernetesObject>(args: readonly string[]): Promise<Result<readonly T[]>> {
+    const result = await this.call(["get", ...args, "-o", "json"]);
+    return result.ok ? ok((JSON.parse(result.value) as { readonly items: readonly T[] }).items) : result;
   }
 
-  public async node(name: string): Promise<Answer<KubernetesNode>> {
-    const answer = await this.find<KubernetesNode>(["node", name]);
-    if (!answer.known) return answer;
-    return answer.value === undefined ? unknown(`Kubernetes does not know ${name}`) : known(answer.value);
+  public async getNode(name: string): Promise<Result<KubernetesNode>> {
+    const result = await this.find<KubernetesNode>(["node", name]);
+    if (!result.ok) return result;
+    return result.value === undefined ? err(`Kubernetes does not know ${name}`) : ok(result.value);
   }
 
   /** The Nodes of these names that exist. A few are asked for by name: a list of all for each node would make a rollout quadratic. */
-  public async nodes(names: readonly string[]): Promise<Answer<ReadonlyMap<string, KubernetesNode>>> {
-    if (names.length === 0) return known(new Map());
-    const isFew = names.length <= BY_NAME;
+  public async getNodes(names: readonly string[]): Promise<Result<ReadonlyMap<string, KubernetesNode>>> {
+    if (names.length === 0) return ok(new Map());
+    const isFew = names.length <= MAX_NODES_BY_NAME;
     const selector = isFew ? ["--selector", `kubernetes.io/hostname in (${names.join(",")})`] : [];
     const listed = await this.list<KubernetesNode>(["nodes", ...selector]);
-    if (!listed.known) return listed;
+    if (!listed.ok) return listed;
     const all = new Map(listed.value.map((node) => [node.metadata.name, node]));
     const found = new Map<string, KubernetesNode>();
     for (const name of names) {
       // The label of a node can be changed.
-      const node = all.has(name) || !isFew ? known(all.get(name)) : await this.find<KubernetesNode>(["node", name]);
-      if (!node.known) return node;
+      const node = all.has(name) || !isFew ? ok(all.get(name)) : await this.find<KubernetesNode>(["node", name]);
+      if (!node.ok) return node;
       if (node.value !== undefined) found.set(name, node.value);
     }
-    return known(found);
+    return ok(found);
   }
 
   /** Sets annotations of a node; undefined removes one. */
-  public async annotate(node: string, annotations: Readonly<Record<string, string | undefined>>): Promise<Yes> {
+  public async annotate(node: string, annotations: Readonly<Record<string, string | undefined>>): Promise<Status> {
     const change = Object.entries(annotations).flatMap(([key, value]) =>
       value === undefined ? [`${key}-`] : ["--overwrite", `${key}=${value}`],
     );
-    return await insist(() => this.do(["annotate", "node", node, ...change]));
+    return await retryQuery(() => this.do(["annotate", "node", node, ...change]));
   }
 
   /** Labels the nodes that lack a label, a few in each call: kubectl sends a request for each of them. */
-  public async label(nodes: readonly { readonly name: string }[], key: string, value: string): Promise<Yes> {
+  public async label(nodes: readonly { readonly name: string }[], key: string, value: string): Promise<Status> {
     const names = nodes.map(({ name }) => name);
-    const seen = await this.nodes(names);
-    if (!seen.known) return seen;
+    const seen = await this.getNodes(names);
+    if (!seen.ok) return seen;
     const missing = names.filter((name) => seen.value.get(name)?.metadata.labels?.[key] !== value);
-    for (let first = 0; first < missing.length; first += AT_ONCE) {
-      const some = missing.slice(first, first + AT_ONCE);
-      const labelled = await this.do(["label", "nodes", ...some, `${key}=${value}`, "--overwrite"]);
-      if (!labelled.known) return labelled;
+    for (let first = 0; first < missing.length; first += LABEL_BATCH_SIZE) {
+      const batch = missing.slice(first, first + LABEL_BATCH_SIZE);
+      const labelled = await this.do(["label", "nodes", ...batch, `${key}=${value}`, "--overwrite"]);
+      if (!labelled.ok) return labelled;
     }
-    return YES;
+    return OK;
   }
 
   /** Runs a command whose output does not matter. */
-  public async do(args: readonly string[], input?: string): Promise<Yes> {
-    return yes(await this.call(args, input));
+  public async do(args: readonly string[], input?: string): Promise<Status> {
+    return toStatus(await this.call(args, input));
   }
 }
 
-const yes = (answer: Answer<string>): Yes => (answer.known ? YES : answer);
+const toStatus = (result: Result<string>): Status => (result.ok ? OK : result);

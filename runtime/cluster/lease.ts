@@ -1,6 +1,6 @@
-import { type Answer, known, type Yes } from "../result";
+import { ok, type Result, type Status } from "../result";
 import type { Cluster } from "./cluster";
-import type { Expected } from "./health";
+import type { HealthExpectations } from "./health";
 import type { KubernetesObject } from "./kubernetes";
 
 /** Lease with the nodes that are being changed, or that an apply has left unhealthy. */
@@ -15,7 +15,7 @@ interface LeaseObject extends KubernetesObject {
 }
 
 /** A node that an apply has started to change, and has not seen healthy again. */
-export interface ChangedNode extends Expected {
+export interface ChangedNode extends HealthExpectations {
   readonly node: string;
   readonly apply: string;
   readonly hasFailed: boolean;
@@ -37,25 +37,25 @@ export interface Lease {
 }
 
 /** Reads the Lease. Versions up to 60e8eaa stored a single node, and a worker that had let a control plane go first. */
-export async function readLease({ kubernetes }: Cluster): Promise<Answer<Lease>> {
-  const answer = await kubernetes.find<LeaseObject>(["lease", NAME, "--namespace", "kube-system"]);
-  if (!answer.known) return answer;
-  if (answer.value === undefined) return known({ version: undefined, transitions: 0, nodes: [] });
-  const { metadata, spec } = answer.value;
+export async function readLease({ kubernetes }: Cluster): Promise<Result<Lease>> {
+  const result = await kubernetes.find<LeaseObject>(["lease", NAME, "--namespace", "kube-system"]);
+  if (!result.ok) return result;
+  if (result.value === undefined) return ok({ version: undefined, transitions: 0, nodes: [] });
+  const { metadata, spec } = result.value;
   const { annotations = {} } = metadata;
   const written = annotations[NODES];
-  const former = [
+  const legacy = [
     { node: spec.holderIdentity ?? "", apply: annotations["talos-openstack/apply"] ?? "" },
     { node: annotations["talos-openstack/lender"] ?? "", apply: "another" },
   ]
     .filter(({ node }) => node !== "")
     .map((holder) => ({ ...holder, hasFailed: annotations["talos-openstack/state"] === "failed" }));
-  const nodes = written === undefined ? former : (JSON.parse(written) as readonly ChangedNode[]);
-  return known({ version: metadata.resourceVersion, transitions: spec.leaseTransitions ?? 0, nodes });
+  const nodes = written === undefined ? legacy : (JSON.parse(written) as readonly ChangedNode[]);
+  return ok({ version: metadata.resourceVersion, transitions: spec.leaseTransitions ?? 0, nodes });
 }
 
 /** Replaces the Lease, unless it has changed since it was read. */
-export async function writeLease({ kubernetes }: Cluster, { version, transitions, nodes }: Lease): Promise<Yes> {
+export async function writeLease({ kubernetes }: Cluster, { version, transitions, nodes }: Lease): Promise<Status> {
   const holder = {
     holderIdentity: nodes.map(({ node }) => node).join(","),
     renewTime: new Date().toISOString().replace("Z", "000Z"),
@@ -75,7 +75,7 @@ export async function writeLease({ kubernetes }: Cluster, { version, transitions
 }
 
 /** Nodes in the Lease, for reports. */
-export async function changedNodes(cluster: Cluster): Promise<Answer<readonly ChangedNode[]>> {
+export async function listChangedNodes(cluster: Cluster): Promise<Result<readonly ChangedNode[]>> {
   const lease = await readLease(cluster);
-  return lease.known ? known(lease.value.nodes) : lease;
+  return lease.ok ? ok(lease.value.nodes) : lease;
 }

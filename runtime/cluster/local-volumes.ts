@@ -1,4 +1,4 @@
-import { type Answer, isNo, known } from "../result";
+import { isNo, ok, type Result } from "../result";
 import type { Cluster } from "./cluster";
 import { areReady } from "./health";
 import type { KubernetesObject } from "./kubernetes";
@@ -43,14 +43,14 @@ const hasData = ({ spec, status }: PersistentVolume): boolean =>
   status?.phase === "Bound" || (status?.phase === "Released" && spec.persistentVolumeReclaimPolicy === "Retain");
 
 /** True if Talos has mounted a volume of this name from another disk than the root disk. */
-async function isOnOtherDisk({ talos }: Cluster, { address }: ClusterNode, volume: string): Promise<Answer<boolean>> {
+async function isOnOtherDisk({ talos }: Cluster, { address }: ClusterNode, volume: string): Promise<Result<boolean>> {
   type Status = { readonly phase?: string; readonly location?: string; readonly parentLocation?: string };
   const status = await talos.find<Status>(address, "volumestatus", `u-${volume}`);
-  if (!status.known) return status;
+  if (!status.ok) return status;
   const { phase, location = "", parentLocation = "" } = status.value ?? {};
-  if (phase !== "ready" || location === "") return known(false);
+  if (phase !== "ready" || location === "") return ok(false);
   const root = await talos.find<{ readonly devPath: string }>(address, "systemdisk", "system-disk");
-  return root.known ? known(root.value?.devPath !== (parentLocation || location)) : root;
+  return root.ok ? ok(root.value?.devPath !== (parentLocation || location)) : root;
 }
 
 /**
@@ -58,29 +58,29 @@ async function isOnOtherDisk({ talos }: Cluster, { address }: ClusterNode, volum
  *
  * @param dataVolumes - names of the node's data volumes, which outlive the server; undefined if the file lacks the node
  */
-export async function volumesOnRootDisk(
+export async function listVolumesOnRootDisk(
   cluster: Cluster,
   node: ClusterNode,
   dataVolumes?: readonly string[],
-): Promise<Answer<readonly string[]>> {
+): Promise<Result<readonly string[]>> {
   const volumes = await cluster.kubernetes.list<PersistentVolume>(["persistentvolumes"]);
-  if (!volumes.known) return volumes;
+  if (!volumes.ok) return volumes;
   const lost: string[] = [];
   for (const { metadata, spec } of volumes.value.filter((volume) => isTiedTo(node, volume) && hasData(volume))) {
     const path = (spec.local ?? spec.hostPath)?.path;
     const mount = /^\/var\/mnt\/([^/]+)/.exec(path ?? "")?.[1];
-    let outlives: Answer<boolean> = known(false);
+    let outlives: Result<boolean> = ok(false);
     // A device, or a volume of a driver for LVM or ZFS, is on a data volume if the node has one: the root disk has no room for it.
     if (path === undefined || path.startsWith("/dev/")) {
-      outlives = known((dataVolumes ?? []).length > 0 && !IN_DIRECTORY.test(spec.csi?.driver ?? ""));
+      outlives = ok((dataVolumes ?? []).length > 0 && !IN_DIRECTORY.test(spec.csi?.driver ?? ""));
     } else if (mount !== undefined && (dataVolumes?.includes(mount) ?? true)) {
       // The file may have got the volume just now, or it may never have been mounted. Only for a dead node is the file trusted.
       outlives = await isOnOtherDisk(cluster, node, mount);
-      if (!outlives.known && dataVolumes !== undefined && isNo(await areReady(cluster, [node]))) outlives = known(true);
+      if (!outlives.ok && dataVolumes !== undefined && isNo(await areReady(cluster, [node]))) outlives = ok(true);
     }
-    if (!outlives.known) return outlives;
+    if (!outlives.ok) return outlives;
     const claim = spec.claimRef === undefined ? "" : ` (${spec.claimRef.namespace}/${spec.claimRef.name})`;
     if (!outlives.value) lost.push(`${metadata.name}${claim}`);
   }
-  return known(lost);
+  return ok(lost);
 }

@@ -1,18 +1,18 @@
-import { say } from "../log";
-import { type Answer, type Check, Failure, isNo, known, orFail, unknown, YES, type Yes } from "../result";
-import { applyName, needOpentofu } from "../supervisor";
+import { log } from "../log";
+import { type Check, err, Failure, isNo, OK, ok, type Result, type Status, unwrap } from "../result";
+import { getApplyName, requireOpentofu } from "../supervisor";
 import { clock, waitFor } from "../wait";
 import { hasBooted, STILL_BOOTING } from "./boot";
 import type { Cluster } from "./cluster";
 import { uncordon } from "./drain";
-import { databaseOn } from "./etcd-database";
-import { type Expected, failingDaemons, isHealthy, staysHealthy } from "./health";
+import { getDatabaseStatus } from "./etcd-database";
+import { type HealthExpectations, isHealthy, listFailingDaemonSets, staysHealthy } from "./health";
 import { type ChangedNode, DELETE_LEASE, type Lease, readLease, writeLease } from "./lease";
 import { type ClusterNode, isControlPlane } from "./nodes";
 
 /** Seconds between renewals, and without one after which a holder counts as dead: those of a kubelet's Lease. */
-const RENEWAL = 10;
-const EXPIRY = 40;
+const RENEW_INTERVAL = 10;
+const LEASE_DURATION = 40;
 
 /** Longest wait in seconds for an active holder that keeps one node. Its own waits end sooner. */
 const HOLDER_TIMEOUT = 86_400;
@@ -28,26 +28,35 @@ export interface Condition {
    */
   readonly holds: (locked: readonly string[], isBroken: () => Promise<boolean>) => Promise<Check>;
   /** Error for a condition that stays false. */
-  readonly refusal: (reason: string) => string;
+  readonly formatRefusal: (reason: string) => string;
 }
 
 /** Options for locking a node. */
-export interface Terms {
-  /** Number of other nodes that may be locked, or left unhealthy, at the same time. */
-  readonly besides?: number;
-  /** Data volumes that the node must have mounted before it takes pods again. */
+export interface LockOptions {
+  /**
+   * Number of other nodes that may be locked, or left unhealthy, at the same time.
+   *
+   * @default 0
+   */
+  readonly maxOthersDown?: number;
+  /**
+   * Data volumes that the node must have mounted before it takes pods again.
+   *
+   * @default - none
+   */
   readonly volumes?: readonly string[];
+  /** @default - none */
   readonly conditions?: readonly Condition[];
 }
 
 /** Why a node cannot be locked yet. Without a refusal, an active holder blocks it. */
-interface Obstacle {
+interface Blocker {
   readonly reason: string;
-  readonly refusal?: (reason: string) => string;
+  readonly formatRefusal?: (reason: string) => string;
 }
 
 /** Runs tasks one after the other. */
-function inTurn(): <T>(task: () => Promise<T>) => Promise<T> {
+function createSerialQueue(): <T>(task: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (task) => {
     const result = last.then(task);
@@ -66,56 +75,60 @@ function inTurn(): <T>(task: () => Promise<T>) => Promise<T> {
 export class Lock {
   readonly #cluster: Cluster;
   /** Time limit in seconds for a node to become healthy. */
-  readonly #seconds: number;
+  readonly #timeoutSeconds: number;
   /** Nodes locked by this process, and those whose change has failed in it. */
   readonly #own = new Set<string>();
   readonly #failed = new Set<string>();
   /** When each state of another holder's entry was first seen. */
   readonly #seen = new Map<string, { readonly state: string; readonly at: number }>();
-  readonly #claiming = inTurn();
-  readonly #writing = inTurn();
+  readonly #enqueueClaim = createSerialQueue();
+  readonly #enqueueWrite = createSerialQueue();
   #transitions = 0;
   #stopRenewing: (() => void) | undefined;
 
-  public constructor(cluster: Cluster, seconds: number) {
+  public constructor(cluster: Cluster, timeoutSeconds: number) {
     this.#cluster = cluster;
-    this.#seconds = seconds;
+    this.#timeoutSeconds = timeoutSeconds;
   }
 
   /** Waits until a node may be changed, and locks it. Returns what its health is measured against afterwards. */
-  public async take(node: ClusterNode, terms: Terms = {}): Promise<Expected> {
+  public async acquire(node: ClusterNode, options: LockOptions = {}): Promise<HealthExpectations> {
     const { name } = node;
     let [transitions, sinceProgress, sinceBusy] = [this.#transitions, clock.now(), clock.now()];
-    const taken = await waitFor(Infinity, `the lock for ${name}`, async () => {
-      const claim = await this.#claiming(() => this.#claim(node, terms));
-      if (!("reason" in claim)) return known(claim);
-      const { reason, refusal } = claim;
+    const acquired = await waitFor(Infinity, `the lock for ${name}`, async () => {
+      const claim = await this.#enqueueClaim(() => this.#claim(node, options));
+      if (!("reason" in claim)) return ok(claim);
+      const { reason, formatRefusal } = claim;
       // Nodes ahead in the queue do not use up this node's time.
       if (transitions !== this.#transitions) [transitions, sinceProgress] = [this.#transitions, clock.now()];
-      if (refusal === undefined) sinceBusy = clock.now();
-      else if (clock.now() - Math.max(sinceProgress, sinceBusy) >= this.#seconds) throw new Failure(refusal(reason));
-      if (clock.now() - sinceProgress < HOLDER_TIMEOUT) return unknown(reason);
+      if (formatRefusal === undefined) sinceBusy = clock.now();
+      else if (clock.now() - Math.max(sinceProgress, sinceBusy) >= this.#timeoutSeconds)
+        throw new Failure(formatRefusal(reason));
+      if (clock.now() - sinceProgress < HOLDER_TIMEOUT) return err(reason);
       throw new Failure(`${name} is not touched, the lock was not free for a day: ${reason}. Apply again`);
     });
-    return orFail(taken, String);
+    return unwrap(acquired, String);
   }
 
-  async #claim(node: ClusterNode, { besides = 0, volumes, conditions = [] }: Terms): Promise<Expected | Obstacle> {
+  async #claim(
+    node: ClusterNode,
+    { maxOthersDown = 0, volumes, conditions = [] }: LockOptions,
+  ): Promise<HealthExpectations | Blocker> {
     const { name } = node;
-    const unanswered = ({ reason }: { readonly reason: string }): Obstacle => ({
+    const toBlocker = ({ reason }: { readonly reason: string }): Blocker => ({
       reason,
-      refusal: () => `${name} is not touched, the lock cannot be taken: ${reason}. Repair that, then apply again`,
+      formatRefusal: () => `${name} is not touched, the lock cannot be taken: ${reason}. Repair that, then apply again`,
     });
-    await needOpentofu(name);
+    await requireOpentofu(name);
     const read = await this.#read();
-    if (!read.known) return unanswered(read);
+    if (!read.ok) return toBlocker(read);
     const lease = read.value;
     this.#transitions = lease.transitions;
     const before = lease.nodes.find((entry) => entry.node === name);
     const others = lease.nodes.filter((entry) => entry !== before);
     // An entry of its own is there if the answer to an earlier try was lost.
-    const living = lease.nodes.filter((entry) => !isOwn(node, entry) && this.#lives(entry));
-    if (living[0] !== undefined) return { reason: inWords(living[0]) };
+    const active = lease.nodes.filter((entry) => !isOwn(node, entry) && this.#isActive(entry));
+    if (active[0] !== undefined) return { reason: describeEntry(active[0]) };
     if (lease.nodes.some(({ isRotation }) => isRotation === true)) {
       throw new Failure(
         `${name} is not touched: a rotation of the CAs was interrupted. Finish it with npm run rotate; if it is done: ${DELETE_LEASE}`,
@@ -124,34 +137,37 @@ export class Lock {
     // An unhealthy worker does not block a control plane, which may be its cause.
     const counted = others.filter((entry) => !isControlPlane(node) || this.#isControlPlane(entry.node));
     const inProgress = counted.filter((entry) => this.#own.has(entry.node));
-    if (inProgress[0] !== undefined && inProgress.length > besides) return { reason: inWords(inProgress[0]) };
+    if (inProgress[0] !== undefined && inProgress.length > maxOthersDown)
+      return { reason: describeEntry(inProgress[0]) };
 
-    const excused = before?.excused === undefined ? await failingDaemons(this.#cluster, node) : known(before.excused);
-    if (!excused.known) return unanswered(excused);
+    const excused =
+      before?.excused === undefined ? await listFailingDaemonSets(this.#cluster, node) : ok(before.excused);
+    if (!excused.ok) return toBlocker(excused);
     const expected = { excused: excused.value, ...(volumes === undefined ? {} : { volumes }) };
     // Not by the volumes that it is about to get.
     let broken: Promise<boolean> | undefined;
     const isBroken = () =>
       (broken ??= isHealthy(this.#cluster, node, { ...before, excused: excused.value }).then(isNo));
 
-    const left: { readonly entry: ChangedNode; readonly reason: string }[] = [];
+    const unhealthy: { readonly entry: ChangedNode; readonly reason: string }[] = [];
     const serving: ChangedNode[] = [];
     for (const entry of counted.filter((one) => !inProgress.includes(one))) {
-      const isFailure = entry.apply === applyName() && (entry.hasFailed || this.#failed.has(entry.node));
-      const reason = isFailure ? "" : await this.#whyUnhealthy(entry);
+      const isFailure = entry.apply === getApplyName() && (entry.hasFailed || this.#failed.has(entry.node));
+      const reason = isFailure ? "" : await this.#findUnhealthyReason(entry);
       // It still serves. If it blocked a node that was left as well, neither would get the config that it waits for.
       if (before !== undefined && reason?.startsWith(STILL_BOOTING) === true) serving.push(entry);
-      else if (reason !== undefined) left.push({ entry, reason });
+      else if (reason !== undefined) unhealthy.push({ entry, reason });
       else {
         const finished = await this.#finish(entry);
-        return finished.known ? await this.#claim(node, { besides, conditions, ...expected }) : unanswered(finished);
+        return finished.ok ? await this.#claim(node, { maxOthersDown, conditions, ...expected }) : toBlocker(finished);
       }
     }
-    const [first] = left;
+    const [first] = unhealthy;
     // Changing a node that is unhealthy already takes no further one away, and may repair it.
-    if (first !== undefined && inProgress.length + left.length > besides && !(await isBroken())) {
-      if (inProgress[0] !== undefined && left.length <= besides) return { reason: inWords(inProgress[0]) };
-      const failed = left.find(({ reason }) => reason === "")?.entry.node;
+    if (first !== undefined && inProgress.length + unhealthy.length > maxOthersDown && !(await isBroken())) {
+      if (inProgress[0] !== undefined && unhealthy.length <= maxOthersDown)
+        return { reason: describeEntry(inProgress[0]) };
+      const failed = unhealthy.find(({ reason }) => reason === "")?.entry.node;
       if (failed !== undefined) {
         throw new Failure(
           `${name} is not touched: ${failed} has failed in this apply, see its message. Resolve that, or revert the change, then apply again`,
@@ -159,56 +175,56 @@ export class Lock {
       }
       return {
         reason: `another apply has left ${first.entry.node}, which has not been healthy since: ${first.reason}`,
-        refusal: (reason) =>
+        formatRefusal: (reason) =>
           `${name} is not touched: ${reason}. Repair that node, then apply again; to ignore it: ${DELETE_LEASE}`,
       };
     }
     const locked = others.filter((entry) => !serving.includes(entry)).map((entry) => entry.node);
-    for (const { holds, refusal } of conditions) {
+    for (const { holds, formatRefusal } of conditions) {
       const check = await holds(locked, isBroken);
-      if (!check.known) return { reason: check.reason, ...(inProgress.length > 0 ? {} : { refusal }) };
+      if (!check.ok) return { reason: check.reason, ...(inProgress.length > 0 ? {} : { formatRefusal }) };
     }
-    const taken = await this.#put(lease, { node: name, ...expected });
-    return taken.known ? expected : unanswered(taken);
+    const acquired = await this.#put(lease, { node: name, ...expected });
+    return acquired.ok ? expected : toBlocker(acquired);
   }
 
   /** While the Lease cannot be read, its holder may be unable to renew it, so that time does not count against it. */
-  async #read(): Promise<Answer<Lease>> {
+  async #read(): Promise<Result<Lease>> {
     const read = await readLease(this.#cluster);
-    if (!read.known) this.#seen.clear();
+    if (!read.ok) this.#seen.clear();
     return read;
   }
 
   /** True until an entry of another process has failed, or has stayed the same for too long. */
-  #lives(entry: ChangedNode): boolean {
+  #isActive(entry: ChangedNode): boolean {
     const { node, apply, hasFailed, renewals = 0 } = entry;
-    if (hasFailed || (apply === applyName() && (this.#own.has(node) || this.#failed.has(node)))) return false;
+    if (hasFailed || (apply === getApplyName() && (this.#own.has(node) || this.#failed.has(node)))) return false;
     const state = `${apply} ${renewals}`;
     if (this.#seen.get(node)?.state !== state) this.#seen.set(node, { state, at: clock.now() });
-    return clock.now() - (this.#seen.get(node)?.at ?? 0) < EXPIRY;
+    return clock.now() - (this.#seen.get(node)?.at ?? 0) < LEASE_DURATION;
   }
 
   /** Locks a node, unless another process has locked or renewed one since the Lease was read. */
-  async #put(seen: Lease, entry: Omit<ChangedNode, "apply" | "hasFailed">): Promise<Yes> {
-    const foreign = (lease: Lease) => lease.nodes.filter(({ apply }) => apply !== applyName());
-    const state = (lease: Lease) => JSON.stringify([lease.transitions, foreign(lease)]);
+  async #put(seen: Lease, entry: Omit<ChangedNode, "apply" | "hasFailed">): Promise<Status> {
+    const listForeignEntries = (lease: Lease) => lease.nodes.filter(({ apply }) => apply !== getApplyName());
+    const state = (lease: Lease) => JSON.stringify([lease.transitions, listForeignEntries(lease)]);
     const put = await this.#change((lease) => {
-      if (state(lease) !== state(seen)) return unknown("another process has changed it meanwhile");
+      if (state(lease) !== state(seen)) return err("another process has changed it meanwhile");
       const others = lease.nodes.filter(({ node }) => node !== entry.node);
-      const nodes = [...others, { ...entry, apply: applyName(), hasFailed: false }];
-      return known({ ...lease, transitions: lease.transitions + 1, nodes });
+      const nodes = [...others, { ...entry, apply: getApplyName(), hasFailed: false }];
+      return ok({ ...lease, transitions: lease.transitions + 1, nodes });
     });
-    if (!put.known) return put;
+    if (!put.ok) return put;
     this.#own.add(entry.node);
     this.#failed.delete(entry.node);
     // The next renewal makes up for one that fails.
-    this.#stopRenewing ??= clock.every(RENEWAL, () => this.#change((lease) => known(this.#renewed(lease))));
+    this.#stopRenewing ??= clock.every(RENEW_INTERVAL, () => this.#change((lease) => ok(this.#renew(lease))));
     return put;
   }
 
-  #renewed(lease: Lease): Lease {
+  #renew(lease: Lease): Lease {
     const nodes = lease.nodes.map((entry) =>
-      entry.apply === applyName() && this.#own.has(entry.node)
+      entry.apply === getApplyName() && this.#own.has(entry.node)
         ? { ...entry, renewals: (entry.renewals ?? 0) + 1 }
         : entry,
     );
@@ -219,23 +235,23 @@ export class Lock {
    * Locks a node for maintenance or a rotation, soon or not at all. It takes over from killed maintenance, but never from an apply,
    * which may have left a node half changed.
    */
-  public async takeIdle(
+  public async acquireIfIdle(
     { name }: Pick<ClusterNode, "name">,
     purpose: "maintenance" | "rotation" = "maintenance",
-  ): Promise<Yes> {
+  ): Promise<Status> {
     const isRotation = purpose === "rotation";
     const isInherited = (entry: ChangedNode) =>
       entry.isMaintenance === true || (isRotation && entry.isRotation === true);
-    return await waitFor(EXPIRY + RENEWAL, "the lock", async () => {
+    return await waitFor(LEASE_DURATION + RENEW_INTERVAL, "the lock", async () => {
       const read = await this.#read();
-      if (!read.known) return read;
+      if (!read.ok) return read;
       const { nodes } = read.value;
-      const isOther = (entry: ChangedNode) => entry.apply !== applyName() && !entry.hasFailed;
-      const busy = nodes.filter(isOther).find((entry) => this.#lives(entry) || !isInherited(entry));
+      const isOther = (entry: ChangedNode) => entry.apply !== getApplyName() && !entry.hasFailed;
+      const busy = nodes.filter(isOther).find((entry) => this.#isActive(entry) || !isInherited(entry));
       if (busy !== undefined) {
         const what =
-          isInherited(busy) || busy.isRotation === true ? inWords(busy) : `an apply is changing ${busy.node}`;
-        return unknown(
+          isInherited(busy) || busy.isRotation === true ? describeEntry(busy) : `an apply is changing ${busy.node}`;
+        return err(
           `${what}, or was killed during the change. Let it end, or run it again; if none is running: ${DELETE_LEASE}`,
         );
       }
@@ -245,14 +261,14 @@ export class Lock {
         return await this.#put(read.value, entry);
       }
       const forgotten = await this.#forget(stale);
-      return forgotten.known ? unknown(`${stale.node} was left by a killed command`) : forgotten;
+      return forgotten.ok ? err(`${stale.node} was left by a killed command`) : forgotten;
     });
   }
 
   /** Unlocks a rotation, also one that another process has begun. */
-  public async endRotation(): Promise<Yes> {
+  public async endRotation(): Promise<Status> {
     for (const name of this.#own) this.#disown({ name });
-    return await this.#keepTrying((lease) => ({
+    return await this.#changeWithRetry((lease) => ({
       ...lease,
       nodes: lease.nodes.filter(({ isRotation }) => isRotation !== true),
     }));
@@ -260,11 +276,11 @@ export class Lock {
 
   /** Forgets a node that has left the cluster, which a killed apply may have locked. */
   public async drop({ name }: ClusterNode): Promise<void> {
-    const dropped = await this.#keepTrying((lease) => ({
+    const dropped = await this.#changeWithRetry((lease) => ({
       ...lease,
       nodes: lease.nodes.filter(({ node }) => node !== name),
     }));
-    orFail(dropped, (reason) => `the lock of ${name} cannot be released: ${reason}. Apply again`);
+    unwrap(dropped, (reason) => `the lock of ${name} cannot be released: ${reason}. Apply again`);
   }
 
   #isControlPlane(name: string): boolean {
@@ -272,29 +288,29 @@ export class Lock {
   }
 
   /** Reason why a node that another apply has changed is unhealthy; undefined if it is healthy, or has left the cluster. */
-  async #whyUnhealthy(entry: ChangedNode): Promise<string | undefined> {
+  async #findUnhealthyReason(entry: ChangedNode): Promise<string | undefined> {
     const node = this.#cluster.nodes.find(({ name }) => name === entry.node);
     if (node === undefined) return undefined;
     const stays = await staysHealthy(this.#cluster, node, entry);
-    if (!stays.known) return stays.reason;
+    if (!stays.ok) return stays.reason;
     // A member that is being defragmented does not answer, which Talos notices only after a while.
-    const done = await (entry.isMaintenance === true ? databaseOn : hasBooted)(this.#cluster, node);
-    return done.known ? undefined : done.reason;
+    const done = await (entry.isMaintenance === true ? getDatabaseStatus : hasBooted)(this.#cluster, node);
+    return done.ok ? undefined : done.reason;
   }
 
   /** Lets a healthy node that another apply has left take pods again. The entry goes first, which stops a holder that has only paused. */
-  async #finish(entry: ChangedNode): Promise<Yes> {
+  async #finish(entry: ChangedNode): Promise<Status> {
     const node = this.#cluster.nodes.find(({ name }) => name === entry.node);
     const forgotten = await this.#forget(entry);
-    if (!forgotten.known || node === undefined) return forgotten;
+    if (!forgotten.ok || node === undefined) return forgotten;
     return await waitFor(WRITE_TIMEOUT, `${node.name} to take pods again`, () => uncordon(this.#cluster, node));
   }
 
   /** Removes an entry, unless it has changed since it was read. */
-  #forget(entry: ChangedNode): Promise<Yes> {
+  #forget(entry: ChangedNode): Promise<Status> {
     return this.#change((lease) => {
       const nodes = lease.nodes.filter((other) => JSON.stringify(other) !== JSON.stringify(entry));
-      return nodes.length < lease.nodes.length ? known({ ...lease, nodes }) : unknown(inWords(entry));
+      return nodes.length < lease.nodes.length ? ok({ ...lease, nodes }) : err(describeEntry(entry));
     });
   }
 
@@ -303,25 +319,25 @@ export class Lock {
    * that another apply which takes the holder for dead must wait again.
    */
   public async check(node: ClusterNode): Promise<void> {
-    await needOpentofu(node.name);
-    const renewed = await this.#keepTrying((lease) => {
-      if (lease.nodes.some((entry) => isOwn(node, entry))) return this.#renewed(lease);
+    await requireOpentofu(node.name);
+    const renewed = await this.#changeWithRetry((lease) => {
+      if (lease.nodes.some((entry) => isOwn(node, entry))) return this.#renew(lease);
       throw new Failure(
         `${node.name} is not touched: another apply took the lock over. Let only one run at a time, then apply again`,
       );
     });
-    orFail(renewed, (reason) => `${node.name} is not touched, the lock cannot be checked: ${reason}. Apply again`);
+    unwrap(renewed, (reason) => `${node.name} is not touched, the lock cannot be checked: ${reason}. Apply again`);
   }
 
   /** Unlocks a node that is healthy or was not changed. */
   public async release(node: ClusterNode): Promise<void> {
     if (!this.#own.has(node.name)) return;
-    const released = await this.#keepTrying((lease) => ({
+    const released = await this.#changeWithRetry((lease) => ({
       ...lease,
       nodes: lease.nodes.filter((entry) => !isOwn(node, entry)),
     }));
     this.#disown(node);
-    orFail(released, (reason) => `the lock of ${node.name} cannot be released: ${reason}. Apply again`);
+    unwrap(released, (reason) => `the lock of ${node.name} cannot be released: ${reason}. Apply again`);
   }
 
   /**
@@ -329,19 +345,20 @@ export class Lock {
    *
    * @param expected - for a node that has failed after it was unlocked
    */
-  public async fail(node: ClusterNode, expected?: Expected): Promise<void> {
+  public async fail(node: ClusterNode, expected?: HealthExpectations): Promise<void> {
     if (!this.#own.has(node.name) && expected === undefined) return;
     this.#failed.add(node.name);
     this.#disown(node);
-    const late = expected === undefined ? [] : [{ ...expected, node: node.name, apply: applyName(), hasFailed: true }];
-    const noted = await this.#keepTrying(({ nodes, ...lease }) => ({
+    const late =
+      expected === undefined ? [] : [{ ...expected, node: node.name, apply: getApplyName(), hasFailed: true }];
+    const recorded = await this.#changeWithRetry(({ nodes, ...lease }) => ({
       ...lease,
       nodes: nodes.some((entry) => entry.node === node.name)
         ? nodes.map((entry) => (isOwn(node, entry) ? { ...entry, hasFailed: true } : entry))
         : [...nodes, ...late],
     }));
     // Without renewals, the entry counts as failed soon.
-    if (!noted.known) say(`the failure of ${node.name} cannot be recorded: ${noted.reason}`);
+    if (!recorded.ok) log.info(`the failure of ${node.name} cannot be recorded: ${recorded.reason}`);
   }
 
   #disown({ name }: Pick<ClusterNode, "name">): void {
@@ -352,25 +369,26 @@ export class Lock {
   }
 
   /** Retries, since other processes may change the Lease at the same time. */
-  #keepTrying(change: (lease: Lease) => Lease): Promise<Yes> {
-    return waitFor(WRITE_TIMEOUT, "the Lease", () => this.#change((lease) => known(change(lease))));
+  #changeWithRetry(change: (lease: Lease) => Lease): Promise<Status> {
+    return waitFor(WRITE_TIMEOUT, "the Lease", () => this.#change((lease) => ok(change(lease))));
   }
 
-  #change(change: (lease: Lease) => Answer<Lease>): Promise<Yes> {
-    return this.#writing(async () => {
+  #change(change: (lease: Lease) => Result<Lease>): Promise<Status> {
+    return this.#enqueueWrite(async () => {
       const read = await readLease(this.#cluster);
-      const changed = read.known ? change(read.value) : read;
-      if (!changed.known) return changed;
-      const isSame = read.known && JSON.stringify(changed.value) === JSON.stringify(read.value);
-      return isSame ? YES : await writeLease(this.#cluster, changed.value);
+      const changed = read.ok ? change(read.value) : read;
+      if (!changed.ok) return changed;
+      const isSame = read.ok && JSON.stringify(changed.value) === JSON.stringify(read.value);
+      return isSame ? OK : await writeLease(this.#cluster, changed.value);
     });
   }
 }
 
-const isOwn = ({ name }: ClusterNode, { node, apply }: ChangedNode): boolean => node === name && apply === applyName();
+const isOwn = ({ name }: ClusterNode, { node, apply }: ChangedNode): boolean =>
+  node === name && apply === getApplyName();
 
-function inWords({ node, apply, isMaintenance, isRotation }: ChangedNode): string {
+function describeEntry({ node, apply, isMaintenance, isRotation }: ChangedNode): string {
   if (isRotation === true) return "a rotation of the CAs is running";
   if (isMaintenance === true) return `etcd on ${node} is being defragmented`;
-  return apply === applyName() ? `${node} is being changed` : `another apply is changing ${node}`;
+  return apply === getApplyName() ? `${node} is being changed` : `another apply is changing ${node}`;
 }

@@ -1,6 +1,6 @@
-import { placeOfUrl } from "../common/text";
-import { type Answer, known } from "../result";
-import { withoutValues } from "./api-errors";
+import { getHostAndPath } from "../common/text";
+import { ok, type Result } from "../result";
+import { redactValues } from "./api-errors";
 import type { Cluster } from "./cluster";
 import type { ClusterNode } from "./nodes";
 
@@ -11,7 +11,7 @@ export interface ManifestError {
   /** Host and path of the manifest, if its download has failed. Talos does not name a manifest that it cannot read. */
   readonly place?: string;
   /** True if the manifest was read, and Kubernetes has refused an object. */
-  readonly isOfObject: boolean;
+  readonly isObjectError: boolean;
   /** False if Talos has begun another try since. */
   readonly isCurrent: boolean;
 }
@@ -20,46 +20,46 @@ export interface ManifestError {
  * Errors of a control plane's manifests, which only its log has. A controller that has failed starts again within 90 seconds.
  * https://github.com/siderolabs/talos/blob/v1.14.1/internal/app/machined/pkg/controllers/k8s/extra_manifest.go
  */
-export async function manifestErrors(
+export async function readManifestErrors(
   { talos }: Cluster,
   { address }: ClusterNode,
-): Promise<Answer<readonly ManifestError[]>> {
-  const log = await talos.call(address, ["logs", "controller-runtime"]);
-  if (!log.known) return log;
-  const runs = log.value.match(/controller (starting|failed) .*/g) ?? [];
-  return known(
+): Promise<Result<readonly ManifestError[]>> {
+  const controllerLog = await talos.call(address, ["logs", "controller-runtime"]);
+  if (!controllerLog.ok) return controllerLog;
+  const runs = controllerLog.value.match(/controller (starting|failed) .*/g) ?? [];
+  return ok(
     ["k8s.ExtraManifestController", "k8s.ManifestApplyController"].flatMap((controller) => {
       const own = runs.filter((line) => line.includes(`"controller": "${controller}"`));
       const failed = own.filter((line) => line.startsWith("controller failed")).at(-1);
       const [, error = '""'] = /"error": ("(?:[^"\\]|\\.)*")/.exec(failed ?? "") ?? [];
       const items = (JSON.parse(error) as string).split("\n\t* ");
-      return items.flatMap((item) => errorIn(item.split("\n")[0] ?? "", failed === own.at(-1)));
+      return items.flatMap((item) => parseError(item.split("\n")[0] ?? "", failed === own.at(-1)));
     }),
   );
 }
 
 /** An object waits for its CRD or its webhook, which may come later; a group without a dot has no CRDs. */
-const COMES_LATER = /^error creating mapping for object [^/]*\.|failed calling webhook/;
+const PENDING_DEPENDENCY = /^error creating mapping for object [^/]*\.|failed calling webhook/;
 
-function errorIn(text: string, isCurrent: boolean): readonly ManifestError[] {
+function parseError(text: string, isCurrent: boolean): readonly ManifestError[] {
   const [, url, why = ""] = /^error downloading "(.*?)": (.*)/.exec(text) ?? [];
   if (url !== undefined) {
-    const reason = why.replace(/\w+:\/\/[^\s"']+/g, placeOfUrl);
-    return [{ reason, place: placeOfUrl(url), isOfObject: false, isCurrent }];
+    const reason = why.replace(/\w+:\/\/[^\s"']+/g, getHostAndPath);
+    return [{ reason, place: getHostAndPath(url), isObjectError: false, isCurrent }];
   }
   // Up to the first quotation that is more than a character or the name of a key.
   const [, unread] = /^error updating manifests: ((?:(?!, key: )[^'"`{[]|'(?:.|Kind|apiVersion)')*)/.exec(text) ?? [];
-  if (unread !== undefined) return [{ reason: unread.replace(/( in|:)? *$/, ""), isOfObject: false, isCurrent }];
-  if (!text.startsWith("error creating ") || COMES_LATER.test(text)) return [];
+  if (unread !== undefined) return [{ reason: unread.replace(/( in|:)? *$/, ""), isObjectError: false, isCurrent }];
+  if (!text.startsWith("error creating ") || PENDING_DEPENDENCY.test(text)) return [];
   const [object = "", ...rest] = text.split(": ");
-  const reason = withoutValues(object, rest.join(": "), "'talosctl logs controller-runtime'");
-  return [{ reason, isOfObject: true, isCurrent }];
+  const reason = redactValues(object, rest.join(": "), "'talosctl logs controller-runtime'");
+  return [{ reason, isObjectError: true, isCurrent }];
 }
 
 /** Why a control plane lacks a manifest, and what to do. */
-export function whyMissing(name: string, errors: readonly ManifestError[]): string {
-  const download = errors.filter(({ place }) => place === placeOfUrl(name));
-  const found = download.length > 0 ? download : errors.filter((one) => one.place === undefined && !one.isOfObject);
+export function explainMissingManifest(name: string, errors: readonly ManifestError[]): string {
+  const download = errors.filter(({ place }) => place === getHostAndPath(name));
+  const found = download.length > 0 ? download : errors.filter((one) => one.place === undefined && !one.isObjectError);
   const isUrl = URL.canParse(name);
   const verb = isUrl && (download.length > 0 || found.length === 0) ? "fetch" : "read";
   const reasons = [...new Set(found.map(({ reason }) => reason))].join("; ");
@@ -71,9 +71,12 @@ export function whyMissing(name: string, errors: readonly ManifestError[]): stri
  * Errors that leave no manifest missing: Talos keeps the old objects of a manifest that it can no longer read, and lists those that it
  * cannot create.
  */
-export const hiddenErrors = (errors: readonly ManifestError[], missing: readonly string[]): readonly ManifestError[] =>
-  errors.filter(({ place, isOfObject }) => isOfObject || (place === undefined && missing.length === 0));
+export const filterHiddenErrors = (
+  errors: readonly ManifestError[],
+  missing: readonly string[],
+): readonly ManifestError[] =>
+  errors.filter(({ place, isObjectError }) => isObjectError || (place === undefined && missing.length === 0));
 
-/** Describes the errors of `hiddenErrors`. */
-export const notInstalled = (reason: string): string =>
+/** Describes the errors of `filterHiddenErrors`. */
+export const formatInstallFailure = (reason: string): string =>
   `control planes cannot install a manifest: ${reason}. Correct it, then apply again`;

@@ -1,10 +1,50 @@
-import { say } from "../log";
-import { type Answer, known, unknown, YES, type Yes } from "../result";
+import { log } from "../log";
+import { err, OK, ok, type Result, type Status } from "../result";
 import type { Cluster } from "./cluster";
-import { isTalos } from "./field-managers";
-import { handOver, OWNER } from "./hand-over";
+import { isManagedByTalos, isTalos, type ManagedObject, reassignManagers } from "./field-managers";
 import type { KubernetesObject } from "./kubernetes";
 import type { ClusterNode } from "./nodes";
+
+/** Annotation with which Talos marks the objects that it applies. */
+export const OWNER = "config.k8s.io/owning-inventory";
+
+/**
+ * Leaves an object to other tools: its fields are then recorded as set by kubectl instead of Talos. Flux takes such fields over, and
+ * removes those that its own manifest lacks; from an unknown manager, or from none, it would leave them forever.
+ *
+ * https://github.com/fluxcd/kustomize-controller/blob/main/internal/controller/kustomization_controller.go
+ *
+ * @returns whether the object exists
+ */
+export async function handOver(
+  { kubernetes }: Cluster,
+  kind: string,
+  name: string,
+  namespace: string,
+): Promise<Result<boolean>> {
+  const where = [kind, name, "--namespace", namespace];
+  const found = await kubernetes.find<ManagedObject>([...where, "--show-managed-fields"]);
+  if (!found.ok) return found;
+  if (found.value === undefined) return ok(false);
+  const { resourceVersion, annotations = {}, managedFields = [] } = found.value.metadata;
+  const changes = [
+    ...(managedFields.some(isManagedByTalos)
+      ? [
+          {
+            op: "replace",
+            path: "/metadata/managedFields",
+            value: reassignManagers(managedFields, { manager: "kubectl" }),
+          },
+        ]
+      : []),
+    ...(OWNER in annotations ? [{ op: "remove", path: `/metadata/annotations/${OWNER.replace("/", "~1")}` }] : []),
+  ];
+  if (changes.length === 0) return ok(true);
+  // Another client may change the object in between.
+  const patch = JSON.stringify([{ op: "test", path: "/metadata/resourceVersion", value: resourceVersion }, ...changes]);
+  const patched = await kubernetes.do(["patch", ...where, "--type", "json", "--patch", patch]);
+  return patched.ok ? ok(true) : patched;
+}
 
 /**
  * ConfigMap in kube-system with the objects that Talos has applied, one key for each: namespace_name_group_Kind. Since Talos
@@ -26,26 +66,26 @@ export interface Reference {
 }
 
 /** Identity of the object of a manifest. */
-export const referenceTo = ({ apiVersion, kind, metadata }: Manifest): Reference => {
+export const toReference = ({ apiVersion, kind, metadata }: Manifest): Reference => {
   const group = apiVersion.includes("/") ? `.${apiVersion.split("/")[0] ?? ""}` : "";
   return { kind: kind + group, namespace: metadata.namespace ?? "", name: metadata.name };
 };
 
-const inWords = ({ kind, namespace, name }: Reference): string => `${kind}/${namespace}/${name}`;
+const formatReference = ({ kind, namespace, name }: Reference): string => `${kind}/${namespace}/${name}`;
 
 /** Name of an object in messages and in FORCE_MANIFESTS: `Deployment.apps/kube-system/metrics-server`. */
-export const nameOf = (manifest: Manifest): string => inWords(referenceTo(manifest));
+export const getManifestName = (manifest: Manifest): string => formatReference(toReference(manifest));
 
 /** Objects that FORCE_MANIFESTS names, whose edits in Kubernetes are reset. */
-export const forcedManifests = (): readonly string[] =>
+export const getForcedManifests = (): readonly string[] =>
   (process.env["FORCE_MANIFESTS"] ?? "").split(/\s+/).filter((name) => name !== "");
 
 /** All objects that a control plane applies, including Secrets. */
-async function manifestsOf({ talos }: Cluster, { address }: ClusterNode): Promise<Answer<readonly Manifest[]>> {
-  const answer = await talos.list<readonly Manifest[]>(address, "manifests");
-  if (!answer.known) return answer;
-  const manifests = [...answer.value.values()].flat();
-  return manifests.length === 0 ? unknown("the control planes have no manifests") : known(manifests);
+async function listManifests({ talos }: Cluster, { address }: ClusterNode): Promise<Result<readonly Manifest[]>> {
+  const result = await talos.list<readonly Manifest[]>(address, "manifests");
+  if (!result.ok) return result;
+  const manifests = [...result.value.values()].flat();
+  return manifests.length === 0 ? err("the control planes have no manifests") : ok(manifests);
 }
 
 /** Manifests besides those of Talos itself. */
@@ -58,17 +98,20 @@ export interface AddedManifests {
 }
 
 /** Manifests that the machine config of a control plane adds. */
-export async function addedManifests({ talos }: Cluster, { address }: ClusterNode): Promise<Answer<AddedManifests>> {
-  const wanted = await talos.get<{
+export async function listAddedManifests(
+  { talos }: Cluster,
+  { address }: ClusterNode,
+): Promise<Result<AddedManifests>> {
+  const desired = await talos.get<{
     readonly extraManifests: readonly { readonly name: string; readonly priority: string }[] | null;
   }>(address, "extramanifestsconfig", "extra-manifests");
-  if (!wanted.known) return wanted;
+  if (!desired.ok) return desired;
   const fetched = await talos.list<readonly Manifest[]>(address, "manifests");
-  if (!fetched.known) return fetched;
-  const added = (wanted.value.extraManifests ?? []).map(
+  if (!fetched.ok) return fetched;
+  const added = (desired.value.extraManifests ?? []).map(
     ({ name, priority }) => [name, fetched.value.get(`${priority}-${name}`)] as const,
   );
-  return known({
+  return ok({
     objects: added.flatMap(([, objects]) => objects ?? []),
     names: added.map(([name]) => name),
     missing: added.flatMap(([name, objects]) => (objects === undefined ? [name] : [])),
@@ -76,7 +119,7 @@ export async function addedManifests({ talos }: Cluster, { address }: ClusterNod
 }
 
 /** An object of the inventory, by its key there. */
-interface Left extends Reference {
+interface InventoryEntry extends Reference {
   readonly key: string;
 }
 
@@ -84,11 +127,11 @@ interface Left extends Reference {
  * Objects applied by Talos that are no longer in any machine config. All control planes count, since one that is not updated yet
  * would apply the object again.
  */
-async function leftManifests(cluster: Cluster): Promise<Answer<readonly Left[]>> {
+async function listOrphanedManifests(cluster: Cluster): Promise<Result<readonly InventoryEntry[]>> {
   const inventory = await cluster.kubernetes.find<
     KubernetesObject & { readonly data?: Readonly<Record<string, string>> }
-  >([...["configmap", INVENTORY, "--namespace", "kube-system"]]);
-  if (!inventory.known) return inventory;
+  >(["configmap", INVENTORY, "--namespace", "kube-system"]);
+  if (!inventory.ok) return inventory;
   const applied = Object.keys(inventory.value?.data ?? {}).flatMap((key) => {
     const [, namespace = "", name = "", group = "", kind = ""] = /^([^ _]*)_([^ ]+)_([^ _]*)_([^ _]+)$/.exec(key) ?? [];
     // Keys encode a colon as two underscores.
@@ -96,62 +139,65 @@ async function leftManifests(cluster: Cluster): Promise<Answer<readonly Left[]>>
       ? []
       : [{ key, kind: group === "" ? kind : `${kind}.${group}`, namespace, name: name.replaceAll("__", ":") }];
   });
-  if (applied.length === 0) return known([]);
-  const wanted = new Set<string>();
+  if (applied.length === 0) return ok([]);
+  const desired = new Set<string>();
   for (const node of cluster.controlPlanes) {
-    const added = await addedManifests(cluster, node);
-    if (!added.known) return added;
-    if (added.value.missing.length > 0) return known([]);
-    const manifests = await manifestsOf(cluster, node);
-    if (!manifests.known) return manifests;
+    const added = await listAddedManifests(cluster, node);
+    if (!added.ok) return added;
+    if (added.value.missing.length > 0) return ok([]);
+    const manifests = await listManifests(cluster, node);
+    if (!manifests.ok) return manifests;
     for (const manifest of manifests.value) {
-      const reference = referenceTo(manifest);
-      wanted.add(inWords(reference)).add(inWords({ ...reference, namespace: "" }));
+      const reference = toReference(manifest);
+      desired.add(formatReference(reference)).add(formatReference({ ...reference, namespace: "" }));
     }
   }
   // A manifest may have no namespace, which Talos records as "default", or one for a cluster-scoped object.
-  const isWanted = (left: Left) =>
-    wanted.has(inWords(left)) || (left.namespace === "default" && wanted.has(inWords({ ...left, namespace: "" })));
-  return known(applied.filter((left) => !isWanted(left)));
+  const isDesired = (orphaned: InventoryEntry) =>
+    desired.has(formatReference(orphaned)) ||
+    (orphaned.namespace === "default" && desired.has(formatReference({ ...orphaned, namespace: "" })));
+  return ok(applied.filter((orphaned) => !isDesired(orphaned)));
 }
 
 /** Leftovers of the Job of another Cilium version, which may be deleted. */
-const installedCilium = ({ kind, name }: Reference): boolean =>
+const isCiliumInstaller = ({ kind, name }: Reference): boolean =>
   /^cilium-install/.test(name) && /^(Job\.batch|ServiceAccount|ClusterRoleBinding\..*)$/.test(kind);
 
 /**
  * Removes objects that are no longer in the machine configs from Talos' list, so that no upgrade deletes them, and names those
  * that remain in the cluster.
  */
-export async function forgetManifests(cluster: Cluster): Promise<Yes> {
+export async function forgetManifests(cluster: Cluster): Promise<Status> {
   const { kubernetes } = cluster;
-  const left = await leftManifests(cluster);
-  if (!left.known) return left;
-  if (left.value.length === 0) return YES;
-  const stay: string[] = [];
-  for (const object of left.value) {
+  const orphaned = await listOrphanedManifests(cluster);
+  if (!orphaned.ok) return orphaned;
+  if (orphaned.value.length === 0) return OK;
+  const remaining: string[] = [];
+  for (const object of orphaned.value) {
     const { kind, namespace, name } = object;
-    if (installedCilium(object)) {
+    if (isCiliumInstaller(object)) {
       const deleted = await kubernetes.do(["delete", kind, name, "--namespace", "kube-system", "--ignore-not-found"]);
-      if (!deleted.known) return deleted;
+      if (!deleted.ok) return deleted;
     } else {
-      const isThere = await handOver(cluster, kind, name, namespace || "default");
-      if (isThere.known && isThere.value) stay.push([kind, namespace, name].filter(Boolean).join("/"));
+      const exists = await handOver(cluster, kind, name, namespace || "default");
+      if (exists.ok && exists.value) remaining.push([kind, namespace, name].filter(Boolean).join("/"));
       // The CRD of the kind may have been deleted.
-      else if (!isThere.known && !isThere.reason.includes("doesn't have a resource type")) return isThere;
+      else if (!exists.ok && !exists.reason.includes("doesn't have a resource type")) return exists;
     }
   }
-  const data = Object.fromEntries(left.value.map(({ key }) => [key, null]));
+  const data = Object.fromEntries(orphaned.value.map(({ key }) => [key, null]));
   const patch = ["--type", "merge", "--patch", JSON.stringify({ data })];
   const forgotten = await kubernetes.do(["patch", "configmap", INVENTORY, "--namespace", "kube-system", ...patch]);
-  if (forgotten.known && stay.length > 0) {
-    say(`these objects are no longer in the manifests; delete them if you do not need them: ${stay.join(", ")}`);
+  if (forgotten.ok && remaining.length > 0) {
+    log.info(
+      `these objects are no longer in the manifests; delete them if you do not need them: ${remaining.join(", ")}`,
+    );
   }
   return forgotten;
 }
 
 /** Conflict that Kubernetes reports if Talos applies these objects; undefined if there is none. */
-const conflict = (cluster: Cluster, objects: readonly Manifest[]): Promise<string | undefined> =>
+const findConflict = (cluster: Cluster, objects: readonly Manifest[]): Promise<string | undefined> =>
   applyAsTalos(cluster, objects, "--dry-run=server");
 
 /**
@@ -170,7 +216,7 @@ export function applyAsTalos(
     return { ...object, metadata: { ...metadata, annotations: { ...metadata.annotations, [OWNER]: INVENTORY } } };
   });
   const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-  return kubernetes.refusal(["apply", "--server-side", ...options, "--field-manager=talos", "-f", "-"], list, 120);
+  return kubernetes.runForError(["apply", "--server-side", ...options, "--field-manager=talos", "-f", "-"], list, 120);
 }
 
 /** An object that was edited in Kubernetes, and by which field manager. */
@@ -187,20 +233,20 @@ const REFUSED =
 export const isRefused = (error: string): boolean => REFUSED.test(error);
 
 /** Edited objects that an upgrade of Kubernetes would reset to their manifests. */
-export async function editedManifests(cluster: Cluster, node: ClusterNode): Promise<Answer<readonly Edited[]>> {
-  const manifests = await manifestsOf(cluster, node);
-  if (!manifests.known) return manifests;
-  if ((await conflict(cluster, manifests.value)) === undefined) return known([]);
+export async function listEditedManifests(cluster: Cluster, node: ClusterNode): Promise<Result<readonly Edited[]>> {
+  const manifests = await listManifests(cluster, node);
+  if (!manifests.ok) return manifests;
+  if ((await findConflict(cluster, manifests.value)) === undefined) return ok([]);
   const edited: Edited[] = [];
   for (const manifest of manifests.value) {
-    const refusal = await conflict(cluster, [manifest]);
-    if (refusal === undefined) continue;
-    if (!isRefused(refusal)) return unknown(refusal);
+    const errorOutput = await findConflict(cluster, [manifest]);
+    if (errorOutput === undefined) continue;
+    if (!isRefused(errorOutput)) return err(errorOutput);
     // Message: Apply failed with 1 conflict: conflict with "kubectl-edit" using v1: .data.Corefile
-    const managers = [...refusal.matchAll(/conflicts? with "([^"]*)"/g)].map(([, manager = ""]) => manager);
+    const managers = [...errorOutput.matchAll(/conflicts? with "([^"]*)"/g)].map(([, manager = ""]) => manager);
     // A Job cannot be applied again at all, which is no edit.
     const others = [...new Set(managers.filter((manager) => !isTalos(manager)))].sort();
-    if (others.length > 0) edited.push({ object: inWords(referenceTo(manifest)), by: others.join(",") });
+    if (others.length > 0) edited.push({ object: formatReference(toReference(manifest)), by: others.join(",") });
   }
-  return known(edited);
+  return ok(edited);
 }

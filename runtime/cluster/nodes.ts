@@ -10,4 +10,4 @@ export interface ClusterNode {
 export const isControlPlane = ({ machineType }: ClusterNode): boolean => machineType === "controlplane";
 
 /** Names of nodes, separated by commas. */
-export const named = (nodes: readonly ClusterNode[]): string => nodes.map(({ name }) => name).join(", ");
+export const formatNodeNames = (nodes: readonly ClusterNode[]): string => nodes.map(({ name }) => name).join(", ");

@@ -1,14 +1,14 @@
 /** Programs of others in a running cluster that do what `cloudProvider` would do, too. */
 import { isOwned, OWNED_SELECTOR } from "../common/labels";
-import { say } from "../log";
+import { log } from "../log";
 import { Failure } from "../result";
-import { listed } from "../wait";
+import { listOrFail } from "../wait";
 import { type AddressPool, isInPools, POOLS } from "./address-pools";
 import type { Cluster } from "./cluster";
-import { customObjects } from "./foreign-objects";
-import { idOf, type KubernetesObject } from "./kubernetes";
+import { listCustomObjects } from "./foreign-objects";
+import { getObjectId, type KubernetesObject } from "./kubernetes";
 import { SERVED, type Service } from "./service-balancers";
-import { workloadsWith } from "./workloads";
+import { listWorkloadsByImage } from "./workloads";
 
 /** Part of the name of the program's image, and the section of the cluster file, by namespace. */
 export const PROGRAMS = {
@@ -22,14 +22,14 @@ export const PROGRAMS = {
  * @param own - the objects that the apply would install
  * @returns true if they are installed already
  */
-export async function refuseSecond(
+export async function refuseSecondController(
   { kubernetes }: Cluster,
   program: keyof typeof PROGRAMS,
   own: readonly KubernetesObject[],
 ): Promise<boolean> {
   const [image, key] = PROGRAMS[program];
-  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, image));
-  const isOwn = (one: KubernetesObject) => own.some((wanted) => idOf(wanted) === idOf(one));
+  const all = await listOrFail("the programs of the cluster", () => listWorkloadsByImage(kubernetes, image));
+  const isOwn = (one: KubernetesObject) => own.some((desired) => getObjectId(desired) === getObjectId(one));
   const other = all.find((one) => !isOwn(one));
   if (other === undefined) return all.length > 0;
   const { name, namespace = "" } = other.metadata;
@@ -43,21 +43,24 @@ export async function refuseSecondSnapshotter(
   { kubernetes }: Cluster,
   own: readonly KubernetesObject[],
 ): Promise<void> {
-  const wanted = own.find(
+  const desired = own.find(
     ({ metadata }) => metadata.name === "snapshot-controller" && metadata.namespace !== undefined,
   );
-  if (wanted === undefined) return;
-  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, "snapshot-controller"));
+  if (desired === undefined) return;
+  const all = await listOrFail("the programs of the cluster", () =>
+    listWorkloadsByImage(kubernetes, "snapshot-controller"),
+  );
   const [other] = all;
-  if (other === undefined || all.some((one) => idOf(one) === idOf(wanted))) return;
+  if (other === undefined || all.some((one) => getObjectId(one) === getObjectId(desired))) return;
   throw new Failure(
-    `the cluster already has a snapshot controller, ${idOf(other)}: set cloudProvider.volumes.snapshotController to false, then apply again`,
+    `the cluster already has a snapshot controller, ${getObjectId(other)}: set cloudProvider.volumes.snapshotController to false, then apply again`,
   );
 }
 
-const forced = (): readonly string[] => (process.env["FORCE_SERVICES"] ?? "").split(/\s+/);
+const getForcedServices = (): readonly string[] => (process.env["FORCE_SERVICES"] ?? "").split(/\s+/);
 
-const forcing = (names: readonly string[]): string => `FORCE_SERVICES="${[...forced(), ...names].join(" ").trim()}"`;
+const formatForceVariable = (names: readonly string[]): string =>
+  `FORCE_SERVICES="${[...getForcedServices(), ...names].join(" ").trim()}"`;
 
 /**
  * Refuses to take over Services of another program, whose clients know their addresses. FORCE_SERVICES names those that may change.
@@ -65,13 +68,13 @@ const forcing = (names: readonly string[]): string => `FORCE_SERVICES="${[...for
  * The cloud controller keeps the load balancers that one of its kind has made. Cilium takes every address outside of its pools from
  * a Service without a class: `stripOrImportIngresses` in https://github.com/cilium/cilium/blob/main/operator/pkg/lbipam/lbipam.go
  */
-export async function refuseServed(
+export async function refuseServedServices(
   { kubernetes }: Cluster,
-  taker: "cloud-controller" | "cilium",
+  newController: "cloud-controller" | "cilium",
   pools: readonly AddressPool[] = [],
 ): Promise<void> {
-  const isCilium = taker === "cilium";
-  const all = await listed("the Services of the cluster", () =>
+  const isCilium = newController === "cilium";
+  const all = await listOrFail("the Services of the cluster", () =>
     kubernetes.list<Service>(["services", "--all-namespaces"]),
   );
   const services = all
@@ -79,24 +82,24 @@ export async function refuseServed(
     .filter(({ metadata }) => isCilium || metadata.annotations?.[SERVED] === undefined)
     .map((one) => {
       const [first] = one.status?.loadBalancer?.ingress ?? [];
-      return { name: idOf(one), address: first?.ip ?? first?.hostname ?? "" };
+      return { name: getObjectId(one), address: first?.ip ?? first?.hostname ?? "" };
     })
     .filter(({ address }) => !isInPools(pools, address));
-  const served = services.filter(({ name, address }) => address !== "" && !forced().includes(name));
+  const served = services.filter(({ name, address }) => address !== "" && !getForcedServices().includes(name));
   if (served.length > 0) {
-    const words = served.map(({ name, address }) => `${name} (${address})`).join(", ");
+    const details = served.map(({ name, address }) => `${name} (${address})`).join(", ");
     const [who, how] = isCilium ? ["Cilium", ""] : ["the cloud controller", " which for Cilium is 'addresses: 0',"];
     throw new Failure(
-      `another program has given addresses to Services, which ${who} would replace: ${words}. To keep them, remove cloudProvider.loadBalancers from the cluster file; to let them change, remove that program first,${how} then: ${forcing(served.map(({ name }) => name))} tofu apply`,
+      `another program has given addresses to Services, which ${who} would replace: ${details}. To keep them, remove cloudProvider.loadBalancers from the cluster file; to let them change, remove that program first,${how} then: ${formatForceVariable(served.map(({ name }) => name))} tofu apply`,
     );
   }
   const names = services.map(({ name }) => name).join(", ");
-  if (names !== "") say(`these Services get ${isCilium ? "addresses" : "load balancers"} now: ${names}`);
+  if (names !== "") log.info(`these Services get ${isCilium ? "addresses" : "load balancers"} now: ${names}`);
 }
 
 /** Refuses to start the cloud controller while Cilium gives Services the addresses of an earlier apply. */
 export async function refuseAddressPools(cluster: Cluster): Promise<void> {
-  const pools = await customObjects(cluster, "the address pools of Cilium", POOLS);
+  const pools = await listCustomObjects(cluster, "the address pools of Cilium", POOLS);
   if (!pools.some(({ metadata }) => isOwned(metadata.labels))) return;
   throw new Failure(
     `Cilium still gives Services the addresses of an earlier apply: run 'kubectl delete ${POOLS} --selector=${OWNED_SELECTOR}', then apply again`,
@@ -106,7 +109,7 @@ export async function refuseAddressPools(cluster: Cluster): Promise<void> {
 /** Refuses to give addresses to Services while the cloud controller of an earlier apply does so, too. */
 export async function refuseCloudController({ kubernetes }: Cluster): Promise<void> {
   const find = () => kubernetes.find(["deployment", "cloud-controller", "--namespace", "cloud-controller"]);
-  if ((await listed("the programs of the cluster", find)) === undefined) return;
+  if ((await listOrFail("the programs of the cluster", find)) === undefined) return;
   throw new Failure(
     "the cloud controller of an earlier apply still runs: set the type of its Services to ClusterIP, wait until their load balancers are deleted, run 'kubectl delete namespace cloud-controller', apply again, and set the type back",
   );
@@ -115,10 +118,10 @@ export async function refuseCloudController({ kubernetes }: Cluster): Promise<vo
 /** The same for a cloud controller of the operator's own. Only its Secret says whether it makes load balancers, so the operator may. */
 export async function refuseForeignCloudController({ kubernetes }: Cluster): Promise<void> {
   const [image] = PROGRAMS["cloud-controller"];
-  const all = await listed("the programs of the cluster", () => workloadsWith(kubernetes, image));
-  const other = all.map(idOf).find((name) => !forced().includes(name));
+  const all = await listOrFail("the programs of the cluster", () => listWorkloadsByImage(kubernetes, image));
+  const other = all.map(getObjectId).find((name) => !getForcedServices().includes(name));
   if (other === undefined) return;
   throw new Failure(
-    `the cloud controller ${other} would give addresses to the same Services as Cilium: remove it, or cloudProvider.loadBalancers from the cluster file, then apply again. If it makes no load balancers: ${forcing([other])} tofu apply`,
+    `the cloud controller ${other} would give addresses to the same Services as Cilium: remove it, or cloudProvider.loadBalancers from the cluster file, then apply again. If it makes no load balancers: ${formatForceVariable([other])} tofu apply`,
   );
 }

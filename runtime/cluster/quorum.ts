@@ -1,6 +1,6 @@
-import { type Answer, type Check, isNo, no, unknown, YES } from "../result";
+import { type Check, err, isNo, no, OK, type Result } from "../result";
 import type { Cluster } from "./cluster";
-import { etcdMembers, type Member, memberOn } from "./etcd";
+import { findEtcdMember, listEtcdMembers, type Member } from "./etcd";
 import type { ClusterNode } from "./nodes";
 
 /** Why a member stops: it returns after a reboot, or it leaves etcd before. */
@@ -15,25 +15,25 @@ export type Stop = "reboot" | "leave";
  * @param isDown - true if the node is known to be down, so that it cannot be asked
  */
 export async function mayStop(cluster: Cluster, node: ClusterNode, stop: Stop, isDown = false): Promise<Check> {
-  const members = await etcdMembers(cluster, node);
+  const members = await listEtcdMembers(cluster, node);
   const isBroken = async () => isDown || isNo(await cluster.talos.isHealthy(node.address, "etcd"));
-  if (!members.known) {
+  if (!members.ok) {
     const isLost = stop === "reboot" && (await hasNoHealthyMember(cluster));
-    return isLost ? YES : unknown(`the members of etcd cannot be listed: ${members.reason}`);
+    return isLost ? OK : err(`the members of etcd cannot be listed: ${members.reason}`);
   }
-  const own = memberOn(node, members.value);
-  if (own === undefined || own.isLearner) return YES;
+  const own = findEtcdMember(node, members.value);
+  if (own === undefined || own.isLearner) return OK;
   const others = members.value.filter((member) => member !== own);
   const voters = others.filter(({ isLearner }) => !isLearner).length;
   // The only member has no majority to keep during its reboot.
-  if (others.length === 0 && stop === "reboot") return YES;
+  if (others.length === 0 && stop === "reboot") return OK;
   const checks: Check[] = [];
   for (const member of others) checks.push(await isHealthyVoter(cluster, member));
-  const healthy = checks.filter(({ known }) => known).length;
+  const healthy = checks.filter(({ ok }) => ok).length;
   const size = stop === "reboot" ? voters + 1 : voters;
-  const unhealthy = checks.find(({ known }) => !known);
+  const unhealthy = checks.find(({ ok }) => !ok);
   if (healthy <= size / 2) return unhealthy ?? no(`etcd has ${voters + 1} members, and no majority without this one`);
-  return unhealthy === undefined || (await isBroken()) ? YES : unhealthy;
+  return unhealthy === undefined || (await isBroken()) ? OK : unhealthy;
 }
 
 /** True if every control plane says that its etcd is not healthy: there is no majority to lose, and a reboot may repair one. */
@@ -43,19 +43,19 @@ async function hasNoHealthyMember({ talos, controlPlanes }: Cluster): Promise<bo
 }
 
 async function isHealthyVoter({ talos, nodes }: Cluster, member: Member): Promise<Check> {
-  const node = nodes.find((one) => memberOn(one, [member]) !== undefined);
+  const node = nodes.find((one) => findEtcdMember(one, [member]) !== undefined);
   const address = node?.address ?? /\/\/\[?(.*?)]?:\d+$/.exec(member.peerUrls[0] ?? "")?.[1] ?? "";
   if (member.isLearner) return no(`the member of etcd on ${node?.name ?? address} is still a learner`);
   const healthy = await talos.isHealthy(address, "etcd");
-  if (healthy.known || node !== undefined) return healthy;
+  if (healthy.ok || node !== undefined) return healthy;
   const reason = `the member of etcd on ${address} is no control plane of the cluster file, and is not healthy (${healthy.reason}); if its server is gone for good: talosctl etcd remove-member ${member.id}`;
   return { ...healthy, reason };
 }
 
 /** True if the node has the only vote in etcd, so that the cluster ends with its server. */
-export async function isOnlyVoter(cluster: Cluster, node: ClusterNode): Promise<Answer<boolean>> {
-  const members = await etcdMembers(cluster, node);
-  if (!members.known) return members;
-  const own = memberOn(node, members.value);
-  return { known: true, value: members.value.every((member) => member === own || member.isLearner) };
+export async function isOnlyVoter(cluster: Cluster, node: ClusterNode): Promise<Result<boolean>> {
+  const members = await listEtcdMembers(cluster, node);
+  if (!members.ok) return members;
+  const own = findEtcdMember(node, members.value);
+  return { ok: true, value: members.value.every((member) => member === own || member.isLearner) };
 }

@@ -4,13 +4,13 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { keep } from "../files";
+import { writePrivate } from "../files";
 
 /** Revisions for each second since 1970: far more than etcd can write, and few enough for clients that count in floating point. */
-export const PER_SECOND = 1_000_000n;
+export const REVISIONS_PER_SECOND = 1_000_000n;
 
 /** Seconds after which a prepared snapshot may have been used on another machine. */
-const FRESH = 3600;
+const MAX_SNAPSHOT_AGE = 3600;
 
 /**
  * Records the revision of a restore beside the talosconfig.
@@ -18,26 +18,26 @@ const FRESH = 3600;
  * @param output - what `talosctl bootstrap` has printed
  * @returns a warning, unless the revision is new to the clients
  */
-export function noteRestore(output: string, talosconfig: string): string | undefined {
+export function recordRestore(output: string, talosconfig: string): string | undefined {
   // Output: recovering from snapshot "…": hash …, revision 1767225600000000, total keys …
   const revision = /revision (\d+),/.exec(output)?.[1];
   const file = join(dirname(talosconfig), "restored-revision");
   const before = BigInt((existsSync(file) ? /^\d+/.exec(readFileSync(file, "utf8"))?.[0] : undefined) ?? 0);
-  if (revision !== undefined && BigInt(revision) > before) keep(file, `${revision}\n`);
-  const doubt = revision === undefined ? UNKNOWN : doubtAbout(BigInt(revision), before);
-  return doubt === undefined
+  if (revision !== undefined && BigInt(revision) > before) writePrivate(file, `${revision}\n`);
+  const concern = revision === undefined ? UNKNOWN : checkRevision(BigInt(revision), before);
+  return concern === undefined
     ? undefined
-    : `warning: ${doubt} clients with an open watch on the Kubernetes API miss changes. Once the API answers, restart the kubelet of each worker (talosctl --talosconfig ${talosconfig} -n ADDRESS service kubelet restart), then all pods that kept running, such as those of the pod network and your operators`;
+    : `warning: ${concern} clients with an open watch on the Kubernetes API miss changes. Once the API answers, restart the kubelet of each worker (talosctl --talosconfig ${talosconfig} -n ADDRESS service kubelet restart), then all pods that kept running, such as those of the pod network and your operators`;
 }
 
 const UNKNOWN = "talosctl has not printed the revision of this snapshot. Unless npm run restore has just prepared it,";
 
-function doubtAbout(revision: bigint, before: bigint): string | undefined {
-  if (revision % PER_SECOND !== 0n) {
+function checkRevision(revision: bigint, before: bigint): string | undefined {
+  if (revision % REVISIONS_PER_SECOND !== 0n) {
     return "the revision of this snapshot was not raised (npm run restore -- --to FILE does that), so";
   }
   const again = "npm run restore -- --to FILE prepares it for one restore only";
   if (revision <= before) return `this snapshot, or one that was prepared after it, was restored before (${again}), so`;
-  if (Date.now() / 1000 - Number(revision / PER_SECOND) <= FRESH) return undefined;
+  if (Date.now() / 1000 - Number(revision / REVISIONS_PER_SECOND) <= MAX_SNAPSHOT_AGE) return undefined;
   return `this snapshot was not prepared within the last hour (${again}). If the cluster has been restored before,`;
 }

@@ -1,4 +1,4 @@
-import { type Check, no, YES } from "../result";
+import { type Check, no, OK } from "../result";
 import type { KubernetesObject } from "./kubernetes";
 
 /** Fields of a Deployment or DaemonSet that tell how far it has replaced its pods. */
@@ -22,18 +22,18 @@ export interface RollingWorkload extends KubernetesObject {
 /** Check that all pods of a Deployment or DaemonSet are the newest ones, and available, but for those of nodes that are `down`. */
 export function isRolledOut({ metadata, spec, status = {} }: RollingWorkload, down = 0): Check {
   if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0)) return no("Kubernetes has not seen the change");
-  const wanted =
+  const desired =
     status.desiredNumberScheduled === undefined ? (spec?.replicas ?? 1) : status.desiredNumberScheduled - down;
   const updated = status.updatedNumberScheduled ?? status.updatedReplicas ?? 0;
   const available = status.numberAvailable ?? status.availableReplicas ?? 0;
-  if (updated < wanted) return no(`${updated} of ${wanted} pods are new`);
+  if (updated < desired) return no(`${updated} of ${desired} pods are new`);
   // An old pod counts as available, and stays until a new one is.
   if ((status.replicas ?? 0) > updated) return no("a new pod is not ready");
-  return available < wanted ? no(`${available} of ${wanted} pods are ready`) : YES;
+  return available < desired ? no(`${available} of ${desired} pods are ready`) : OK;
 }
 
 /** Label selector of a workload's pods. */
-export const selectorOf = ({ spec }: RollingWorkload): string =>
+export const formatSelector = ({ spec }: RollingWorkload): string =>
   Object.entries(spec?.selector?.matchLabels ?? {})
     .map(([key, value]) => `${key}=${value}`)
     .join(",");

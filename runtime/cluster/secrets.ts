@@ -2,9 +2,9 @@ import { createPrivateKey, sign, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { ask } from "../exec";
-import { workBeside } from "../files";
-import { Failure, orFail } from "../result";
+import { exec } from "../exec";
+import { ensureWorkDir } from "../files";
+import { Failure, unwrap } from "../result";
 import { parseSecretYaml } from "../secret-yaml";
 
 /** The cluster's secrets.yaml. */
@@ -16,30 +16,31 @@ export interface Secrets {
 }
 
 /** Command that creates secrets.yaml by hand, for messages. */
-export const genSecrets = ({ file }: Secrets, option: string): string =>
+export const formatGenSecretsCommand = ({ file }: Secrets, option: string): string =>
   `(umask 077 && talosctl gen secrets ${option} --output-file ${file})`;
 
 /** Instructions to restore a missing secrets.yaml, for messages. */
-export const restoreSecrets = (secrets: Secrets, config = "CONTROL_PLANE.yaml"): string =>
-  `restore it from your backup, or recreate it from a control plane's machine config: ${genSecrets(secrets, `--from-controlplane-config ${config}`)}`;
+export const adviseRestoreSecrets = (secrets: Secrets, config = "CONTROL_PLANE.yaml"): string =>
+  `restore it from your backup, or recreate it from a control plane's machine config: ${formatGenSecretsCommand(secrets, `--from-controlplane-config ${config}`)}`;
 
-const talosctl = (...args: readonly string[]) => ask({ program: "talosctl", args, seconds: 30, wholeReason: true });
+const runTalosctl = (...args: readonly string[]) =>
+  exec({ program: "talosctl", args, timeoutSeconds: 30, hasFullReason: true });
 
 /** Fails unless the file exists and is complete. */
-export async function needSecrets(secrets: Secrets): Promise<void> {
+export async function requireSecrets(secrets: Secrets): Promise<void> {
   const { cluster, file } = secrets;
   if (!existsSync(file)) {
     throw new Failure(
-      `${file} is missing, and this cluster was made with it: ${restoreSecrets(secrets)}; then apply again. It is not created again, since new secrets would mean another cluster`,
+      `${file} is missing, and this cluster was made with it: ${adviseRestoreSecrets(secrets)}; then apply again. It is not created again, since new secrets would mean another cluster`,
     );
   }
   const args = ["--with-secrets", file, "--output-types", "talosconfig", "--output", "-"];
-  const made = await talosctl("gen", "config", cluster, "https://any:6443", ...args);
-  if (made.known) return;
+  const generated = await runTalosctl("gen", "config", cluster, "https://any:6443", ...args);
+  if (generated.ok) return;
   // Other parts of the message may quote the file.
-  const missing = made.reason.match(/line \d+|[a-z0-9.]+ is required/g)?.join(",");
+  const missing = generated.reason.match(/line \d+|[a-z0-9.]+ is required/g)?.join(",");
   throw new Failure(
-    `${file} is not a complete secrets.yaml${missing === undefined ? "" : ` (${missing})`}: ${restoreSecrets(secrets)}; then apply again`,
+    `${file} is not a complete secrets.yaml${missing === undefined ? "" : ` (${missing})`}: ${adviseRestoreSecrets(secrets)}; then apply again`,
   );
 }
 
@@ -61,8 +62,8 @@ export async function writeTalosconfig(
   targets: Targets = { endpoints: [], nodes: [] },
 ): Promise<void> {
   const { os } = (parseSecretYaml(readFileSync(file, "utf8"), file) as SecretsFile).certs;
-  const work = workBeside(file);
-  const [ca, admin] = [join(work, "ca"), join(work, "admin")];
+  const workDir = ensureWorkDir(file);
+  const [ca, admin] = [join(workDir, "ca"), join(workDir, "admin")];
   for (const part of ["crt", "key"] as const)
     writeFileSync(`${ca}.${part}`, os[part], { encoding: "base64", mode: 0o600 });
   const commands = [
@@ -71,7 +72,10 @@ export async function writeTalosconfig(
     ["crt", "--force", "--ca", ca, "--csr", `${admin}.csr`, "--name", admin, "--hours", String(hours)],
   ];
   for (const command of commands) {
-    orFail(await talosctl("gen", ...command), (reason) => `talosctl cannot make a certificate from ${file}: ${reason}`);
+    unwrap(
+      await runTalosctl("gen", ...command),
+      (reason) => `talosctl cannot make a certificate from ${file}: ${reason}`,
+    );
   }
   const pem = backdate(readFileSync(`${admin}.crt`, "utf8"), Buffer.from(os.key, "base64").toString());
   const [crt, key] = [Buffer.from(pem).toString("base64"), readFileSync(`${admin}.key`, "base64")];
@@ -79,7 +83,8 @@ export async function writeTalosconfig(
   writeFileSync(path, stringify({ context: cluster, contexts: { [cluster]: context } }, { lineWidth: 0 }), {
     mode: 0o600,
   });
-  for (const left of [`${ca}.key`, `${admin}.key`, `${admin}.csr`, `${admin}.crt`]) rmSync(left, { force: true });
+  for (const tempFile of [`${ca}.key`, `${admin}.key`, `${admin}.csr`, `${admin}.crt`])
+    rmSync(tempFile, { force: true });
 }
 
 /** Seconds by which the clock of this machine may be ahead of the nodes'. */
@@ -98,11 +103,11 @@ export function backdate(pem: string, caKey: string): string {
   if (key === undefined) return pem;
   const certificate = new X509Certificate(pem);
   const der = Buffer.from(certificate.raw);
-  const utcTime = (time: number) => new Date(time).toISOString().replace(/^\d\d|[-T:]|\.\d+/g, "");
-  const begins = Date.parse(certificate.validFrom);
-  const at = der.indexOf(utcTime(begins));
+  const formatUtcTime = (time: number) => new Date(time).toISOString().replace(/^\d\d|[-T:]|\.\d+/g, "");
+  const notBefore = Date.parse(certificate.validFrom);
+  const at = der.indexOf(formatUtcTime(notBefore));
   if (at < 0) return pem;
-  der.write(utcTime(begins - CLOCK_SKEW * 1000), at);
+  der.write(formatUtcTime(notBefore - CLOCK_SKEW * 1000), at);
   // The signed part follows the tag and the length of the certificate.
   const signed = der.subarray(2 + (der.readUInt8(1) & 0x7f), -TRAILER);
   const signer = createPrivateKey({ key: Buffer.from(key, "base64"), format: "der", type: "pkcs8" });

@@ -1,12 +1,12 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { lastLine } from "../exec";
-import { keepCopy, sha256Of } from "../files";
-import { say } from "../log";
-import { type Answer, type Check, Failure, known, no, orFail, unknown, YES, type Yes } from "../result";
-import { listed, waitFor } from "../wait";
+import { getLastLine } from "../exec";
+import { copyPrivate, hashFile } from "../files";
+import { log } from "../log";
+import { type Check, err, Failure, no, OK, ok, type Result, type Status, unwrap } from "../result";
+import { listOrFail, waitFor } from "../wait";
 import type { Cluster } from "./cluster";
-import { conditionOf, type KubernetesObject, type Pod } from "./kubernetes";
+import { findCondition, type KubernetesObject, type Pod } from "./kubernetes";
 
 /** Namespace of the cluster's own backup, and name of the CronJob in it. */
 export const BACKUP = "etcd-backup";
@@ -18,60 +18,66 @@ const SUM_BYTES = 32;
 const MAGIC = 0xed0cdaed;
 
 /** Detects the kind of a file: a snapshot, or a database file copied from a control plane, which has no checksum. */
-export async function snapshotKind(path: string): Promise<Answer<"snapshot" | "database">> {
+export async function detectSnapshotKind(path: string): Promise<Result<"snapshot" | "database">> {
   let size: number;
-  const begin = Buffer.alloc(20);
+  const header = Buffer.alloc(20);
   const sum = Buffer.alloc(SUM_BYTES);
   try {
     const file = openSync(path, "r");
     ({ size } = fstatSync(file));
-    readSync(file, begin, 0, begin.length, 0);
+    readSync(file, header, 0, header.length, 0);
     readSync(file, sum, 0, sum.length, Math.max(0, size - SUM_BYTES));
     closeSync(file);
   } catch {
-    return unknown(`${path} cannot be read on this machine`);
+    return err(`${path} cannot be read on this machine`);
   }
-  if (size > SUM_BYTES && size % 512 === 0 && begin.readUInt32LE(16) === MAGIC) return known("database");
+  if (size > SUM_BYTES && size % 512 === 0 && header.readUInt32LE(16) === MAGIC) return ok("database");
   if (size <= SUM_BYTES || size % 512 !== SUM_BYTES) {
-    return unknown(`${path} is not a snapshot of etcd, or an incomplete one (${size} bytes)`);
+    return err(`${path} is not a snapshot of etcd, or an incomplete one (${size} bytes)`);
   }
-  if ((await sha256Of(path, size - SUM_BYTES)) === sum.toString("hex")) return known("snapshot");
-  return unknown(`${path} is damaged: its content does not match the SHA-256 at its end`);
+  if ((await hashFile(path, size - SUM_BYTES)) === sum.toString("hex")) return ok("snapshot");
+  return err(`${path} is damaged: its content does not match the SHA-256 at its end`);
 }
 
 /** Time limit of a call that transfers a snapshot: as long as its caller waits, but at least ten minutes. */
-export const transferLimit = (seconds: number): number => Math.max(600, seconds);
+export const getTransferTimeout = (timeoutSeconds: number): number => Math.max(600, timeoutSeconds);
 
 /** Takes a snapshot from the first healthy control plane, and checks it. */
-async function takeSnapshot({ talos, controlPlanes }: Cluster, path: string, seconds: number): Promise<Answer<string>> {
+async function takeSnapshot(
+  { talos, controlPlanes }: Cluster,
+  path: string,
+  timeoutSeconds: number,
+): Promise<Result<string>> {
   let reason = "no control plane has a healthy etcd";
   for (const { name, address } of controlPlanes) {
     const healthy = await talos.isHealthy(address, "etcd");
-    if (!healthy.known) {
+    if (!healthy.ok) {
       ({ reason } = healthy);
       continue;
     }
-    const taken = await talos.call(address, ["etcd", "snapshot", path], transferLimit(seconds));
-    if (!taken.known) return taken;
-    const kind = await snapshotKind(path);
-    return kind.known ? known(`${name}: ${lastLine(taken.value)}`) : kind;
+    const taken = await talos.call(address, ["etcd", "snapshot", path], getTransferTimeout(timeoutSeconds));
+    if (!taken.ok) return taken;
+    const kind = await detectSnapshotKind(path);
+    return kind.ok ? ok(`${name}: ${getLastLine(taken.value)}`) : kind;
   }
-  return unknown(reason);
+  return err(reason);
 }
 
 /** Saves a snapshot with mode 0600. */
-export async function saveSnapshot(cluster: Cluster, path: string, seconds: number): Promise<void> {
-  const taken = join(cluster.work, "etcd.snapshot");
-  const said = await waitFor(seconds, "a snapshot of etcd", () => takeSnapshot(cluster, taken, seconds));
-  say(
-    orFail(
-      said,
+export async function saveSnapshot(cluster: Cluster, path: string, timeoutSeconds: number): Promise<void> {
+  const taken = join(cluster.workDir, "etcd.snapshot");
+  const lastMessage = await waitFor(timeoutSeconds, "a snapshot of etcd", () =>
+    takeSnapshot(cluster, taken, timeoutSeconds),
+  );
+  log.info(
+    unwrap(
+      lastMessage,
       (reason) =>
-        `there is no snapshot of etcd after ${seconds}s: ${reason}. See 'talosctl etcd status'; timeouts.nodesReady sets the timeout`,
+        `there is no snapshot of etcd after ${timeoutSeconds}s: ${reason}. See 'talosctl etcd status'; timeouts.nodesReady sets the timeout`,
     ),
   );
-  keepCopy(path, taken);
-  say(`snapshot of etcd: ${path}`);
+  copyPrivate(path, taken);
+  log.info(`snapshot of etcd: ${path}`);
 }
 
 interface Job extends KubernetesObject {
@@ -81,24 +87,28 @@ interface Job extends KubernetesObject {
 /** Result of a backup, with the last message of its pod. */
 interface Backup {
   readonly hasFailed: boolean;
-  readonly said: string;
+  readonly lastMessage: string;
 }
 
-async function endOfBackup({ kubernetes }: Cluster, name: string): Promise<Answer<Backup>> {
+async function getBackupResult({ kubernetes }: Cluster, name: string): Promise<Result<Backup>> {
   const job = await kubernetes.find<Job>(["job", name, ...NAMESPACE]);
-  if (!job.known) return job;
+  if (!job.ok) return job;
   const pods = await kubernetes.list<Pod>([
-    ...["pods", ...NAMESPACE],
-    ...["--selector", `batch.kubernetes.io/job-name=${name}`, "--sort-by=.metadata.creationTimestamp"],
+    "pods",
+    ...NAMESPACE,
+    "--selector",
+    `batch.kubernetes.io/job-name=${name}`,
+    "--sort-by=.metadata.creationTimestamp",
   ]);
-  const said = pods.known ? pods.value.flatMap(wordsOf).at(-1) : pods.reason;
-  const is = (type: string) => conditionOf(job.value?.status ?? {}, type) !== undefined;
-  if (is("Complete") || is("Failed")) return known({ hasFailed: !is("Complete"), said: said ?? "" });
-  return unknown(said ?? "its pod is running");
+  const lastMessage = pods.ok ? pods.value.flatMap(listPodMessages).at(-1) : pods.reason;
+  const hasCondition = (type: string) => findCondition(job.value?.status ?? {}, type) !== undefined;
+  if (hasCondition("Complete") || hasCondition("Failed"))
+    return ok({ hasFailed: !hasCondition("Complete"), lastMessage: lastMessage ?? "" });
+  return err(lastMessage ?? "its pod is running");
 }
 
 /** Reasons why a pod is not scheduled, is waiting or has ended. */
-const wordsOf = ({ status }: Pod): readonly string[] => {
+const listPodMessages = ({ status }: Pod): readonly string[] => {
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = status;
   return [
     ...conditions.flatMap(({ reason, message }) => (reason === "Unschedulable" ? [message] : [])),
@@ -106,7 +116,7 @@ const wordsOf = ({ status }: Pod): readonly string[] => {
       state.waiting?.reason,
       state.terminated?.message,
     ]),
-  ].flatMap((text) => (text === undefined || text === "" || text === "PodInitializing" ? [] : [lastLine(text)]));
+  ].flatMap((text) => (text === undefined || text === "" || text === "PodInitializing" ? [] : [getLastLine(text)]));
 };
 
 interface CronJob extends KubernetesObject {
@@ -115,64 +125,66 @@ interface CronJob extends KubernetesObject {
 }
 
 /** CronJob of the cluster's own backup; undefined if there is none. */
-export const findBackup = ({ kubernetes }: Cluster): Promise<Answer<CronJob | undefined>> =>
+export const findBackup = ({ kubernetes }: Cluster): Promise<Result<CronJob | undefined>> =>
   kubernetes.find<CronJob>(["cronjob", BACKUP, ...NAMESPACE]);
 
 /** Starts a backup in the cluster, and waits until it is stored and read back. */
-export async function backUp(cluster: Cluster, seconds: number): Promise<void> {
+export async function backUp(cluster: Cluster, timeoutSeconds: number): Promise<void> {
   const name = `now-${Math.floor(Date.now() / 1000)}`;
   const started = await startBackup(cluster, name);
-  orFail(started, (reason) => `no backup can be started: ${reason}`);
-  const { hasFailed, said } = orFail(
-    await waitFor(seconds, "the backup of etcd", () => endOfBackup(cluster, name)),
-    (reason) => `the backup of etcd is not done after ${seconds}s: ${reason}. See 'kubectl -n ${BACKUP} describe pods'`,
+  unwrap(started, (reason) => `no backup can be started: ${reason}`);
+  const { hasFailed, lastMessage } = unwrap(
+    await waitFor(timeoutSeconds, "the backup of etcd", () => getBackupResult(cluster, name)),
+    (reason) =>
+      `the backup of etcd is not done after ${timeoutSeconds}s: ${reason}. See 'kubectl -n ${BACKUP} describe pods'`,
   );
   if (hasFailed) {
     throw new Failure(
-      `the backup of etcd has failed: ${said}. See 'kubectl -n ${BACKUP} logs job/${name} --all-containers', and backup.etcd of the cluster file`,
+      `the backup of etcd has failed: ${lastMessage}. See 'kubectl -n ${BACKUP} logs job/${name} --all-containers', and backup.etcd of the cluster file`,
     );
   }
-  say(said);
+  log.info(lastMessage);
 }
 
 /** A Job without an owner, since a CronJob deletes its older Jobs. */
-async function startBackup(cluster: Cluster, name: string): Promise<Yes> {
+async function startBackup(cluster: Cluster, name: string): Promise<Status> {
   const found = await findBackup(cluster);
-  if (!found.known) return found;
-  if (found.value === undefined) return unknown(`the cluster has no CronJob ${BACKUP}`);
+  if (!found.ok) return found;
+  if (found.value === undefined) return err(`the cluster has no CronJob ${BACKUP}`);
   const { spec } = found.value.spec.jobTemplate;
   const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name, namespace: BACKUP }, spec };
   return await cluster.kubernetes.do(["create", "-f", "-"], JSON.stringify(job));
 }
 
 /** Check that the cluster's own backup is not running. */
-export async function takesNoBackup({ kubernetes }: Cluster): Promise<Yes> {
+export async function isBackupIdle({ kubernetes }: Cluster): Promise<Status> {
   const jobs = await kubernetes.list<KubernetesObject & { readonly status?: { readonly active?: number } }>([
-    ...["jobs", ...NAMESPACE],
+    "jobs",
+    ...NAMESPACE,
   ]);
-  if (!jobs.known) return jobs;
+  if (!jobs.ok) return jobs;
   const running = jobs.value.find(({ status }) => (status?.active ?? 0) > 0);
-  return running === undefined ? YES : unknown(`the backup ${running.metadata.name} is running`);
+  return running === undefined ? OK : err(`the backup ${running.metadata.name} is running`);
 }
 
 /** Check that the cluster takes its own backups. */
 export async function hasBackup(cluster: Cluster): Promise<Check> {
   const found = await findBackup(cluster);
-  if (!found.known) return found;
-  return found.value === undefined ? no(`it has no CronJob ${BACKUP}`) : YES;
+  if (!found.ok) return found;
+  return found.value === undefined ? no(`it has no CronJob ${BACKUP}`) : OK;
 }
 
 /**
  * Snapshot before a change that cannot be undone: by the cluster's own backup if it has one, otherwise into a file beside
  * secrets.yaml.
  */
-export async function backUpBefore(cluster: Cluster, what: string, seconds: number): Promise<void> {
-  say(`taking a snapshot of etcd before ${what}`);
-  if ((await listed(`the CronJob ${BACKUP}`, () => findBackup(cluster))) !== undefined) {
-    await backUp(cluster, seconds);
+export async function backUpBefore(cluster: Cluster, what: string, timeoutSeconds: number): Promise<void> {
+  log.info(`taking a snapshot of etcd before ${what}`);
+  if ((await listOrFail(`the CronJob ${BACKUP}`, () => findBackup(cluster))) !== undefined) {
+    await backUp(cluster, timeoutSeconds);
     return;
   }
   const time = new Date().toISOString().replace(/\..*/, "Z").replaceAll(":", "-");
   const directory = join(dirname(cluster.secrets.file), "snapshots");
-  await saveSnapshot(cluster, join(directory, `before-${what}-${time}.snapshot`), seconds);
+  await saveSnapshot(cluster, join(directory, `before-${what}-${time}.snapshot`), timeoutSeconds);
 }

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Json } from "../common/json";
 import { isOwned } from "../common/labels";
-import { say } from "../log";
-import { Failure, orFail } from "../result";
-import { listed } from "../wait";
+import { log } from "../log";
+import { Failure, unwrap } from "../result";
+import { listOrFail } from "../wait";
 import { applyObjects } from "./apply";
 import type { Cluster } from "./cluster";
-import { customObjects } from "./foreign-objects";
+import { listCustomObjects } from "./foreign-objects";
 import type { KubernetesObject } from "./kubernetes";
 
 /** Fields of a StorageClass that an apply reads. */
@@ -37,20 +37,20 @@ export async function applyClasses(cluster: Cluster, classes: readonly StorageCl
   const { kubernetes } = cluster;
   // Minutes may have passed since the first check.
   await refuseForeignClasses(cluster, classes);
-  const present = await storageClasses(cluster);
-  const wantedFor = ({ metadata: { name } }: StorageClass) =>
+  const present = await listStorageClasses(cluster);
+  const findDesired = ({ metadata: { name } }: StorageClass) =>
     classes.find(({ kind, metadata }) => kind === "StorageClass" && metadata.name === name);
-  const hasLeft = (one: StorageClass) => isOwned(one.metadata.labels) && wantedFor(one) === undefined;
-  const used = present.some(hasLeft) ? await namedByClaims(cluster) : new Set();
+  const isRemoved = (one: StorageClass) => isOwned(one.metadata.labels) && findDesired(one) === undefined;
+  const used = present.some(isRemoved) ? await listClaimedClasses(cluster) : new Set();
   for (const one of present) {
-    const wanted = wantedFor(one);
+    const desired = findDesired(one);
     const isOurs = isOwned(one.metadata.labels);
-    if (!isOurs || (wanted !== undefined && isSame(one, wanted))) continue;
-    if (wanted === undefined && used.has(one.metadata.name)) {
-      await keep(cluster, one.metadata.name);
+    if (!isOurs || (desired !== undefined && isSame(one, desired))) continue;
+    if (desired === undefined && used.has(one.metadata.name)) {
+      await retainClass(cluster, one.metadata.name);
       continue;
     }
-    orFail(
+    unwrap(
       await kubernetes.do(["delete", "storageclass", one.metadata.name, "--ignore-not-found"]),
       (reason) => `the StorageClass ${one.metadata.name} cannot be deleted: ${reason}. Apply again`,
     );
@@ -58,51 +58,55 @@ export async function applyClasses(cluster: Cluster, classes: readonly StorageCl
   await applyObjects(cluster, "the StorageClasses", classes as unknown as readonly Json[]);
 }
 
-const storageClasses = ({ kubernetes }: Cluster) =>
-  listed("the StorageClasses", () => kubernetes.list<StorageClass>(["storageclass"]));
+const listStorageClasses = ({ kubernetes }: Cluster) =>
+  listOrFail("the StorageClasses", () => kubernetes.list<StorageClass>(["storageclass"]));
 
 /** Kubernetes allows no change of what a class says about new volumes. */
-const fixed = (one: StorageClass) => [one.parameters, one.reclaimPolicy, one.allowedTopologies];
-const isSame = (a: StorageClass, b: StorageClass): boolean => isDeepStrictEqual(fixed(a), fixed(b));
+const getImmutableFields = (one: StorageClass) => [one.parameters, one.reclaimPolicy, one.allowedTopologies];
+const isSame = (a: StorageClass, b: StorageClass): boolean =>
+  isDeepStrictEqual(getImmutableFields(a), getImmutableFields(b));
 
 /** Names of the StorageClasses that the cluster already has as desired. */
-export async function installedClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<readonly string[]> {
-  const isWanted = (one: StorageClass) =>
+export async function listInstalledClasses(
+  cluster: Cluster,
+  classes: readonly StorageClass[],
+): Promise<readonly string[]> {
+  const isDesired = (one: StorageClass) =>
     classes.some((own) => own.kind === "StorageClass" && own.metadata.name === one.metadata.name && isSame(one, own));
-  return (await storageClasses(cluster)).filter(isWanted).map(({ metadata }) => metadata.name);
+  return (await listStorageClasses(cluster)).filter(isDesired).map(({ metadata }) => metadata.name);
 }
 
 /** Marks the class of snapshots that name none; with two for one driver, such snapshots fail. */
-const DEFAULT_OF_SNAPSHOTS = "snapshot.storage.kubernetes.io/is-default-class";
+const DEFAULT_SNAPSHOT_CLASS = "snapshot.storage.kubernetes.io/is-default-class";
 
 /** Refuses to overwrite a class that it does not own, or to add a second default class of snapshots. */
 export async function refuseForeignClasses(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {
-  const takenAmong = (kind: string, present: readonly StorageClass[]) =>
+  const findNameConflict = (kind: string, present: readonly StorageClass[]) =>
     present.find(
       ({ metadata: { name, labels } }) =>
         !isOwned(labels) && classes.some((one) => one.kind === kind && one.metadata.name === name),
     )?.metadata.name;
-  const ofVolumes = takenAmong("StorageClass", await storageClasses(cluster));
-  if (ofVolumes !== undefined) {
+  const volumeClass = findNameConflict("StorageClass", await listStorageClasses(cluster));
+  if (volumeClass !== undefined) {
     throw new Failure(
-      `the cluster already has a StorageClass ${ofVolumes} of somebody else: delete it, which keeps its volumes, or rename that of cloudProvider.volumes.classes; then apply again`,
+      `the cluster already has a StorageClass ${volumeClass} of somebody else: delete it, which keeps its volumes, or rename that of cloudProvider.volumes.classes; then apply again`,
     );
   }
-  const present = await customObjects<StorageClass>(cluster, "the VolumeSnapshotClasses", "volumesnapshotclass");
-  const ofSnapshots = takenAmong("VolumeSnapshotClass", present);
-  if (ofSnapshots !== undefined) {
+  const present = await listCustomObjects<StorageClass>(cluster, "the VolumeSnapshotClasses", "volumesnapshotclass");
+  const snapshotClass = findNameConflict("VolumeSnapshotClass", present);
+  if (snapshotClass !== undefined) {
     throw new Failure(
-      `the cluster already has a VolumeSnapshotClass ${ofSnapshots} of somebody else: create it again with another name and delete this one, which keeps its snapshots; then apply again`,
+      `the cluster already has a VolumeSnapshotClass ${snapshotClass} of somebody else: create it again with another name and delete this one, which keeps its snapshots; then apply again`,
     );
   }
   const own = classes.find(({ kind }) => kind === "VolumeSnapshotClass");
   if (own === undefined || present.some(({ metadata }) => metadata.name === own.metadata.name)) return;
   const other = present.find(
-    ({ driver, metadata }) => driver === own.driver && metadata.annotations?.[DEFAULT_OF_SNAPSHOTS] === "true",
+    ({ driver, metadata }) => driver === own.driver && metadata.annotations?.[DEFAULT_SNAPSHOT_CLASS] === "true",
   )?.metadata.name;
   if (other === undefined) return;
   throw new Failure(
-    `snapshots without a class use the VolumeSnapshotClass ${other}, and would fail with ${own.metadata.name} of cloudProvider.volumes as a second default: run 'kubectl annotate volumesnapshotclass ${other} ${DEFAULT_OF_SNAPSHOTS}=false --overwrite', then apply again`,
+    `snapshots without a class use the VolumeSnapshotClass ${other}, and would fail with ${own.metadata.name} of cloudProvider.volumes as a second default: run 'kubectl annotate volumesnapshotclass ${other} ${DEFAULT_SNAPSHOT_CLASS}=false --overwrite', then apply again`,
   );
 }
 
@@ -110,7 +114,7 @@ export async function refuseForeignClasses(cluster: Cluster, classes: readonly S
 export async function refuseSecondDefault(cluster: Cluster, classes: readonly StorageClass[]): Promise<void> {
   const own = classes.find((one) => one.kind === "StorageClass" && isDefault(one))?.metadata.name;
   if (own === undefined) return;
-  const present = (await storageClasses(cluster)).filter(isDefault);
+  const present = (await listStorageClasses(cluster)).filter(isDefault);
   if (present.some(({ metadata }) => isOwned(metadata.labels))) return;
   const other = present.find(({ metadata }) => metadata.name !== own)?.metadata.name;
   if (other === undefined) return;
@@ -120,17 +124,17 @@ export async function refuseSecondDefault(cluster: Cluster, classes: readonly St
 }
 
 /** StorageClasses that claims name. */
-async function namedByClaims({ kubernetes }: Cluster): Promise<ReadonlySet<unknown>> {
+async function listClaimedClasses({ kubernetes }: Cluster): Promise<ReadonlySet<unknown>> {
   const claims = () => kubernetes.list<Claim>(["persistentvolumeclaims", "--all-namespaces"]);
-  const all = await listed("the claims of the cluster", claims);
+  const all = await listOrFail("the claims of the cluster", claims);
   return new Set(all.map(({ spec }) => spec.storageClassName));
 }
 
 /** Keeps a class that has left the cluster file for the claims that name it. */
-async function keep({ kubernetes }: Cluster, name: string): Promise<void> {
-  orFail(
+async function retainClass({ kubernetes }: Cluster, name: string): Promise<void> {
+  unwrap(
     await kubernetes.do(["annotate", "storageclass", name, `${DEFAULT}=false`, "--overwrite"]),
     (reason) => `the StorageClass ${name} cannot be changed: ${reason}. Apply again`,
   );
-  say(`the StorageClass ${name} has left the cluster file, and stays for the claims that name it`);
+  log.info(`the StorageClass ${name} has left the cluster file, and stays for the claims that name it`);
 }

@@ -1,4 +1,4 @@
-import { type Answer, type Check, Failure, known, no, orFail, YES } from "../result";
+import { type Check, Failure, no, OK, ok, type Result, unwrap } from "../result";
 import { waitFor } from "../wait";
 import type { Cluster } from "./cluster";
 import type { ClusterNode } from "./nodes";
@@ -11,32 +11,32 @@ export async function areMounted(
 ): Promise<Check> {
   for (const volume of volumes) {
     const mounted = await talos.find(address, "mountstatus", `u-${volume}`);
-    if (!mounted.known) return mounted;
+    if (!mounted.ok) return mounted;
     if (mounted.value !== undefined) continue;
     // The status has no error until Talos has tried to mount the volume.
     const status = await talos.find<{ readonly errorMessage?: string }>(address, "volumestatus", `u-${volume}`);
-    if (!status.known) return status;
+    if (!status.ok) return status;
     return no(
       status.value === undefined
         ? `${volume} has no disk yet`
         : `${volume}: ${status.value.errorMessage ?? "Talos is preparing it"}`,
     );
   }
-  return YES;
+  return OK;
 }
 
 /** Waits until the data volumes of a node are mounted. */
-export async function needVolumes(
+export async function requireVolumes(
   cluster: Cluster,
   node: ClusterNode,
   volumes: readonly string[],
-  seconds: number,
+  timeoutSeconds: number,
 ): Promise<void> {
   if (volumes.length === 0) return;
-  orFail(
-    await waitFor(seconds, `the data volumes of ${node.name}`, () => areMounted(cluster, node, volumes)),
+  unwrap(
+    await waitFor(timeoutSeconds, `the data volumes of ${node.name}`, () => areMounted(cluster, node, volumes)),
     (reason) =>
-      `a data volume of ${node.name} is not mounted after ${seconds}s: ${reason}. Until then, pods write to the root disk, which is deleted with the server. See 'talosctl get volumestatus' and 'talosctl get disks', repair that or revert the change, then apply again`,
+      `a data volume of ${node.name} is not mounted after ${timeoutSeconds}s: ${reason}. Until then, pods write to the root disk, which is deleted with the server. See 'talosctl get volumestatus' and 'talosctl get disks', repair that or revert the change, then apply again`,
   );
 }
 
@@ -46,17 +46,17 @@ export async function checkHiddenFiles(
   { name, address }: ClusterNode,
   volumes: readonly string[],
 ): Promise<void> {
-  const hidesFiles = async (volume: string): Promise<Answer<boolean>> => {
+  const hidesFiles = async (volume: string): Promise<Result<boolean>> => {
     const mounted = await talos.find(address, "mountstatus", `u-${volume}`);
-    if (!mounted.known) return mounted;
-    if (mounted.value !== undefined) return known(false);
-    const files = await talos.names(address, `/var/mnt/${volume}`);
-    if (files.known) return known(files.value.length > 0);
+    if (!mounted.ok) return mounted;
+    if (mounted.value !== undefined) return ok(false);
+    const files = await talos.listDirectory(address, `/var/mnt/${volume}`);
+    if (files.ok) return ok(files.value.length > 0);
     // The directory does not exist until a pod uses it.
-    return files.reason.includes("no such file or directory") ? known(false) : files;
+    return files.reason.includes("no such file or directory") ? ok(false) : files;
   };
   for (const volume of volumes) {
-    const hides = orFail(
+    const hides = unwrap(
       await waitFor(60, `the data volume ${volume} of ${name}`, () => hidesFiles(volume)),
       (reason) =>
         `the data volume ${volume} of ${name} cannot be checked: ${reason}. Apply again; ${name} is not touched`,

@@ -10,21 +10,22 @@ export type KeyPath = readonly (string | number)[];
 const PLAIN_KEY = /^[\w-]+$/;
 
 /** Longest key, in characters, that messages do not shorten. */
-const LONGEST_KEY = 80;
-const shortened = (key: string): string => (key.length > LONGEST_KEY ? `${key.slice(0, LONGEST_KEY - 1)}…` : key);
+const MAX_KEY_LENGTH = 80;
+const truncateKey = (key: string): string =>
+  key.length > MAX_KEY_LENGTH ? `${key.slice(0, MAX_KEY_LENGTH - 1)}…` : key;
 
 /** Path as shown in messages, for example `workers.general.labels["example.org/disk"]` or `patches.global[0]`. */
 export const formatPath = (path: KeyPath): string =>
   path
     .map((part, i) => {
       if (typeof part === "number") return `[${part}]`;
-      if (!PLAIN_KEY.test(part) || part.length > LONGEST_KEY) return `[${JSON.stringify(shortened(part))}]`;
+      if (!PLAIN_KEY.test(part) || part.length > MAX_KEY_LENGTH) return `[${JSON.stringify(truncateKey(part))}]`;
       return i === 0 ? part : `.${part}`;
     })
     .join("");
 
 /** Value at a path of plain data; undefined if there is none. */
-export function valueAt(data: unknown, path: KeyPath): unknown {
+export function getValueAt(data: unknown, path: KeyPath): unknown {
   let value = data;
   for (const part of path) {
     if (typeof value !== "object" || value === null || !Object.hasOwn(value, part)) return undefined;
@@ -38,13 +39,13 @@ export const isMapping = (value: unknown): value is Readonly<Record<string, unkn
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Copy with a changed value at a path; a value of undefined removes the key. */
-export function changed(data: unknown, [key, ...rest]: KeyPath, change: (value: unknown) => unknown): unknown {
+export function updateAt(data: unknown, [key, ...rest]: KeyPath, change: (value: unknown) => unknown): unknown {
   if (key === undefined) return change(data);
   if (Array.isArray(data)) {
-    return data.map((item: unknown, i) => (i === key ? changed(item, rest, change) : item));
+    return data.map((item: unknown, i) => (i === key ? updateAt(item, rest, change) : item));
   }
   const mapping = isMapping(data) ? data : {};
-  const value = changed(Object.hasOwn(mapping, key) ? mapping[key] : undefined, rest, change);
+  const value = updateAt(Object.hasOwn(mapping, key) ? mapping[key] : undefined, rest, change);
   return Object.fromEntries([
     ...Object.entries(mapping).filter(([other]) => other !== key),
     ...(value === undefined ? [] : [[key, value]]),

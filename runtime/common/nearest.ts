@@ -1,17 +1,17 @@
 /** Most similar candidate for a misspelled word; undefined if none is similar. */
-export function nearest(word: string, candidates: readonly string[]): string | undefined {
-  const most = Math.max(1, Math.floor(word.length * 0.4));
+export function findNearest(word: string, candidates: readonly string[]): string | undefined {
+  const maxDistance = Math.max(1, Math.floor(word.length * 0.4));
   // Candidates of a very different length cannot be similar.
   const [best] = candidates
-    .filter((candidate) => Math.abs(candidate.length - word.length) <= most)
-    .map((candidate) => ({ candidate, distance: distanceOf(word.toLowerCase(), candidate.toLowerCase()) }))
+    .filter((candidate) => Math.abs(candidate.length - word.length) <= maxDistance)
+    .map((candidate) => ({ candidate, distance: measureDistance(word.toLowerCase(), candidate.toLowerCase()) }))
     .sort((a, b) => a.distance - b.distance);
-  return best !== undefined && best.distance <= most ? best.candidate : undefined;
+  return best !== undefined && best.distance <= maxDistance ? best.candidate : undefined;
 }
 
 /** `; did you mean "…"?`, or nothing if no candidate is similar. */
-export function didYouMean(word: string, candidates: readonly string[]): string {
-  const found = nearest(word, candidates);
+export function formatSuggestion(word: string, candidates: readonly string[]): string {
+  const found = findNearest(word, candidates);
   return found === undefined ? "" : `; did you mean ${JSON.stringify(found)}?`;
 }
 
@@ -20,7 +20,7 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
  *
  * https://en.wikipedia.org/wiki/Damerau–Levenshtein_distance
  */
-function distanceOf(a: string, b: string): number {
+function measureDistance(a: string, b: string): number {
   let [beforeLast, last]: [number[], number[]] = [[], Array.from({ length: b.length + 1 }, (_, j) => j)];
   for (let i = 1; i <= a.length; i++) {
     const row = [i];

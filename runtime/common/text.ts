@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 
 /** Host and path of a URL, for messages and plans: user and query may be credentials. */
-export function placeOfUrl(url: string): string {
+export function getHostAndPath(url: string): string {
   if (!URL.canParse(url)) return url;
   const { host, pathname } = new URL(url);
   return host + pathname;
@@ -12,4 +12,3 @@ export const sha256 = (text: string): string => createHash("sha256").update(text
 
 /** Short fingerprint of a text, with 16 hex digits, which shows whether a config must be rendered again. */
 export const fingerprint = (text: string): string => sha256(text).slice(0, 16);
-

@@ -1,19 +1,19 @@
-import { keepCilium } from "../cluster/cilium";
+import { preserveCiliumVersion } from "../cluster/cilium";
 import type { Cluster } from "../cluster/cluster";
 import type { Pod } from "../cluster/kubernetes";
 import { type ClusterNode, isControlPlane } from "../cluster/nodes";
-import { minor } from "../cluster/versions";
-import { say } from "../log";
-import { type Answer, Failure, known } from "../result";
+import { getMinor } from "../cluster/versions";
+import { log } from "../log";
+import { Failure, ok, type Result } from "../result";
 import { waitFor } from "../wait";
-import { checkDisks, type Disks, existingVolumes } from "./disks";
+import { checkDisks, type Disks, getExistingVolumes } from "./disks";
 import { render, type RenderOptions } from "./render";
-import type { Release, WantedNode } from "./spec";
-import { volumesIn } from "./volume-layout";
-import { isUnmounting, unmounted } from "./without-volumes";
+import type { NodeSpec, Release } from "./spec";
+import { parseVolumes } from "./volume-layout";
+import { isUnmounting, removeUnmountedVolumes } from "./without-volumes";
 
 /** What a config is rendered for. */
-export interface Now {
+export interface NodeState {
   readonly config: string;
   /** Image of the kubelet, and the version of Kubernetes. */
   readonly kubelet: string;
@@ -23,64 +23,66 @@ export interface Now {
 }
 
 /** Image without its digest: `ghcr.io/siderolabs/kubelet:v1.36.3@sha256:…`. */
-export const withoutDigest = (image: string): string => image.replace(/@.*/, "");
+export const stripDigest = (image: string): string => image.replace(/@.*/, "");
 
 /** Tag of an image. */
-export const tagOf = (image: string): string => withoutDigest(image).split(":").at(-1) ?? "";
+export const getImageTag = (image: string): string => stripDigest(image).split(":").at(-1) ?? "";
 
 /** Target config of a running node. It keeps the node's version of Kubernetes, which is upgraded separately. */
-export async function wantedConfig(
+export async function buildDesiredConfig(
   cluster: Cluster,
   node: ClusterNode,
-  wanted: WantedNode,
-  now: Now,
+  desired: NodeSpec,
+  current: NodeState,
   pin?: RenderOptions["pin"],
 ): Promise<string> {
-  if (isUnmounting(wanted)) return unmounted(wanted, now.config);
-  const older = wanted.followsCluster ? await olderKubernetes(cluster, node, now.kubernetes) : undefined;
-  const kubelet = older === undefined ? now.kubelet : now.kubelet.replace(/:[^:]*$/, `:${older}`);
-  const config = await renderFor(wanted, { ...now, kubelet, kubernetes: older ?? now.kubernetes }, pin);
-  checkDisks(node.name, now, config);
-  const { ciliumVersion } = wanted;
-  return ciliumVersion === undefined ? config : await keepCilium(cluster, ciliumVersion, now.config, config);
+  if (isUnmounting(desired)) return removeUnmountedVolumes(desired, current.config);
+  const older = desired.followsCluster ? await findOlderKubernetes(cluster, node, current.kubernetes) : undefined;
+  const kubelet = older === undefined ? current.kubelet : current.kubelet.replace(/:[^:]*$/, `:${older}`);
+  const config = await renderForNode(desired, { ...current, kubelet, kubernetes: older ?? current.kubernetes }, pin);
+  checkDisks(node.name, current, config);
+  const { ciliumVersion } = desired;
+  return ciliumVersion === undefined
+    ? config
+    : await preserveCiliumVersion(cluster, ciliumVersion, current.config, config);
 }
 
 /** Keys of the file for the disks of a running node, which keep the layout of its first boot. */
-function diskSettings(
-  wanted: WantedNode,
-  now: Now,
-): Pick<WantedNode, "encryptsDisks" | "etcdVolumeGiB" | "keepsEtcdPlain"> {
-  const volumes = existingVolumes(now);
+function resolveDiskSettings(
+  desired: NodeSpec,
+  current: NodeState,
+): Pick<NodeSpec, "encryptsDisks" | "etcdVolumeGiB" | "keepsEtcdPlain"> {
+  const volumes = getExistingVolumes(current);
   const isEncrypted = ["STATE", "EPHEMERAL"].some((id) => volumes.get(id)?.isEncrypted !== false);
-  const etcd = volumes.get("ETCD") ?? volumesIn(now.config).get("ETCD");
+  const etcd = volumes.get("ETCD") ?? parseVolumes(current.config).get("ETCD");
   return {
     keepsEtcdPlain: etcd?.type === "partition" && !etcd.isEncrypted,
-    encryptsDisks: wanted.encryptsDisks && isEncrypted,
-    etcdVolumeGiB: volumes.get("ETCD")?.type === "directory" ? undefined : wanted.etcdVolumeGiB,
+    encryptsDisks: desired.encryptsDisks && isEncrypted,
+    etcdVolumeGiB: volumes.get("ETCD")?.type === "directory" ? undefined : desired.etcdVolumeGiB,
   };
 }
 
 /** Keys of the file that only the node's next server gets. */
-export function keptOf(wanted: WantedNode, now: Now): readonly string[] {
-  const { encryptsDisks, etcdVolumeGiB, keepsEtcdPlain } = diskSettings(wanted, now);
+export function listDeferredKeys(desired: NodeSpec, current: NodeState): readonly string[] {
+  const { encryptsDisks, etcdVolumeGiB, keepsEtcdPlain } = resolveDiskSettings(desired, current);
   const isPlain = !encryptsDisks || (etcdVolumeGiB !== undefined && keepsEtcdPlain === true);
   return [
-    ...(wanted.encryptsDisks && isPlain ? ["talos.diskEncryption"] : []),
-    ...(etcdVolumeGiB === wanted.etcdVolumeGiB ? [] : ["controlPlane.etcdVolume"]),
+    ...(desired.encryptsDisks && isPlain ? ["talos.diskEncryption"] : []),
+    ...(etcdVolumeGiB === desired.etcdVolumeGiB ? [] : ["controlPlane.etcdVolume"]),
   ];
 }
 
 /** Renders the config of the cluster file for the versions and disks that a node has. */
-export function renderFor(wanted: WantedNode, now: Now, pin: RenderOptions["pin"]): Promise<string> {
-  const { kubelet, kubernetes } = now;
+export function renderForNode(desired: NodeSpec, current: NodeState, pin: RenderOptions["pin"]): Promise<string> {
+  const { kubelet, kubernetes } = current;
   const input = {
-    ...wanted,
-    ...diskSettings(wanted, now),
+    ...desired,
+    ...resolveDiskSettings(desired, current),
     kubernetesVersion: kubernetes,
     // Needs Talos 1.13.
-    blocksMetadata: wanted.blocksMetadata && minor(now.release.version) >= 13,
+    blocksMetadata: desired.blocksMetadata && getMinor(current.release.version) >= 13,
   };
-  const patches = tagOf(kubelet) === kubernetes ? [] : [{ machine: { kubelet: { image: kubelet } } }];
+  const patches = getImageTag(kubelet) === kubernetes ? [] : [{ machine: { kubelet: { image: kubelet } } }];
   return render(input, { patches, ...(pin === undefined ? {} : { pin }) });
 }
 
@@ -88,36 +90,40 @@ export function renderFor(wanted: WantedNode, now: Now, pin: RenderOptions["pin"
  * Version of the cluster's API servers if it is older than the node's: a kubelet must not be newer than an API server. The node's
  * own API server does not count, and neither do kubelets, since an interrupted upgrade may have changed the API servers alone.
  */
-async function olderKubernetes(cluster: Cluster, node: ClusterNode, own: string): Promise<string | undefined> {
+async function findOlderKubernetes(cluster: Cluster, node: ClusterNode, own: string): Promise<string | undefined> {
   const { name } = node;
-  const images = await waitFor(60, "the versions of the API servers", () => otherApiServers(cluster, node));
-  if (!images.known) {
-    const cannot = `the version of Kubernetes that ${name} should run cannot be read: ${images.reason}`;
-    if (!isControlPlane(node)) throw new Failure(`${cannot}. Apply again; ${name} is not touched`);
+  const images = await waitFor(60, "the versions of the API servers", () => listOtherApiServers(cluster, node));
+  if (!images.ok) {
+    const failure = `the version of Kubernetes that ${name} should run cannot be read: ${images.reason}`;
+    if (!isControlPlane(node)) throw new Failure(`${failure}. Apply again; ${name} is not touched`);
     // Its new config may be what repairs the API.
-    say(`${cannot}. It keeps ${own}`);
+    log.info(`${failure}. It keeps ${own}`);
     return undefined;
   }
-  const versions = [...new Set(images.value.map(tagOf))];
+  const versions = [...new Set(images.value.map(getImageTag))];
   const [version = ""] = versions;
   // Several versions mean an upgrade in progress.
-  if (versions.length !== 1 || !/^v[\d.]+$/.test(version) || minor(version) >= minor(own)) return undefined;
-  say(`${name} was made with Kubernetes ${own}, and gets ${version} like the rest of the cluster`);
+  if (versions.length !== 1 || !/^v[\d.]+$/.test(version) || getMinor(version) >= getMinor(own)) return undefined;
+  log.info(`${name} was made with Kubernetes ${own}, and gets ${version} like the rest of the cluster`);
   return version;
 }
 
 /** Images of the API servers on the other nodes. Talos knows them while none of them runs. */
-async function otherApiServers(cluster: Cluster, { name }: ClusterNode): Promise<Answer<readonly string[]>> {
+async function listOtherApiServers(cluster: Cluster, { name }: ClusterNode): Promise<Result<readonly string[]>> {
   const pods = await cluster.kubernetes.list<Pod>([
-    ...["pods", "--namespace", "kube-system", "--selector", "k8s-app=kube-apiserver"],
+    "pods",
+    "--namespace",
+    "kube-system",
+    "--selector",
+    "k8s-app=kube-apiserver",
   ]);
-  const others = pods.known ? pods.value.filter(({ spec }) => spec.nodeName !== name) : [];
+  const others = pods.ok ? pods.value.filter(({ spec }) => spec.nodeName !== name) : [];
   const images = others.map(({ spec }) => spec.containers[0]?.image ?? "");
-  if (images.length > 0) return known(images);
+  if (images.length > 0) return ok(images);
   for (const { address } of cluster.controlPlanes.filter((other) => other.name !== name)) {
     const server = await cluster.talos.get<{ readonly image: string }>(address, "apiserverconfig", "kube-apiserver");
-    if (!server.known) return server;
+    if (!server.ok) return server;
     images.push(server.value.image);
   }
-  return known(images);
+  return ok(images);
 }

@@ -7,7 +7,7 @@ import { METADATA_ROUTE } from "./own-patches";
 export type Mapping = Readonly<Record<string, unknown>>;
 
 /** Used only for the installation on a disk; talosctl sets its own version there. */
-const AT_INSTALLATION = "machine.install.image";
+const INSTALL_IMAGE_KEY = "machine.install.image";
 
 /**
  * Keys in which a node's machine config differs from the desired one, sorted; never values, which may be secret.
@@ -15,22 +15,24 @@ const AT_INSTALLATION = "machine.install.image";
  * A list counts as one value. Keys of documents other than the main one have the document's kind, and its name if it
  * has one, as a prefix.
  */
-export function differences(running: string, wanted: string, ignored: readonly string[] = []): string[] {
-  const [before, after] = [running, wanted].map((text) =>
-    Object.fromEntries(Object.entries(documentsIn(text)).map(([name, document]) => [name, pinned(document)])),
+export function diffConfigs(running: string, desired: string, ignored: readonly string[] = []): string[] {
+  const [before, after] = [running, desired].map((text) =>
+    Object.fromEntries(
+      Object.entries(parseConfigDocuments(text)).map(([name, document]) => [name, stripPinnedContents(document)]),
+    ),
   ) as [Mapping, Mapping];
-  return keysOf(before, after)
+  return listKeys(before, after)
     .flatMap((document) => {
-      const keys = differingKeys(before[document], after[document]);
+      const keys = diffKeys(before[document], after[document]);
       if (document === "") return keys;
       return keys.map((key) => (key === "" ? document : `${document}: ${key}`));
     })
-    .filter((key) => key !== AT_INSTALLATION && !ignored.includes(key))
+    .filter((key) => key !== INSTALL_IMAGE_KEY && !ignored.includes(key))
     .sort();
 }
 
 /** Documents of a machine config by kind and name; the main one, which has neither, by "". */
-export const documentsIn = (text: string): Readonly<Record<string, Mapping>> =>
+export const parseConfigDocuments = (text: string): Readonly<Record<string, Mapping>> =>
   Object.fromEntries(
     parseAllDocuments(text).flatMap((parsed) => {
       const document = parsed.toJS() as Mapping | null;
@@ -40,17 +42,17 @@ export const documentsIn = (text: string): Readonly<Record<string, Mapping>> =>
   );
 
 /** Value at a path of keys; undefined if one of them is missing. */
-export const within = (value: unknown, ...path: readonly string[]): unknown =>
+export const getNested = (value: unknown, ...path: readonly string[]): unknown =>
   path.reduce<unknown>((inner, key) => (isMapping(inner) ? inner[key] : undefined), value);
 
-const keysOf = (...mappings: readonly Mapping[]) => [...new Set(mappings.flatMap(Object.keys))];
+const listKeys = (...mappings: readonly Mapping[]) => [...new Set(mappings.flatMap(Object.keys))];
 
-function differingKeys(before: unknown, after: unknown): string[] {
+function diffKeys(before: unknown, after: unknown): string[] {
   if (isDeepStrictEqual(before, after)) return [];
   if (!isMapping(before) || !isMapping(after)) return [""];
-  return keysOf(before, after).flatMap((key) => {
+  return listKeys(before, after).flatMap((key) => {
     const name = /^[\w-]+$/.test(key) ? key : JSON.stringify(key);
-    return differingKeys(before[key], after[key]).map((rest) => (rest === "" ? name : `${name}.${rest}`));
+    return diffKeys(before[key], after[key]).map((rest) => (rest === "" ? name : `${name}.${rest}`));
   });
 }
 
@@ -58,8 +60,8 @@ interface Manifest {
   readonly name: string;
 }
 
-/** Compares pinned manifests only by name, which contains the checksum: see `pinnedByName`. */
-function pinned(document: Mapping): Mapping {
+/** Compares pinned manifests only by name, which contains the checksum: see `stubPinnedManifest`. */
+function stripPinnedContents(document: Mapping): Mapping {
   const cluster = document["cluster"];
   if (!isMapping(cluster) || !Array.isArray(cluster["inlineManifests"])) return document;
   const manifests = (cluster["inlineManifests"] as readonly Manifest[]).map((manifest) =>
@@ -72,8 +74,8 @@ function pinned(document: Mapping): Mapping {
  * Keys that only new nodes have by default, so that a running node gets them with the next change of its config: see
  * `talos.metadataService` and `ownAddress`.
  */
-export const ofNewNodes = (running: string, saysMetadataService: boolean): readonly string[] => [
-  ...(saysMetadataService ? [] : [`BlackholeRouteConfig ${METADATA_ROUTE}`]),
+export const listNewNodeKeys = (running: string, setsMetadataService: boolean): readonly string[] => [
+  ...(setsMetadataService ? [] : [`BlackholeRouteConfig ${METADATA_ROUTE}`]),
   ...(/^ +nodeIP:/m.test(running) ? [] : ["machine.kubelet.nodeIP"]),
   ...(/^ +advertisedSubnets:/m.test(running) ? [] : ["cluster.etcd.advertisedSubnets"]),
 ];

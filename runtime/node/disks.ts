@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Cluster } from "../cluster/cluster";
 import { adviseReplace } from "../cluster/versions";
-import { type Answer, Failure } from "../result";
-import { type Key, type Volume, volumesIn } from "./volume-layout";
+import { Failure, type Result } from "../result";
+import { type Key, parseVolumes, type Volume } from "./volume-layout";
 
 /** What Talos found on a disk when it opened a volume; a later config does not change it. */
 interface VolumeStatus {
@@ -19,17 +19,17 @@ interface VolumeStatus {
 export type Disks = ReadonlyMap<string, VolumeStatus>;
 
 /** Asks a node for its volumes. */
-export const disksOf = ({ talos }: Cluster, address: string): Promise<Answer<Disks>> =>
+export const listDisks = ({ talos }: Cluster, address: string): Promise<Result<Disks>> =>
   talos.list<VolumeStatus>(address, "volumestatus");
 
 /** A node's config, and its disks, which differ if it has taken a config that they cannot follow. */
-interface Now {
+interface DiskState {
   readonly config: string;
   readonly disks: Disks;
 }
 
 /** A volume as it is on the disk. */
-interface Existing extends Volume {
+interface ExistingVolume extends Volume {
   /** Keys of the config that are known to be on the disk: Talos writes them only at a boot. */
   readonly written: readonly Key[];
   /** Kinds of the keys at that boot. */
@@ -40,9 +40,9 @@ interface Existing extends Volume {
 const UNUSED: readonly unknown[] = ["waiting", "missing", "failed"];
 
 /** Volumes of a node by ID. The config describes those of which Talos reports no partition or disk, as in a container. */
-export function existingVolumes({ config, disks }: Now): ReadonlyMap<string, Existing> {
-  const existing = new Map<string, Existing>();
-  for (const [id, volume] of volumesIn(config)) {
+export function getExistingVolumes({ config, disks }: DiskState): ReadonlyMap<string, ExistingVolume> {
+  const existing = new Map<string, ExistingVolume>();
+  for (const [id, volume] of parseVolumes(config)) {
     const status = disks.get(id) ?? {};
     const { phase, type = "directory", filesystem, encryptionProvider = "none" } = status;
     if (UNUSED.includes(phase)) continue;
@@ -68,12 +68,12 @@ export interface DiskChanges {
  * Fails if a node could not open or mount one of its volumes with a config. Talos accepts most of these changes, and fails at its next
  * boot: https://github.com/siderolabs/talos/issues/10653. No message has a value of a key.
  */
-export function checkDisks(node: string, now: Now, config: string): DiskChanges {
-  const wanted = volumesIn(config);
+export function checkDisks(node: string, current: DiskState, config: string): DiskChanges {
+  const desired = parseVolumes(config);
   const [atBoot, notes]: [string[], string[]] = [[], []];
-  for (const [id, before] of existingVolumes(now)) {
-    const after = wanted.get(id);
-    const moved = [...wanted.values()].find(
+  for (const [id, before] of getExistingVolumes(current)) {
+    const after = desired.get(id);
+    const moved = [...desired.values()].find(
       ({ name, device, mount }) => device === before.device && mount === before.mount && name !== before.name,
     );
     if (before.mount !== undefined && moved !== undefined) {
@@ -86,7 +86,7 @@ export function checkDisks(node: string, now: Now, config: string): DiskChanges 
       if (before.filesystem !== undefined) atBoot.push(`unmounting ${before.name}`);
       continue;
     }
-    const refused = conflict(node, id, before, after);
+    const refused = findConflict(node, id, before, after);
     if (refused !== undefined) throw new Failure(`${refused}. ${node} is not touched`);
     if (!isDeepStrictEqual(before.creation, after.creation)) {
       notes.push(`${node} keeps the disk, format and cipher of ${after.name}, which can only grow, at a boot`);
@@ -103,7 +103,7 @@ export function checkDisks(node: string, now: Now, config: string): DiskChanges 
 const has = (keys: readonly Key[], key: Key): boolean => keys.some((one) => isDeepStrictEqual(one, key));
 
 /** Why a volume cannot become another one, and what to do. */
-function conflict(node: string, id: string, before: Existing, after: Volume): string | undefined {
+function findConflict(node: string, id: string, before: ExistingVolume, after: Volume): string | undefined {
   const what = `${before.name} of ${node}`;
   const replace = `keep the change and ${adviseReplace(node)}, in the same apply as every other node that has it`;
   // A data volume outlives its server.

@@ -1,24 +1,24 @@
 import { parse, stringify } from "yaml";
-import { type Json, valueAt } from "../common/json";
+import { getValueAt, type Json } from "../common/json";
 import type { NodeFacts } from "./spec";
 
 /** Documents that are merged before all patches, so that patches can add to them. */
-export const ownPatches = (facts: NodeFacts, kubernetesVersion: string): readonly Json[] => [
-  ...facts.endpointAddresses.map(hostOf(facts.endpoint)),
+export const buildOwnPatches = (facts: NodeFacts, kubernetesVersion: string): readonly Json[] => [
+  ...facts.endpointAddresses.map(buildStaticHost(facts.endpoint)),
   ...(facts.blocksMetadata ? [NO_METADATA] : []),
-  ...facts.ownAddresses.map(({ component, address }) => addressFor(component, address)),
-  ...interfacePatches(facts),
+  ...facts.ownAddresses.map(({ component, address }) => buildAddressPatch(component, address)),
+  ...buildInterfacePatches(facts),
   ...(facts.encryptsDisks ? [ENCRYPTION] : []),
-  ...(facts.etcdVolumeGiB === undefined ? [] : [etcdVolume(facts.etcdVolumeGiB)]),
-  ...facts.volumes.map(dataVolume),
-  ...facts.images.map(({ component, image }) => imagePatch(component, image, kubernetesVersion)),
+  ...(facts.etcdVolumeGiB === undefined ? [] : [buildEtcdVolume(facts.etcdVolumeGiB)]),
+  ...facts.volumes.map(buildDataVolume),
+  ...facts.images.map(({ component, image }) => buildImagePatch(component, image, kubernetesVersion)),
 ];
 
 /**
  * With a static host, a node can join without DNS, without access to a floating IP from its own network, and with any
  * source address that a router gives to outgoing traffic.
  */
-const hostOf =
+const buildStaticHost =
   (endpoint: string) =>
   (address: string): Json => ({
     apiVersion: "v1alpha1",
@@ -37,7 +37,7 @@ const NO_METADATA: Json = { apiVersion: "v1alpha1", kind: "BlackholeRouteConfig"
  * Without it, Kubernetes and etcd use the lowest address of a node, which may be in another network or belong to
  * kube-vip.
  */
-const addressFor = (component: "kubelet" | "etcd", address: string): Json =>
+const buildAddressPatch = (component: "kubelet" | "etcd", address: string): Json =>
   component === "kubelet"
     ? { machine: { kubelet: { nodeIP: { validSubnets: [`${address}/32`] } } } }
     : { cluster: { etcd: { advertisedSubnets: [`${address}/32`] } } };
@@ -47,19 +47,19 @@ const addressFor = (component: "kubelet" | "etcd", address: string): Json =>
  * routers. The routes of the additional networks get a higher metric, so that those of the cluster's network are used.
  * A MAC address that no interface has is ignored.
  */
-const interfacePatches = ({ interfaces, ownAddresses, machineType }: NodeFacts): readonly Json[] =>
+const buildInterfacePatches = ({ interfaces, ownAddresses, machineType }: NodeFacts): readonly Json[] =>
   interfaces.flatMap((port) => {
-    if (port.kind === "shared") return [interfacePatch(port.macAddress, { vip: { ip: port.address } })];
+    if (port.kind === "shared") return [buildInterfacePatch(port.macAddress, { vip: { ip: port.address } })];
     if (port.kind === "further") {
-      return [interfacePatch(port.macAddress, { dhcp: true, dhcpOptions: { routeMetric: 2048 } })];
+      return [buildInterfacePatch(port.macAddress, { dhcp: true, dhcpOptions: { routeMetric: 2048 } })];
     }
     // Programs that create a MachineConfig themselves may set the address only here.
     if (ownAddresses.length > 0) return [];
-    const etcd = machineType === "controlplane" ? [addressFor("etcd", port.address)] : [];
-    return [addressFor("kubelet", port.address), ...etcd];
+    const etcd = machineType === "controlplane" ? [buildAddressPatch("etcd", port.address)] : [];
+    return [buildAddressPatch("kubelet", port.address), ...etcd];
   });
 
-const interfacePatch = (hardwareAddr: string, settings: Readonly<Record<string, Json>>): Json => ({
+const buildInterfacePatch = (hardwareAddr: string, settings: Readonly<Record<string, Json>>): Json => ({
   machine: { network: { interfaces: [{ deviceSelector: { hardwareAddr }, ...settings }] } },
 });
 
@@ -70,7 +70,7 @@ const ENCRYPTION: Json = { machine: { systemDiskEncryption: { state: BY_NODE_ID,
  * A rendered config in which the volume for etcd, which has all Secrets, is encrypted like the root disk, unless a patch
  * encrypts it. This is no patch, since Talos would append that patch's keys, and refuse two in one slot.
  */
-export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
+export function encryptEtcdVolume(config: string, facts: NodeFacts): string {
   if (!facts.encryptsDisks || facts.etcdVolumeGiB === undefined || facts.keepsEtcdPlain === true) return config;
   const encrypt = (text: string) => {
     const { kind, name, encryption } = (parse(text) ?? {}) as Readonly<Record<string, unknown>>;
@@ -84,11 +84,13 @@ export function withEncryptedEtcd(config: string, facts: NodeFacts): string {
  * Nova creates this volume with the server, so only its size is known. With an encrypted volume type the guest sees
  * less, since the LUKS header takes up to 16 MiB. Other volumes differ by at least one GiB.
  */
-const etcdVolume = (gib: number): Json => ({
+const buildEtcdVolume = (gib: number): Json => ({
   apiVersion: "v1alpha1",
   kind: "VolumeConfig",
   name: "ETCD",
-  provisioning: onDisk(`!system_disk && disk.size <= ${gib}u * GiB && disk.size >= ${gib}u * GiB - 64u * MiB`),
+  provisioning: buildProvisioning(
+    `!system_disk && disk.size <= ${gib}u * GiB && disk.size >= ${gib}u * GiB - 64u * MiB`,
+  ),
 });
 
 /**
@@ -96,14 +98,14 @@ const etcdVolume = (gib: number): Json => ({
  * Talos does not read it, but udev does, and creates links with it; with ESXi the ID in them has no dashes.
  * https://github.com/kubernetes/cloud-provider-openstack/blob/v1.36.0/pkg/util/mount/mount.go
  */
-function dataVolume({ name, filesystem, id }: NodeFacts["volumes"][number]): Json {
+function buildDataVolume({ name, filesystem, id }: NodeFacts["volumes"][number]): Json {
   const serial = id.slice(0, 20);
   return {
     apiVersion: "v1alpha1",
     kind: "UserVolumeConfig",
     name,
     filesystem: { type: filesystem },
-    provisioning: onDisk(
+    provisioning: buildProvisioning(
       `disk.serial.contains('${serial}') || disk.symlinks.exists(link, link.contains('${serial}') || link.contains('${id.replaceAll("-", "")}'))`,
     ),
   };
@@ -113,14 +115,14 @@ function dataVolume({ name, filesystem, id }: NodeFacts["volumes"][number]): Jso
  * A rendered config in which each data volume has its disk and size again. Talos' merge replaces both with nothing if a patch
  * for the volume leaves them out.
  */
-export function withOwnDisks(config: string, { volumes }: NodeFacts): string {
+export function restoreDiskSelectors(config: string, { volumes }: NodeFacts): string {
   if (volumes.length === 0) return config;
   return mapDocuments(config, (text) => {
     const document = (parse(text) ?? {}) as { kind?: string; name?: string; provisioning?: object };
     const { kind, provisioning = {} } = document;
     const volume = volumes.find(({ name }) => name === document.name);
     if (volume === undefined || kind !== "UserVolumeConfig" || "diskSelector" in provisioning) return text;
-    const own = valueAt(dataVolume(volume), ["provisioning"]) as object;
+    const own = getValueAt(buildDataVolume(volume), ["provisioning"]) as object;
     return `---\n${stringify({ ...document, provisioning: { ...own, ...provisioning } })}`;
   });
 }
@@ -132,10 +134,10 @@ const mapDocuments = (config: string, change: (text: string) => string): string 
     .join("");
 
 /** The volume uses the complete disk, which Talos partitions only if it is empty. */
-const onDisk = (match: string): Json => ({ diskSelector: { match }, minSize: "100MiB", grow: true });
+const buildProvisioning = (match: string): Json => ({ diskSelector: { match }, minSize: "100MiB", grow: true });
 
 /** Adds the Kubernetes version of the rendered config: a patch with a fixed tag would undo upgrades of the node. */
-function imagePatch(component: string, image: string, kubernetesVersion: string): Json {
+function buildImagePatch(component: string, image: string, kubernetesVersion: string): Json {
   const patch = { [component]: { image: `${image}:v${kubernetesVersion.replace(/^v/, "")}` } };
   return component === "kubelet" ? { machine: patch } : { cluster: patch };
 }

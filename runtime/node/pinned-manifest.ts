@@ -1,34 +1,35 @@
 import { createHash } from "node:crypto";
 import type { Json } from "../common/json";
-import { placeOfUrl } from "../common/text";
+import { getHostAndPath } from "../common/text";
 import { fetchText } from "../http";
-import { Failure, messageOf } from "../result";
+import { Failure, getMessage } from "../result";
 
 /** Size limit in bytes. */
-const LIMIT = 1_048_576;
+const MAX_BYTES = 1_048_576;
 
 /**
  * Patch with a manifest of `manifests.pinned`. The machine that applies fetches it, compares its SHA-256 and writes it into the
  * machine config, since Talos does not verify manifests that it fetches itself.
  */
-export async function pinnedManifest(sha256: string, url: string): Promise<Json> {
-  const contents = await fetchText(url, LIMIT).catch((error: unknown) => {
+export async function fetchPinnedManifest(sha256: string, url: string): Promise<Json> {
+  const contents = await fetchText(url, MAX_BYTES).catch((error: unknown) => {
     throw new Failure(
-      `the manifest ${placeOfUrl(url)} cannot be fetched: ${messageOf(error)}; make it reachable from this machine, or correct manifests.pinned, then apply again`,
+      `the manifest ${getHostAndPath(url)} cannot be fetched: ${getMessage(error)}; make it reachable from this machine, or correct manifests.pinned, then apply again`,
     );
   });
   const sum = createHash("sha256").update(contents).digest("hex");
   if (sum !== sha256) {
     throw new Failure(
-      `the manifest ${placeOfUrl(url)} is not the one that manifests.pinned names: it has the SHA-256 ${sum} instead of ${sha256}. No node gets it. Correct manifests.pinned if this is the manifest that you want`,
+      `the manifest ${getHostAndPath(url)} is not the one that manifests.pinned names: it has the SHA-256 ${sum} instead of ${sha256}. No node gets it. Correct manifests.pinned if this is the manifest that you want`,
     );
   }
-  return inlined(sha256, contents);
+  return buildInlinePatch(sha256, contents);
 }
 
 /** Placeholder for a comparison of configs: the checksum is in the manifest's name, so its content is not needed. */
-export const pinnedByName = (sha256: string): Promise<Json> => Promise.resolve(inlined(sha256, "pinned"));
+export const stubPinnedManifest = (sha256: string): Promise<Json> =>
+  Promise.resolve(buildInlinePatch(sha256, "pinned"));
 
-const inlined = (sha256: string, contents: string): Json => ({
+const buildInlinePatch = (sha256: string, contents: string): Json => ({
   cluster: { inlineManifests: [{ name: `pinned-${sha256.slice(0, 12)}`, contents }] },
 });

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Json } from "../common/json";
-import { ask, type Call } from "../exec";
-import { workBeside } from "../files";
-import { Failure, orFail } from "../result";
-import { ownPatches, withEncryptedEtcd, withOwnDisks } from "./own-patches";
-import { pinnedManifest } from "./pinned-manifest";
+import { type Command, exec } from "../exec";
+import { ensureWorkDir } from "../files";
+import { Failure, unwrap } from "../result";
+import { buildOwnPatches, encryptEtcdVolume, restoreDiskSelectors } from "./own-patches";
+import { fetchPinnedManifest } from "./pinned-manifest";
 import type { MachineConfigInput } from "./spec";
 
 /** Options for configs that are compared instead of given to a new server. */
@@ -27,38 +27,38 @@ export interface RenderOptions {
 /** Renders a node's machine config with talosctl, from the cluster's secrets and patches. */
 export async function render(input: MachineConfigInput, options: RenderOptions = {}): Promise<string> {
   const { node, secrets, secretPatches: secretFiles } = input;
-  const texts = await patchTexts(input, options);
+  const texts = await serializePatches(input, options);
   for (const path of secretFiles) {
     if (existsSync(path)) continue;
     throw new Failure(
       `${path} cannot be read on this machine; patches.secret names it, and the machine config of ${node} needs it`,
     );
   }
-  const directory = join(workBeside(secrets), `patches-${node}`);
-  const made = await ask(generation(input, texts, secretFiles, directory));
+  const directory = join(ensureWorkDir(secrets), `patches-${node}`);
+  const generated = await exec(buildGenConfigCall(input, texts, secretFiles, directory));
   rmSync(directory, { recursive: true });
-  const config = orFail(made, (reason) => {
-    const cannot = `talosctl cannot render the machine config of ${node}`;
+  const config = unwrap(generated, (reason) => {
+    const failure = `talosctl cannot render the machine config of ${node}`;
     if (reason.includes("BlackholeRouteConfig")) {
-      return `${cannot}: it is older than 1.13; install the version in talos.version`;
+      return `${failure}: it is older than 1.13; install the version in talos.version`;
     }
     // The message of talosctl may quote the secret files.
     return secretFiles.length > 0 || input.registryCredentials.length > 0
-      ? `${cannot}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
-      : `${cannot}: ${reason}; check the patches of this node`;
+      ? `${failure}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
+      : `${failure}: ${reason}; check the patches of this node`;
   });
-  return withEncryptedEtcd(withOwnDisks(config, input), input);
+  return encryptEtcdVolume(restoreDiskSelectors(config, input), input);
 }
 
 /** All patches of a node but the secret ones, in order, as JSON. */
-export async function patchTexts(
+export async function serializePatches(
   input: MachineConfigInput,
-  { pin = pinnedManifest, patches = [] }: RenderOptions,
+  { pin = fetchPinnedManifest, patches = [] }: RenderOptions,
 ): Promise<readonly string[]> {
   const pinned: Json[] = [];
   for (const { sha256, url } of input.pinnedManifests) pinned.push(await pin(sha256, url));
   return [
-    ...[...ownPatches(input, input.kubernetesVersion), ...passwords(input), ...pinned].map((patch) =>
+    ...[...buildOwnPatches(input, input.kubernetesVersion), ...readRegistryPasswords(input), ...pinned].map((patch) =>
       JSON.stringify(patch),
     ),
     ...input.rolePatches,
@@ -68,12 +68,12 @@ export async function patchTexts(
 }
 
 /** Call of talosctl that prints a config. Patches go into files in the directory, since every user can read command lines. */
-export function generation(
+export function buildGenConfigCall(
   input: MachineConfigInput,
   texts: readonly string[],
   secretFiles: readonly string[],
   directory: string,
-): Call {
+): Command {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const files = texts.map((text, i) => {
     const path = join(directory, `${i}.yaml`);
@@ -84,29 +84,43 @@ export function generation(
   const option = input.machineType === "worker" ? "--config-patch-worker" : "--config-patch-control-plane";
   const args = [
     // Without --additional-sans, the certificate of the Talos API has the node's names and addresses, and not the endpoint.
-    ...["gen", "config", input.cluster, `https://${input.endpoint}:6443`],
-    ...["--with-secrets", input.secrets, "--additional-sans", input.sans.join(",")],
-    ...["--kubernetes-version", input.kubernetesVersion.replace(/^v/, ""), "--talos-version", input.contract],
-    ...["--with-docs=false", "--with-examples=false", "--output-types", input.machineType, "--output", "-"],
+    "gen",
+    "config",
+    input.cluster,
+    `https://${input.endpoint}:6443`,
+    "--with-secrets",
+    input.secrets,
+    "--additional-sans",
+    input.sans.join(","),
+    "--kubernetes-version",
+    input.kubernetesVersion.replace(/^v/, ""),
+    "--talos-version",
+    input.contract,
+    "--with-docs=false",
+    "--with-examples=false",
+    "--output-types",
+    input.machineType,
+    "--output",
+    "-",
     ...[...files, ...secretFiles].flatMap((path) => [option, `@${path}`]),
   ];
-  return { program: "talosctl", args, seconds: 60, wholeReason: true };
+  return { program: "talosctl", args, timeoutSeconds: 60, hasFullReason: true };
 }
 
 /** Call of talosctl that validates a config, which is written to the directory. */
-export function validation(config: string, directory: string): Call {
+export function buildValidateCall(config: string, directory: string): Command {
   const path = join(directory, "config.yaml");
   writeFileSync(path, config, { mode: 0o600 });
   return {
     program: "talosctl",
     args: ["validate", "--mode", "cloud", "--config", path],
-    seconds: 30,
-    wholeReason: true,
+    timeoutSeconds: 30,
+    hasFullReason: true,
   };
 }
 
 /** Documents with the passwords of registries, read only during an apply. */
-const passwords = ({ registryCredentials, node }: MachineConfigInput): readonly Json[] =>
+const readRegistryPasswords = ({ registryCredentials, node }: MachineConfigInput): readonly Json[] =>
   registryCredentials.map(({ host: name, file }) => {
     if (!existsSync(file)) {
       throw new Failure(

@@ -61,7 +61,7 @@ export interface Release {
 }
 
 /** Release for running nodes; empty values keep the current ones. */
-export interface WantedRelease extends Release {
+export interface DesiredRelease extends Release {
   /** Oldest minor version of Kubernetes that this version of Talos supports. */
   readonly oldestKubernetes: number;
   /** Image of the installer without schematic and tag. */
@@ -71,7 +71,7 @@ export interface WantedRelease extends Release {
 }
 
 /** Settings that only a running node has. */
-export interface RunningSettings extends WantedRelease {
+export interface RunningSettings extends DesiredRelease {
   /** Setting of the metadata service; empty if the file has none. */
   readonly metadataService: string;
   /** True if the file sets no version of Kubernetes, so that a new node takes the cluster's older one. */
@@ -81,7 +81,7 @@ export interface RunningSettings extends WantedRelease {
 }
 
 /** Settings of the cluster file for a running node. */
-export interface WantedNode extends MachineConfigInput, RunningSettings {}
+export interface NodeSpec extends MachineConfigInput, RunningSettings {}
 
 /** Patches for talosctl. The last ones are from the cluster file, and have a place each. */
 export interface PlacedPatches {

@@ -1,16 +1,16 @@
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ask, type Call, programs } from "../exec";
-import { scratchIn } from "../files";
-import { Failure, orFail } from "../result";
-import { withOwnDisks } from "./own-patches";
-import { pinnedByName } from "./pinned-manifest";
-import { generation, patchTexts, validation } from "./render";
+import { type Command, exec, programs } from "../exec";
+import { createScratchDir } from "../files";
+import { Failure, unwrap } from "../result";
+import { restoreDiskSelectors } from "./own-patches";
+import { stubPinnedManifest } from "./pinned-manifest";
+import { buildGenConfigCall, buildValidateCall, serializePatches } from "./render";
 import type { MachineConfigInput, PlacedPatches, Sample, Samples } from "./spec";
 
 /** Something that talosctl refuses. */
-export interface Refusal {
+export interface PatchProblem {
   /** The patch's file and line, the node, and the reason. */
   readonly text: string;
   readonly remedy: string;
@@ -21,20 +21,20 @@ export interface Refusal {
  *
  * @throws Failure if talosctl times out or crashes.
  */
-export async function refusalsOf(samples: Samples): Promise<readonly Refusal[]> {
-  const directory = scratchIn(tmpdir(), "talos-patches");
+export async function validatePatches(samples: Samples): Promise<readonly PatchProblem[]> {
+  const directory = createScratchDir(tmpdir(), "talos-patches");
   try {
     const secrets = join(directory, "secrets.yaml");
     const args = ["gen", "secrets", "--talos-version", samples.contract, "--output-file", secrets];
-    orFail(
-      await ask({ program: "talosctl", args, seconds: 60 }),
+    unwrap(
+      await exec({ program: "talosctl", args, timeoutSeconds: 60 }),
       (reason) => `talosctl cannot make secrets: ${reason}`,
     );
-    const found = new Map<string, Refusal>();
+    const found = new Map<string, PatchProblem>();
     for (const sample of samples.nodes) {
       // Nodes share patches, so the first one with an error stands for the others.
-      for (const [place, reason] of await mistakesOf(samples, sample, secrets, directory)) {
-        if (!found.has(`${place}${reason}`)) found.set(`${place}${reason}`, refusal(place, sample.node, reason));
+      for (const [place, reason] of await findErrors(samples, sample, secrets, directory)) {
+        if (!found.has(`${place}${reason}`)) found.set(`${place}${reason}`, buildProblem(place, sample.node, reason));
       }
     }
     return [...found.values()];
@@ -43,7 +43,7 @@ export async function refusalsOf(samples: Samples): Promise<readonly Refusal[]> 
   }
 }
 
-function refusal(place: string, node: string, reason: string): Refusal {
+function buildProblem(place: string, node: string, reason: string): PatchProblem {
   if (place === "") {
     const remedy = "install the talosctl of talos.version, or correct the key of the cluster file that it names";
     return { text: `talosctl refuses the machine config of ${node} even without patches: ${reason}`, remedy };
@@ -63,81 +63,85 @@ interface Part {
   readonly place: string | undefined;
 }
 
-const partsOf = ({ documents, places }: PlacedPatches): readonly Part[] =>
+const splitPatches = ({ documents, places }: PlacedPatches): readonly Part[] =>
   documents.map((text, i) => ({ text, place: places[i - (documents.length - places.length)] }));
 
 /** Reasons of talosctl for a node, each with the place of the patch that brings it about. */
-async function mistakesOf(samples: Samples, sample: Sample, secrets: string, directory: string) {
+async function findErrors(samples: Samples, sample: Sample, secrets: string, directory: string) {
   const input = { ...sample, secrets };
   let parts: readonly Part[] = [
-    ...(await patchTexts(input, { pin: pinnedByName })).map((text) => ({ text, place: undefined })),
-    ...partsOf(samples.roles[sample.machineType]),
-    ...partsOf(sample.patches),
+    ...(await serializePatches(input, { pin: stubPinnedManifest })).map((text) => ({ text, place: undefined })),
+    ...splitPatches(samples.roles[sample.machineType]),
+    ...splitPatches(sample.patches),
     ...samples.secretPatches.map((secretFile) => ({ secretFile, place: secretFile })),
   ];
-  const mistakes: (readonly [place: string, reason: string])[] = [];
+  const errors: (readonly [place: string, reason: string])[] = [];
   for (;;) {
     const written = parts.filter(({ place }) => place !== undefined);
-    const verdicts = new Map<number, Verdict>();
+    const validations = new Map<number, Validation>();
     /** Validates with only the first patches of the cluster file. */
-    const verdictWith = async (count: number): Promise<Verdict> => {
+    const validateFirst = async (count: number): Promise<Validation> => {
       const used = parts.filter((part) => written.indexOf(part) < count);
-      const verdict = verdicts.get(count) ?? (await verdictOn(input, used, directory));
-      verdicts.set(count, verdict);
-      return verdict;
+      const outcome = validations.get(count) ?? (await validateParts(input, used, directory));
+      validations.set(count, outcome);
+      return outcome;
     };
-    const { reasons, isRendered } = await verdictWith(written.length);
+    const { reasons, isRendered } = await validateFirst(written.length);
     for (const reason of reasons) {
       // A later patch may complete an earlier one, so the search is for this reason, not for any.
-      let [without, within] = [-1, written.length];
-      while (within - without > 1) {
-        const middle = Math.ceil((without + within) / 2);
-        const verdict = await verdictWith(middle);
-        if (isRendered ? verdict.reasons.includes(reason) : !verdict.isRendered) within = middle;
-        else without = middle;
+      let [lastGood, firstBad] = [-1, written.length];
+      while (firstBad - lastGood > 1) {
+        const middle = Math.ceil((lastGood + firstBad) / 2);
+        const outcome = await validateFirst(middle);
+        if (isRendered ? outcome.reasons.includes(reason) : !outcome.isRendered) firstBad = middle;
+        else lastGood = middle;
       }
-      const part = written[within - 1];
-      const [first = reason] = isRendered ? [] : (await verdictWith(within)).reasons;
-      mistakes.push([
+      const part = written[firstBad - 1];
+      const [first = reason] = isRendered ? [] : (await validateFirst(firstBad)).reasons;
+      errors.push([
         part?.place ?? "",
         part?.secretFile === undefined ? first : "the reason may quote a secret, and is not shown",
       ]);
-      if (part === undefined) return mistakes;
+      if (part === undefined) return errors;
       // talosctl stops at the first patch that it cannot merge; without it, the others are checked.
       if (!isRendered) parts = parts.filter((other) => other !== part);
     }
-    if (isRendered) return mistakes;
+    if (isRendered) return errors;
   }
 }
 
-interface Verdict {
+interface Validation {
   readonly isRendered: boolean;
   readonly reasons: readonly string[];
 }
 
-async function verdictOn(input: MachineConfigInput, parts: readonly Part[], directory: string): Promise<Verdict> {
+async function validateParts(
+  input: MachineConfigInput,
+  parts: readonly Part[],
+  directory: string,
+): Promise<Validation> {
   const texts = parts.flatMap(({ text }) => text ?? []);
   const secretFiles = parts.flatMap(({ secretFile }) => secretFile ?? []);
-  const made = await run(generation(input, texts, secretFiles, directory));
-  if (made.status !== 0)
-    return { isRendered: false, reasons: [oneLine(made.stderr.replace(/^generating PKI.*\n/, ""))] };
-  const { status, stderr } = await run(validation(withOwnDisks(made.stdout, input), directory));
+  const generated = await run(buildGenConfigCall(input, texts, secretFiles, directory));
+  if (generated.status !== 0)
+    return { isRendered: false, reasons: [toOneLine(generated.stderr.replace(/^generating PKI.*\n/, ""))] };
+  const { status, stderr } = await run(buildValidateCall(restoreDiskSelectors(generated.stdout, input), directory));
   // Items of lists within lists: "* v1alpha1.Config: 2 errors occurred:", then "* …" for each.
   const items = stderr.split(/^\s*\* /m).filter((item) => !/errors? occurred:\s*$/.test(item));
-  return { isRendered: true, reasons: status === 0 ? [] : (items.length > 0 ? items : [stderr]).map(oneLine) };
+  return { isRendered: true, reasons: status === 0 ? [] : (items.length > 0 ? items : [stderr]).map(toOneLine) };
 }
 
 /** Without the line numbers of talosctl, which count in the JSON that it got. */
-const oneLine = (text: string): string =>
+const toOneLine = (text: string): string =>
   text
     .replace(/error parsing config JSON patch: | \(line \d+\)|line \d+: /g, "")
     .trim()
     .replace(/\s+/g, " ");
 
 /** talosctl ends with 1 for what it refuses; anything else says nothing about a patch. */
-async function run(call: Call) {
+async function run(call: Command) {
   const ended = await programs.run(call);
   if (ended.status === 0 || (ended.status === 1 && ended.stderr.trim() !== "")) return ended;
-  const how = ended.status === "late" ? `gave no answer in ${call.seconds}s` : `ended with ${ended.status}`;
+  const how = ended.status === "late" ? `gave no answer in ${call.timeoutSeconds}s` : `ended with ${ended.status}`;
   throw new Failure(`talosctl ${how}, so the patches are not validated; try again`);
 }

@@ -1,5 +1,5 @@
 import { isMapping } from "../common/json";
-import { documentsIn, type Mapping, within } from "./differences";
+import { getNested, type Mapping, parseConfigDocuments } from "./differences";
 
 /** Key of an encrypted volume. */
 export interface Key {
@@ -45,61 +45,69 @@ const PREFIXES: Readonly<Record<string, string>> = {
  * Volumes that Talos creates for a machine config, by their IDs in Talos.
  * https://github.com/siderolabs/talos/tree/v1.14.1/internal/app/machined/pkg/controllers/block/internal/volumes/volumeconfig
  */
-export function volumesIn(config: string): ReadonlyMap<string, Volume> {
-  const documents = documentsIn(config);
-  const machine = within(documents[""], "machine");
-  const volumes = new Map(listOf(within(machine, "disks")).flatMap(partitionsOf));
+export function parseVolumes(config: string): ReadonlyMap<string, Volume> {
+  const documents = parseConfigDocuments(config);
+  const machine = getNested(documents[""], "machine");
+  const volumes = new Map(toList(getNested(machine, "disks")).flatMap(parsePartitions));
   for (const name of ["STATE", "EPHEMERAL", ...DIRECTORIES]) {
     const document = documents[`VolumeConfig ${name}`] ?? {};
     const isDirectory = DIRECTORIES.includes(name) && !isSet(document["provisioning"]);
     // The document takes precedence.
     const encryption = isSet(document["encryption"])
       ? document["encryption"]
-      : within(machine, "systemDiskEncryption", name.toLowerCase());
-    const settings = isDirectory ? settingsOf({}) : settingsOf({ ...document, encryption });
+      : getNested(machine, "systemDiskEncryption", name.toLowerCase());
+    const settings = isDirectory ? parseSettings({}) : parseSettings({ ...document, encryption });
     volumes.set(name, { name, isSystem: true, type: isDirectory ? "directory" : "partition", ...settings });
   }
   for (const document of Object.values(documents)) {
-    const [kind, name] = [textOf(document["kind"]), textOf(document["name"])];
+    const [kind, name] = [toText(document["kind"]), toText(document["name"])];
     const isImageCache = kind === "VolumeConfig" && name === "IMAGECACHE";
     const prefix = isImageCache ? "" : PREFIXES[kind];
     if (prefix === undefined) continue;
-    const type = textOf(document["volumeType"]) || "partition";
+    const type = toText(document["volumeType"]) || "partition";
     const hasFilesystem = kind === "UserVolumeConfig" && type !== "directory";
     volumes.set(prefix + name, {
-      ...{ name: `the volume ${name}`, isSystem: isImageCache, type, ...settingsOf(document) },
-      filesystem: hasFilesystem ? textOf(within(document, "filesystem", "type")) || "xfs" : undefined,
+      name: `the volume ${name}`,
+      isSystem: isImageCache,
+      type,
+      ...parseSettings(document),
+      filesystem: hasFilesystem ? toText(getNested(document, "filesystem", "type")) || "xfs" : undefined,
     });
   }
   return volumes;
 }
 
 const isSet = (value: unknown): boolean => isMapping(value) && Object.keys(value).length > 0;
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-const textOf = (value: unknown): string => (typeof value === "string" || typeof value === "number" ? `${value}` : "");
+const toList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const toText = (value: unknown): string => (typeof value === "string" || typeof value === "number" ? `${value}` : "");
 
-function settingsOf({ encryption, provisioning, filesystem }: Mapping) {
-  const keys = listOf(within(encryption, "keys")).map((key): Key => {
-    const kind = ["static", "nodeID", "kms", "tpm"].find((one) => isMapping(within(key, one))) ?? "";
+function parseSettings({ encryption, provisioning, filesystem }: Mapping) {
+  const keys = toList(getNested(encryption, "keys")).map((key): Key => {
+    const kind = ["static", "nodeID", "kms", "tpm"].find((one) => isMapping(getNested(key, one))) ?? "";
     // The options of a TPM key are stored with it on the disk.
-    const source = [kind === "tpm" ? {} : within(key, kind), within(key, "lockToState") === true];
-    return { slot: Number(within(key, "slot") ?? 0), kind, source };
+    const source = [kind === "tpm" ? {} : getNested(key, kind), getNested(key, "lockToState") === true];
+    return { slot: Number(getNested(key, "slot") ?? 0), kind, source };
   });
-  const cipher = ["cipher", "keySize", "blockSize"].map((key) => within(encryption, key));
+  const cipher = ["cipher", "keySize", "blockSize"].map((key) => getNested(encryption, key));
   return {
     isEncrypted: isMapping(encryption),
     keys: keys.sort((a, b) => a.slot - b.slot),
-    creation: [provisioning, within(filesystem, "xfs"), cipher],
+    creation: [provisioning, getNested(filesystem, "xfs"), cipher],
   };
 }
 
-function partitionsOf(disk: unknown): readonly (readonly [id: string, Volume])[] {
-  const device = textOf(within(disk, "device"));
-  return listOf(within(disk, "partitions")).map((partition, index) => [
+function parsePartitions(disk: unknown): readonly (readonly [id: string, Volume])[] {
+  const device = toText(getNested(disk, "device"));
+  return toList(getNested(disk, "partitions")).map((partition, index) => [
     `${device}-${index + 1}`,
     {
-      ...{ name: `partition ${index + 1} of ${device}`, isSystem: false, type: "partition", ...settingsOf({}) },
-      ...{ device, mount: textOf(within(partition, "mountpoint")), size: textOf(within(partition, "size") ?? 0) },
+      name: `partition ${index + 1} of ${device}`,
+      isSystem: false,
+      type: "partition",
+      ...parseSettings({}),
+      device,
+      mount: toText(getNested(partition, "mountpoint")),
+      size: toText(getNested(partition, "size") ?? 0),
     },
   ]);
 }

@@ -1,16 +1,16 @@
 import { parse } from "yaml";
 import type { ClusterNode } from "../cluster/nodes";
-import { within } from "./differences";
-import type { WantedNode } from "./spec";
+import { getNested } from "./differences";
+import type { NodeSpec } from "./spec";
 
 /** A node that keeps its release and its config, except for some volumes. */
-interface Unmounting extends WantedNode {
+interface Unmounting extends NodeSpec {
   /** Names of the `UserVolumeConfig`s that go. */
   readonly unmounts: readonly string[];
 }
 
 /** Desired state of a node that only unmounts volumes. No config is rendered for it, so those settings are empty. */
-export const withoutVolumes = ({ name, machineType }: ClusterNode, unmounts: readonly string[]): Unmounting => ({
+export const buildUnmountSpec = ({ name, machineType }: ClusterNode, unmounts: readonly string[]): Unmounting => ({
   node: name,
   machineType,
   unmounts,
@@ -42,15 +42,17 @@ export const withoutVolumes = ({ name, machineType }: ClusterNode, unmounts: rea
   followsCluster: false,
 });
 
-/** True for a result of `withoutVolumes`. */
-export const isUnmounting = (wanted: WantedNode): wanted is Unmounting => "unmounts" in wanted;
+/** True for a result of `buildUnmountSpec`. */
+export const isUnmounting = (desired: NodeSpec): desired is Unmounting => "unmounts" in desired;
 
 /** A config without the volumes that go; the text of the other documents stays. */
-export const unmounted = ({ unmounts }: Unmounting, config: string): string =>
+export const removeUnmountedVolumes = ({ unmounts }: Unmounting, config: string): string =>
   config
     .split(/^(?=---$)/m)
     .filter((text) => {
       const document: unknown = parse(text);
-      return within(document, "kind") !== "UserVolumeConfig" || !unmounts.includes(String(within(document, "name")));
+      return (
+        getNested(document, "kind") !== "UserVolumeConfig" || !unmounts.includes(String(getNested(document, "name")))
+      );
     })
     .join("");

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
+import { OpenStackApiError } from "./api-error";
 import type { OpenStack } from "./client";
-import { Refusal } from "./refusal";
 
 /** Program in a cluster that logs in to the cloud. */
 export type Consumer = "cloud-controller" | "cinder-csi";
@@ -36,36 +36,40 @@ export interface Rights {
   readonly rules?: readonly AccessRule[];
 }
 
-const pathOf = (cloud: OpenStack): string => `/v3/users/${cloud.user.id}/application_credentials`;
+const getCredentialsPath = (cloud: OpenStack): string => `/v3/users/${cloud.user.id}/application_credentials`;
 
 /**
  * Prefix of the names of a cluster's credentials. A user has one list for all projects and regions, and names are unique in it.
  */
-const beginOf = (cloud: OpenStack, cluster: string, consumer: Consumer): string =>
-  `${cluster}/${consumer}-${cloud.region ?? cloud.regionsOf("compute")[0] ?? "any"}-`;
+const getNamePrefix = (cloud: OpenStack, cluster: string, consumer: Consumer): string =>
+  `${cluster}/${consumer}-${cloud.region ?? cloud.listRegions("compute")[0] ?? "any"}-`;
 
 /**
  * Application credentials that applies made for a cluster in this project and region.
  *
  * Keystone lists those of the user who is logged in, so another user's are not among them.
  */
-export async function applicationCredentials(
+export async function listApplicationCredentials(
   cloud: OpenStack,
   cluster: string,
   consumers: readonly Consumer[] = ["cloud-controller", "cinder-csi"],
 ): Promise<readonly ApplicationCredential[]> {
   const all = await cloud
-    .list<ApplicationCredential & { readonly project_id: string }>("identity", pathOf(cloud), "application_credentials")
+    .list<ApplicationCredential & { readonly project_id: string }>(
+      "identity",
+      getCredentialsPath(cloud),
+      "application_credentials",
+    )
     .catch((error: unknown) => {
       // A Keystone without application credentials has none.
-      if (error instanceof Refusal && error.status === 404) return [];
+      if (error instanceof OpenStackApiError && error.status === 404) return [];
       throw error;
     });
-  const begins = consumers.map((consumer) => beginOf(cloud, cluster, consumer));
+  const prefixes = consumers.map((consumer) => getNamePrefix(cloud, cluster, consumer));
   return all
     .filter(({ project_id: project }) => project === cloud.project.id)
     .filter(({ name }) =>
-      begins.some((begin) => name.startsWith(begin) && /^[0-9a-f]{8}$/.test(name.slice(begin.length))),
+      prefixes.some((prefix) => name.startsWith(prefix) && /^[0-9a-f]{8}$/.test(name.slice(prefix.length))),
     )
     .map(({ id, name, roles, access_rules }) => ({ id, name, roles, access_rules }));
 }
@@ -77,26 +81,26 @@ export async function createApplicationCredential(
   consumer: Consumer,
   { roles, rules }: Rights,
 ): Promise<NewApplicationCredential> {
-  const wanted = {
-    name: `${beginOf(cloud, cluster, consumer)}${randomBytes(4).toString("hex")}`,
+  const desired = {
+    name: `${getNamePrefix(cloud, cluster, consumer)}${randomBytes(4).toString("hex")}`,
     description: `Made by the apply of the Kubernetes cluster ${cluster}, and deleted with it`,
     unrestricted: false,
     roles: roles.map((id) => ({ id })),
     ...(rules === undefined ? {} : { access_rules: rules }),
   };
-  const body = JSON.stringify({ application_credential: wanted });
-  const answer = await cloud.request("POST", "identity", pathOf(cloud), { body });
-  const { application_credential: made } = JSON.parse(answer) as {
+  const body = JSON.stringify({ application_credential: desired });
+  const response = await cloud.request("POST", "identity", getCredentialsPath(cloud), { body });
+  const { application_credential: created } = JSON.parse(response) as {
     readonly application_credential: NewApplicationCredential;
   };
-  return { id: made.id, name: made.name, secret: made.secret };
+  return { id: created.id, name: created.name, secret: created.secret };
 }
 
 /** Deletes an application credential; one that is gone counts as deleted. */
 export async function deleteApplicationCredential(cloud: OpenStack, id: string): Promise<void> {
   try {
-    await cloud.request("DELETE", "identity", `${pathOf(cloud)}/${id}`);
+    await cloud.request("DELETE", "identity", `${getCredentialsPath(cloud)}/${id}`);
   } catch (error) {
-    if (!(error instanceof Refusal && error.status === 404)) throw error;
+    if (!(error instanceof OpenStackApiError && error.status === 404)) throw error;
   }
 }

@@ -1,11 +1,77 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Answer, send } from "../http";
+import { type HttpResponse, send } from "../http";
 import { Failure } from "../result";
-import { endpointOf, overridden, regionsOf, type Service, typesOf } from "./catalogue";
-import type { Credentials } from "./clouds";
-import { type Ask, remedyOf, tokenOf } from "./keystone";
+import { getRetryDelay, parseJsonResponse, readResponseText } from "./api-error";
+import type { Credentials, Interface } from "./clouds";
+import { adviseLogin, requestToken, type SendRequest } from "./keystone";
 import { LoginError } from "./login";
-import { jsonOf, meaningOf, pauseOf } from "./refusal";
+
+/** A service of Keystone's catalogue. */
+export interface Service {
+  readonly type: string;
+  readonly endpoints: readonly Endpoint[];
+}
+
+interface Endpoint {
+  readonly interface: string;
+  readonly region?: string;
+  readonly region_id: string;
+  readonly url: string;
+}
+
+/** Types of a service in catalogues, in order of preference. */
+const TYPES: Readonly<Record<string, readonly string[]>> = {
+  volumev3: ["volumev3", "block-storage", "block-store", "volume", "volumev2"],
+};
+
+/**
+ * URL of a service, without a trailing slash; undefined if the catalogue has none.
+ *
+ * The provider uses the first match, and appends a version to it. Only the URLs of Octavia and Keystone may already contain one:
+ * https://github.com/terraform-provider-openstack/utils/blob/6ca14d74255d/auth/config.go (v3EndpointURL)
+ * https://github.com/gophercloud/gophercloud/blob/v2.8.0/openstack/client.go (NewLoadBalancerV2, NewIdentityV3)
+ */
+export function findEndpoint(
+  catalogue: readonly Service[],
+  service: string,
+  endpointInterface: Interface,
+  region: string | undefined,
+): string | undefined {
+  const found = (TYPES[service] ?? [service])
+    .flatMap((type) => catalogue.filter((one) => one.type === type))
+    .flatMap(({ endpoints }) => endpoints)
+    .find(
+      (one) =>
+        one.interface === endpointInterface && (region === undefined || [one.region, one.region_id].includes(region)),
+    );
+  const url = found?.url.replace(/\/$/, "");
+  return ["load-balancer", "identity"].includes(service) ? url?.replace(/\/v(2\.0|3)$/, "") : url;
+}
+
+/** URL of a path below an endpoint in the cluster file, which already contains the version. */
+export const resolveOverrideUrl = (address: string, path: string): string =>
+  `${address.replace(/\/$/, "")}${path.replace(/^\/v\d[^/]*(?=\/)/, "")}`;
+
+/** Types of a service that a catalogue has. */
+export const listServiceTypes = (catalogue: readonly Service[], service: string): readonly string[] => {
+  const types = TYPES[service] ?? [service];
+  return [...new Set(catalogue.map(({ type }) => type).filter((type) => types.includes(type)))];
+};
+
+/** Regions with a service. */
+export const listRegions = (
+  catalogue: readonly Service[],
+  service: string,
+  endpointInterface: Interface,
+): readonly string[] => [
+  ...new Set(
+    catalogue
+      .filter(({ type }) => (TYPES[service] ?? [service]).includes(type))
+      .flatMap(({ endpoints }) =>
+        endpoints.filter((one) => one.interface === endpointInterface).map(({ region_id: id }) => id),
+      ),
+  ),
+];
 
 /** Body and headers of a request. */
 export interface RequestOptions {
@@ -33,7 +99,7 @@ interface Token {
 }
 
 /** Total time in seconds to wait for a cloud that limits requests. */
-const PATIENCE = 60;
+const REQUEST_TIMEOUT = 60;
 
 /** Client for the APIs of a cloud, logged in to one project. */
 export class OpenStack {
@@ -42,7 +108,7 @@ export class OpenStack {
   /** Roles of the user in the project. */
   public readonly roles: readonly Named[];
   /** False for an application credential that must not create others. */
-  public readonly makesCredentials: boolean;
+  public readonly canCreateCredentials: boolean;
   /** Expiry of the token. */
   public readonly expires: Date;
   /** True if OpenTofu can log in again after that, which a token alone does not allow. */
@@ -53,15 +119,15 @@ export class OpenStack {
   public readonly credentials: Credentials;
   private readonly catalogue: readonly Service[];
   private readonly token: string;
-  private readonly ask: Ask;
+  private readonly sendRequest: SendRequest;
 
-  private constructor(credentials: Credentials, token: Token, { headers }: Answer, ask: Ask) {
+  private constructor(credentials: Credentials, token: Token, { headers }: HttpResponse, sendRequest: SendRequest) {
     const { project, user, roles = [], issued_at, expires_at, catalog = [] } = token;
     if (project === undefined) {
       throw new LoginError(
         "OpenTofu would log in without a project, so it could not create anything",
         credentials.overruling.length > 0
-          ? remedyOf(credentials)
+          ? adviseLogin(credentials)
           : "add project_name to clouds.yaml, or export OS_PROJECT_NAME",
       );
     }
@@ -69,26 +135,26 @@ export class OpenStack {
     this.project = project;
     this.user = user;
     this.roles = roles;
-    this.makesCredentials = token.application_credential?.restricted !== true;
+    this.canCreateCredentials = token.application_credential?.restricted !== true;
     this.expires = new Date(expires_at);
     this.isRenewable = !credentials.login.isToken;
     this.catalogue = catalog;
     this.token = String(headers["x-subject-token"]);
     this.clockAhead = Math.round((Date.now() - Date.parse(issued_at)) / 1000);
-    this.ask = ask;
+    this.sendRequest = sendRequest;
   }
 
   /** Logs in like OpenTofu; `seconds` is the time limit of every request. */
-  public static async login(credentials: Credentials, seconds = PATIENCE): Promise<OpenStack> {
-    const ask: Ask = (method, url, headers, body) =>
-      followed(url, headers === undefined, (to) =>
-        patiently(() => send(method, to, headers, body, credentials, seconds), seconds),
+  public static async login(credentials: Credentials, timeoutSeconds = REQUEST_TIMEOUT): Promise<OpenStack> {
+    const sendRequest: SendRequest = (method, url, headers, body) =>
+      followRedirects(url, headers === undefined, (to) =>
+        retryWhenThrottled(() => send(method, to, headers, body, credentials, timeoutSeconds), timeoutSeconds),
       );
-    const answer = await tokenOf(credentials, ask);
-    const { token } = jsonOf("the login at Keystone", answer.text) as { token?: Token };
+    const response = await requestToken(credentials, sendRequest);
+    const { token } = parseJsonResponse("the login at Keystone", response.text) as { token?: Token };
     if (token === undefined)
       throw new LoginError("the answer to the login has no token", "correct auth_url or OS_AUTH_URL");
-    return new OpenStack(credentials, token, answer, ask);
+    return new OpenStack(credentials, token, response, sendRequest);
   }
 
   /** Selected region; undefined to use the first one in the catalogue. */
@@ -98,74 +164,82 @@ export class OpenStack {
 
   /** All regions of the catalogue. */
   public get regions(): readonly string[] {
-    return [...new Set(this.catalogue.flatMap(({ type }) => this.regionsOf(type)))].sort();
+    return [...new Set(this.catalogue.flatMap(({ type }) => this.listRegions(type)))].sort();
   }
 
   /** Regions with a service. */
-  public regionsOf(service: string): readonly string[] {
-    return regionsOf(this.catalogue, service, this.credentials.interface);
+  public listRegions(service: string): readonly string[] {
+    return listRegions(this.catalogue, service, this.credentials.interface);
   }
 
   /** Types that the catalogue has for a service, which may have several. */
-  public typesOf(service: string): readonly string[] {
-    return typesOf(this.catalogue, service);
+  public listServiceTypes(service: string): readonly string[] {
+    return listServiceTypes(this.catalogue, service);
   }
 
   /** True if the catalogue has a service of this type. */
   public has(service: string, region = this.region): boolean {
-    return this.addressOf(service, "", region) !== undefined;
+    return this.resolveUrl(service, "", region) !== undefined;
   }
 
   /** URL of a service's path; undefined if the catalogue lacks the service. */
-  public addressOf(service: string, path: string, region = this.region): string | undefined {
-    const { endpoints, interface: by } = this.credentials;
+  public resolveUrl(service: string, path: string, region = this.region): string | undefined {
+    const { endpoints, interface: endpointInterface } = this.credentials;
     const own = endpoints[service];
-    if (own !== undefined) return overridden(own, path);
-    const endpoint = endpointOf(this.catalogue, service, by, region);
+    if (own !== undefined) return resolveOverrideUrl(own, path);
+    const endpoint = findEndpoint(this.catalogue, service, endpointInterface, region);
     return endpoint === undefined ? undefined : `${endpoint}${path}`;
   }
 
   /** Text of a response. */
   public async request(method: string, service: string, path: string, options?: RequestOptions): Promise<string> {
-    return meaningOf(`${method} ${service}${path}`, await this.send(method, service, path, options), false) ?? "";
+    return (
+      readResponseText(`${method} ${service}${path}`, await this.send(method, service, path, options), false) ?? ""
+    );
   }
 
   /** Parsed JSON of a path. */
   public async get<T>(service: string, path: string): Promise<T> {
-    return jsonOf(`GET ${service}${path}`, await this.request("GET", service, path)) as T;
+    return parseJsonResponse(`GET ${service}${path}`, await this.request("GET", service, path)) as T;
   }
 
   /** Parsed JSON of a path; undefined for HTTP 404. */
   public async find<T>(service: string, path: string): Promise<T | undefined> {
-    const text = meaningOf(`GET ${service}${path}`, await this.send("GET", service, path), true);
-    return text === undefined ? undefined : (jsonOf(`GET ${service}${path}`, text) as T);
+    const text = readResponseText(`GET ${service}${path}`, await this.send("GET", service, path), true);
+    return text === undefined ? undefined : (parseJsonResponse(`GET ${service}${path}`, text) as T);
   }
 
   /** All entries of a list, from all pages; `key` is its name in the response. */
   public async list<T>(service: string, path: string, key: string): Promise<readonly T[]> {
-    const lines: T[] = [];
-    const asked = new Set<string>();
+    const items: T[] = [];
+    const visited = new Set<string>();
     let next: string | undefined = path;
-    while (next !== undefined && !asked.has(next)) {
-      asked.add(next);
+    while (next !== undefined && !visited.has(next)) {
+      visited.add(next);
       const page: Page = await this.get<Page>(service, next);
       // A wrong address may lead to the root of the service, which lists its versions.
       if (["versions", "version", "choices"].some((root) => root in page))
         throw new Failure(`GET ${service}${next}: the answer has no list ${key}; check the address of the service`);
-      lines.push(...((page[key] ?? []) as readonly T[]));
-      next = nextOf(page, path);
+      items.push(...((page[key] ?? []) as readonly T[]));
+      next = getNextPagePath(page, path);
     }
-    return lines;
+    return items;
   }
 
   /** URL of Keystone, which catalogues may list in another region than the other services. */
-  private keystoneAt(path: string): string | undefined {
-    const endpoint = endpointOf(this.catalogue, "identity", this.credentials.interface, undefined);
+  private resolveKeystoneUrl(path: string): string | undefined {
+    const endpoint = findEndpoint(this.catalogue, "identity", this.credentials.interface, undefined);
     return endpoint === undefined ? undefined : `${endpoint}${path}`;
   }
 
-  private send(method: string, service: string, path: string, { body, headers }: RequestOptions = {}): Promise<Answer> {
-    const address = this.addressOf(service, path) ?? (service === "identity" ? this.keystoneAt(path) : undefined);
+  private send(
+    method: string,
+    service: string,
+    path: string,
+    { body, headers }: RequestOptions = {},
+  ): Promise<HttpResponse> {
+    const address =
+      this.resolveUrl(service, path) ?? (service === "identity" ? this.resolveKeystoneUrl(path) : undefined);
     if (address === undefined) {
       const where = this.region === undefined ? "" : ` of region ${this.region}`;
       return Promise.reject(new Error(`the cloud has no ${service} service in its catalogue${where}`));
@@ -176,7 +250,7 @@ export class OpenStack {
       ...(body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) }),
       ...headers,
     };
-    return this.ask(method, address, all, body);
+    return this.sendRequest(method, address, all, body);
   }
 }
 
@@ -186,27 +260,33 @@ export class OpenStack {
  *
  * @param isPublic - true for a GET without credentials, which follows every redirect
  */
-async function followed(
+async function followRedirects(
   url: string,
   isPublic: boolean,
-  ask: (url: string) => Promise<Answer>,
-  left = 5,
-): Promise<Answer> {
-  const answer = await ask(url);
-  const { status, headers } = answer;
-  if (left === 0 || status <= 300 || status >= 400 || !URL.canParse(headers.location ?? "//", url)) return answer;
+  sendRequest: (url: string) => Promise<HttpResponse>,
+  redirectsLeft = 5,
+): Promise<HttpResponse> {
+  const response = await sendRequest(url);
+  const { status, headers } = response;
+  if (redirectsLeft === 0 || status <= 300 || status >= 400 || !URL.canParse(headers.location ?? "//", url))
+    return response;
   const [from, to] = [new URL(url), new URL(headers.location ?? "", url)];
   const isSafe = to.hostname === from.hostname && [from.protocol, "https:"].includes(to.protocol);
-  return isPublic || (status >= 307 && isSafe) ? followed(to.href, isPublic, ask, left - 1) : answer;
+  return isPublic || (status >= 307 && isSafe)
+    ? followRedirects(to.href, isPublic, sendRequest, redirectsLeft - 1)
+    : response;
 }
 
 /** Repeats a request that the cloud has throttled, within the time limit. */
-async function patiently(ask: () => Promise<Answer>, seconds: number): Promise<Answer> {
-  const end = Date.now() + seconds * 1000;
+async function retryWhenThrottled(
+  sendRequest: () => Promise<HttpResponse>,
+  timeoutSeconds: number,
+): Promise<HttpResponse> {
+  const end = Date.now() + timeoutSeconds * 1000;
   for (;;) {
-    const answer = await ask();
-    const pause = pauseOf(answer);
-    if (pause === undefined || Date.now() + pause * 1000 > end) return answer;
+    const response = await sendRequest();
+    const pause = getRetryDelay(response);
+    if (pause === undefined || Date.now() + pause * 1000 > end) return response;
     await sleep(pause * 1000);
   }
 }
@@ -217,7 +297,7 @@ type Page = Readonly<Record<string, unknown>>;
  * Path of a list's next page. Services use different names for the link, and different base URLs; Octavia's links lack the filters of
  * the request.
  */
-function nextOf(page: Page, path: string): string | undefined {
+function getNextPagePath(page: Page, path: string): string | undefined {
   const links = Object.entries(page).flatMap(([key, value]) =>
     key.endsWith("_links") ? (value as readonly { readonly rel: string; readonly href: string }[]) : [],
   );
@@ -226,9 +306,9 @@ function nextOf(page: Page, path: string): string | undefined {
     (page["links"] as { readonly next?: string } | undefined)?.next ??
     (page["next"] as string | undefined);
   if (next === undefined) return undefined;
-  const [place = "", before = ""] = path.split("?");
+  const [basePath = "", before = ""] = path.split("?");
   const query = new URLSearchParams(/(?<=\?).*/.exec(next)?.[0]);
   const kept = [...new URLSearchParams(before)].filter(([key]) => !query.has(key));
   for (const [key, value] of kept) query.append(key, value);
-  return `${place}?${query.toString()}`;
+  return `${basePath}?${query.toString()}`;
 }

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { isAbsolute, join, resolve } from "node:path";
-import { machineAuthorities } from "../ca-certificates";
-import { stacksDirectory } from "../files";
-import type { Trust } from "../http";
-import { entriesIn, type Entry, entryOf, quotesFor, UnknownProfile } from "./entry";
-import { authOf, type Login, LoginError, loginOf, overruling, refuseOtherTypes } from "./login";
+import { readSystemCaCertificates } from "../ca-certificates";
+import { getStacksDirectory } from "../files";
+import type { TlsSettings } from "../http";
+import { adviseQuotes, type Entry, readCloudEntries, resolveEntry, UnknownProfileError } from "./entry";
+import { buildLogin, findOverridingVariables, type Login, LoginError, readEnvAuth, refuseOtherTypes } from "./login";
 
 /** Cloud settings of a stack; all others come from the environment. */
 export interface CloudChoice {
@@ -17,13 +17,13 @@ export interface CloudChoice {
 }
 
 /** Placeholder for the directory of a stack, from which relative paths are resolved. */
-const STACK = join(stacksDirectory(), "any");
+const STACK = join(getStacksDirectory(), "any");
 
 /** Interface of a catalogue's endpoints. */
 export type Interface = "public" | "internal" | "admin";
 
 /** URL, login and trusted CAs, as OpenTofu uses them. */
-export interface Credentials extends Trust {
+export interface Credentials extends TlsSettings {
   /** URL of Keystone, with or without its version. */
   readonly url: string;
   readonly login: Login;
@@ -46,39 +46,40 @@ export interface Credentials extends Trust {
  * @param stack - the directory of the stack, where OpenTofu runs.
  * @throws {LoginError} if the provider could not log in.
  */
-export function credentials(
+export function resolveCredentials(
   choice: CloudChoice = {},
   variables: NodeJS.ProcessEnv = process.env,
   stack = STACK,
 ): Credentials {
-  const ends = Object.keys(variables).filter(
+  const withCarriageReturn = Object.keys(variables).filter(
     (name) => name.startsWith("OS_") && /^[^\n]*\r$/.test(variables[name] ?? ""),
   );
   try {
-    const found = credentialsOf(choice, variables, stack);
+    const found = loadCredentials(choice, variables, stack);
     // A variable that the login does not use does no harm.
-    if (ends.length === 0 || !JSON.stringify([found.url, found.login, found.region]).includes('\\r"')) return found;
+    if (withCarriageReturn.length === 0 || !JSON.stringify([found.url, found.login, found.region]).includes('\\r"'))
+      return found;
   } catch (error) {
-    if (ends.length === 0) throw error;
+    if (withCarriageReturn.length === 0) throw error;
   }
   throw new LoginError(
-    `there is a carriage return at the end of ${ends.join(", ")}, as from a file with Windows' line ends`,
-    `unset ${ends.join(" ")}, and read the file without them: eval "$(tr -d '\\r' < FILE)"`,
+    `there is a carriage return at the end of ${withCarriageReturn.join(", ")}, as from a file with Windows' line ends`,
+    `unset ${withCarriageReturn.join(" ")}, and read the file without them: eval "$(tr -d '\\r' < FILE)"`,
   );
 }
 
-function credentialsOf(choice: CloudChoice, variables: NodeJS.ProcessEnv, stack: string): Credentials {
-  const given = (name: string) => variables[`OS_${name}`] || undefined;
-  const name = choice.cloud ?? given("CLOUD");
-  if (name === undefined && given("AUTH_URL") === undefined) {
+function loadCredentials(choice: CloudChoice, variables: NodeJS.ProcessEnv, stack: string): Credentials {
+  const readConfigured = (name: string) => variables[`OS_${name}`] || undefined;
+  const name = choice.cloud ?? readConfigured("CLOUD");
+  if (name === undefined && readConfigured("AUTH_URL") === undefined) {
     throw new LoginError(
       "neither OS_CLOUD nor OS_AUTH_URL is set",
       "export OS_CLOUD, or source the project's openrc file",
     );
   }
-  const region = choice.region ?? given("REGION_NAME");
-  const entry = name === undefined ? { auth: authOf(variables) } : namedEntry(name, region, variables, stack);
-  const url = entry.auth?.auth_url ?? given("AUTH_URL");
+  const region = choice.region ?? readConfigured("REGION_NAME");
+  const entry = name === undefined ? { auth: readEnvAuth(variables) } : loadNamedEntry(name, region, variables, stack);
+  const url = entry.auth?.auth_url ?? readConfigured("AUTH_URL");
   if (url === undefined) {
     throw new LoginError(
       `the entry ${name ?? ""} of clouds.yaml has no auth_url`,
@@ -86,40 +87,40 @@ function credentialsOf(choice: CloudChoice, variables: NodeJS.ProcessEnv, stack:
     );
   }
   refuseOtherTypes(entry, variables);
-  const rivals = overruling(entry, variables, name === undefined);
+  const conflicting = findOverridingVariables(entry, variables, name === undefined);
   return {
     url,
-    login: loginFor(entry, variables, rivals),
+    login: resolveLogin(entry, variables, conflicting),
     region: region ?? entry.region_name,
-    interface: interfaceOf(given("ENDPOINT_TYPE")),
+    interface: parseInterface(readConfigured("ENDPOINT_TYPE")),
     endpoints: choice.endpoints ?? {},
     ...(name === undefined ? {} : { entry: { ...entry, name } }),
-    overruling: rivals,
-    authorities: () => machineAuthorities(variables),
-    cacert: pemOf("cacert", given("CACERT") ?? entry.cacert, variables, stack),
-    cert: pemOf("cert", given("CERT") ?? entry.cert, variables, stack),
-    key: pemOf("key", given("KEY") ?? entry.key, variables, stack),
+    overruling: conflicting,
+    getCaCertificates: () => readSystemCaCertificates(variables),
+    cacert: readPem("cacert", readConfigured("CACERT") ?? entry.cacert, variables, stack),
+    cert: readPem("cert", readConfigured("CERT") ?? entry.cert, variables, stack),
+    key: readPem("key", readConfigured("KEY") ?? entry.key, variables, stack),
     verify: entry.verify ?? true,
   };
 }
 
 /** Login of an entry. The remedy of a failure names conflicting variables, or a secure.yaml that OpenTofu does not find. */
-function loginFor(entry: Entry, variables: NodeJS.ProcessEnv, rivals: readonly string[]): Login {
+function resolveLogin(entry: Entry, variables: NodeJS.ProcessEnv, conflicting: readonly string[]): Login {
   try {
-    return loginOf(entry, variables);
+    return buildLogin(entry, variables);
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
-    const quotes = quotesFor(entry);
-    if (quotes !== undefined) throw new LoginError(error.text, quotes);
-    if (rivals.length > 0) throw new LoginError(error.text, `unset ${rivals.join(" ")}`);
-    const secure = fileIn(["."], "secure");
+    const quoteAdvice = adviseQuotes(entry);
+    if (quoteAdvice !== undefined) throw new LoginError(error.text, quoteAdvice);
+    if (conflicting.length > 0) throw new LoginError(error.text, `unset ${conflicting.join(" ")}`);
+    const secure = findYamlFile(["."], "secure");
     if (secure === undefined || entry.auth?.password !== undefined) throw error;
-    throw new LoginError(error.text, `${unseen(secure)}, or export OS_PASSWORD`);
+    throw new LoginError(error.text, `${adviseMoveFile(secure)}, or export OS_PASSWORD`);
   }
 }
 
 /** Interface in OS_ENDPOINT_TYPE. The provider reads no other variable for it, and ignores clouds.yaml. */
-function interfaceOf(type = "public"): Interface {
+function parseInterface(type = "public"): Interface {
   const found = /^(public|internal|admin)(URL)?$/.exec(type)?.[1];
   if (found === undefined) {
     throw new LoginError(`OS_ENDPOINT_TYPE is ${type}`, "set it to public, internal or admin, or unset it");
@@ -127,31 +128,35 @@ function interfaceOf(type = "public"): Interface {
   return found as Interface;
 }
 
-function namedEntry(name: string, region: string | undefined, variables: NodeJS.ProcessEnv, stack: string): Entry {
-  const clouds = cloudsFile(variables, stack);
+function loadNamedEntry(name: string, region: string | undefined, variables: NodeJS.ProcessEnv, stack: string): Entry {
+  const clouds = findCloudsFile(variables, stack);
   if (clouds === undefined) {
     throw new LoginError(
-      `there is no clouds.yaml in ${[".", ...seenDirectories(variables)].join(", ")}`,
+      `there is no clouds.yaml in ${[".", ...listSearchDirectories(variables)].join(", ")}`,
       "put it there, or export OS_CLIENT_CONFIG_FILE",
     );
   }
-  const seen = [stack, ...seenDirectories(variables)];
-  const files = { clouds, public: fileIn(seen, "clouds-public"), secure: fileIn(seen, "secure") };
+  const searchPath = [stack, ...listSearchDirectories(variables)];
+  const files = {
+    clouds,
+    public: findYamlFile(searchPath, "clouds-public"),
+    secure: findYamlFile(searchPath, "secure"),
+  };
   try {
-    return entryOf(name, region, files);
+    return resolveEntry(name, region, files);
   } catch (error) {
-    if (!(error instanceof UnknownProfile)) throw error;
-    const here = files.public === undefined ? fileIn(["."], "clouds-public") : undefined;
-    throw new LoginError(error.message, here === undefined ? error.remedy : unseen(here));
+    if (!(error instanceof UnknownProfileError)) throw error;
+    const here = files.public === undefined ? findYamlFile(["."], "clouds-public") : undefined;
+    throw new LoginError(error.message, here === undefined ? error.remedy : adviseMoveFile(here));
   }
 }
 
 /** Remedy for a file whose path cannot be set by a variable. */
-const unseen = (file: string): string =>
+const adviseMoveFile = (file: string): string =>
   `OpenTofu does not find ${file} in this directory: move it to ~/.config/openstack`;
 
 /** Home directory as found by Go programs: that of the user's account; HOME only if the user ID has no account. */
-function homeOf(variables: NodeJS.ProcessEnv): string | undefined {
+function getHomeDirectory(variables: NodeJS.ProcessEnv): string | undefined {
   try {
     return userInfo().homedir;
   } catch {
@@ -159,61 +164,61 @@ function homeOf(variables: NodeJS.ProcessEnv): string | undefined {
   }
 }
 
-const configOf = (home: string) => join(home, ".config", "openstack");
+const getConfigDirectory = (home: string) => join(home, ".config", "openstack");
 
 /** Directories in which OpenTofu searches for clouds.yaml, in addition to that of the stack. */
-export function seenDirectories(variables: NodeJS.ProcessEnv): readonly string[] {
-  const home = homeOf(variables);
-  return [...(home === undefined ? [] : [configOf(home)]), "/etc/openstack"];
+export function listSearchDirectories(variables: NodeJS.ProcessEnv): readonly string[] {
+  const home = getHomeDirectory(variables);
+  return [...(home === undefined ? [] : [getConfigDirectory(home)]), "/etc/openstack"];
 }
 
 /** First file with a name; `.yaml` takes precedence over `.yml` across all directories. */
-export const fileIn = (directories: readonly string[], name: string): string | undefined =>
+export const findYamlFile = (directories: readonly string[], name: string): string | undefined =>
   ["yaml", "yml"]
-    .flatMap((ending) => directories.map((directory) => join(directory, `${name}.${ending}`)))
+    .flatMap((extension) => directories.map((directory) => join(directory, `${name}.${extension}`)))
     .find((file) => existsSync(file));
 
 /** Path of clouds.yaml, including one that OpenTofu finds only by OS_CLIENT_CONFIG_FILE. */
-export function cloudsFile(variables: NodeJS.ProcessEnv, stack = STACK): string | undefined {
-  const given = variables["OS_CLIENT_CONFIG_FILE"];
-  if (given && existsSync(given)) return given;
-  const home = variables["HOME"] ? [configOf(variables["HOME"])] : [];
-  return fileIn([stack, ".", ...home, ...seenDirectories(variables)], "clouds");
+export function findCloudsFile(variables: NodeJS.ProcessEnv, stack = STACK): string | undefined {
+  const configured = variables["OS_CLIENT_CONFIG_FILE"];
+  if (configured && existsSync(configured)) return configured;
+  const home = variables["HOME"] ? [getConfigDirectory(variables["HOME"])] : [];
+  return findYamlFile([stack, ".", ...home, ...listSearchDirectories(variables)], "clouds");
 }
 
 /** True if the environment selects a cloud. */
-export const isCloudGiven = (variables: NodeJS.ProcessEnv = process.env): boolean =>
+export const isCloudSelected = (variables: NodeJS.ProcessEnv = process.env): boolean =>
   Boolean(variables["OS_CLOUD"] || variables["OS_AUTH_URL"]);
 
 /** Names of the clouds in clouds.yaml; none if there is no such file. */
-export function cloudNames(variables: NodeJS.ProcessEnv = process.env): readonly string[] {
-  const file = cloudsFile(variables);
-  return file === undefined ? [] : [...entriesIn(file).keys()];
+export function listCloudNames(variables: NodeJS.ProcessEnv = process.env): readonly string[] {
+  const file = findCloudsFile(variables);
+  return file === undefined ? [] : [...readCloudEntries(file).keys()];
 }
 
 /** A certificate or key in PEM. The provider accepts the text itself, or a path relative to the stack's directory. */
-function pemOf(
+function readPem(
   key: "cacert" | "cert" | "key",
-  given: string | undefined,
+  configured: string | undefined,
   variables: NodeJS.ProcessEnv,
   stack: string,
 ): string | undefined {
-  if (given === undefined || given.includes("-----BEGIN")) return given;
-  const home = homeOf(variables) ?? "";
-  const path = given.replace(/^~(?=\/|$)/, home);
+  if (configured === undefined || configured.includes("-----BEGIN")) return configured;
+  const home = getHomeDirectory(variables) ?? "";
+  const path = configured.replace(/^~(?=\/|$)/, home);
   const file = isAbsolute(path) ? path : join(stack, path);
   if (existsSync(file)) {
     const text = readFileSync(file, "utf8");
     if (text.includes("-----BEGIN")) return text;
     throw new LoginError(
-      `${given} has no ${key === "key" ? "key" : "certificate"}`,
+      `${configured} has no ${key === "key" ? "key" : "certificate"}`,
       `correct ${key} in clouds.yaml or OS_${key.toUpperCase()}`,
     );
   }
   // A private key without its first line, or in base64, looks like a path.
-  const isPath = key !== "key" || !/[\w+/=]{60}|\n/.test(given);
+  const isPath = key !== "key" || !/[\w+/=]{60}|\n/.test(configured);
   throw new LoginError(
-    `the file ${isPath ? `${given} ` : ""}of ${key} does not exist${isAbsolute(path) ? "" : " in the stack's directory, where OpenTofu runs"}`,
+    `the file ${isPath ? `${configured} ` : ""}of ${key} does not exist${isAbsolute(path) ? "" : " in the stack's directory, where OpenTofu runs"}`,
     `write an absolute path${existsSync(path) && !isAbsolute(path) ? `, ${resolve(path)},` : ""} into clouds.yaml or OS_${key.toUpperCase()}`,
   );
 }

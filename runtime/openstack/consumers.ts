@@ -1,5 +1,6 @@
-import { say } from "../log";
+import { log } from "../log";
 import { Failure } from "../result";
+import { isDenied } from "./api-error";
 import {
   type AccessRule,
   type Consumer,
@@ -11,12 +12,11 @@ import { OpenStack } from "./client";
 import type { Credentials } from "./clouds";
 import { LoginError } from "./login";
 import type { Port } from "./made-by-kubernetes";
-import { isDenied } from "./refusal";
 
 /** ID and secret of an application credential. */
 export type CredentialKey = Pick<NewApplicationCredential, "id" | "secret">;
 
-interface Needs {
+interface Requirements {
   /** Roles by their usual names; the login may lack some of them. */
   readonly roles: readonly string[];
   /** Those of them that it needs with the default policies of OpenStack. */
@@ -26,14 +26,14 @@ interface Needs {
   /** Lists that test a credential, one of each service that must be there. */
   readonly tests: readonly (readonly [service: string, path: string])[];
   /** Object of a node that it reads. Only one that exists tests a policy: Nova looks it up first, and Neutron filters lists. */
-  readonly ofNode: (port: NodePort) => readonly [service: string, kind: string, id: string | undefined];
+  readonly getNodeResource: (port: NodePort) => readonly [service: string, kind: string, id: string | undefined];
 }
 
 /** Port of a node. */
 type NodePort = Partial<Pick<Port, "id" | "device_id">>;
 
 /** The credential that is tested has to see what the operator's login sees of this node. */
-export interface Witness {
+export interface ProbeTarget {
   readonly cloud: OpenStack;
   readonly port: NodePort;
 }
@@ -47,7 +47,7 @@ const EVERYTHING = [["GET POST PUT DELETE", "/**"]] as const;
  *
  * Before 2024.2, Keystone gives a credential no implied roles, so `member` comes without `reader`: https://launchpad.net/bugs/2030061
  */
-const NEEDS: Readonly<Record<Consumer, Needs>> = {
+const REQUIREMENTS: Readonly<Record<Consumer, Requirements>> = {
   "cloud-controller": {
     roles: ["member", "_member_", "reader", "load-balancer_member"],
     required: ["member", "reader", "load-balancer_member"],
@@ -63,7 +63,7 @@ const NEEDS: Readonly<Record<Consumer, Needs>> = {
       ["load-balancer", "/v2.0/lbaas/loadbalancers?limit=1"],
       ["network", "/v2.0/floatingips?limit=1"],
     ],
-    ofNode: ({ id }) => ["network", "/v2.0/ports", id],
+    getNodeResource: ({ id }) => ["network", "/v2.0/ports", id],
   },
   "cinder-csi": {
     // Cinder and Nova ask Barbican for the keys of encrypted volumes, with the rights of the caller.
@@ -87,12 +87,12 @@ const NEEDS: Readonly<Record<Consumer, Needs>> = {
       ["volumev3", "/volumes?limit=1"],
       ["compute", "/servers/detail?limit=1"],
     ],
-    ofNode: ({ device_id: server }) => ["compute", "/servers", server],
+    getNodeResource: ({ device_id: server }) => ["compute", "/servers", server],
   },
 };
 
 /** A credential that a program cannot get, or must not get. */
-export class UnfitCredential extends Failure {
+export class UnusableCredentialError extends Failure {
   public readonly text: string;
   public readonly remedy: string;
 
@@ -110,26 +110,26 @@ const isAdmin = ({ name }: Roles[number]): boolean =>
   ["admin", "load-balancer_admin", "service"].includes(name.toLowerCase());
 
 /** Name of a role that never goes into a cluster; undefined if there is none. */
-export const adminRoleOf = (roles: Roles): string | undefined => roles.find(isAdmin)?.name;
+export const findAdminRole = (roles: Roles): string | undefined => roles.find(isAdmin)?.name;
 
 /** False for roles that pass every test, since these only read, and can do nothing else. */
 export const mayWrite = (roles: Roles): boolean => roles.some(({ name }) => name.toLowerCase() !== "reader");
 
 /** Roles that a program needs with the default policies of OpenStack. */
-export const usualRoles = (consumer: Consumer): readonly string[] => NEEDS[consumer].required;
+export const getRequiredRoles = (consumer: Consumer): readonly string[] => REQUIREMENTS[consumer].required;
 
-const namesOf = (roles: Roles): string => roles.map(({ name }) => name).join(", ");
+const formatRoles = (roles: Roles): string => roles.map(({ name }) => name).join(", ");
 
 /** True if one of the roles has this name. */
 export const hasRole = (roles: Roles, role: string): boolean => roles.some(({ name }) => name.toLowerCase() === role);
 
 /** Remedy for a login whose roles are not enough for a program. */
-export function askForRoles({ roles, project }: OpenStack, consumer: Consumer): string {
+export function adviseRoles({ roles, project }: OpenStack, consumer: Consumer): string {
   // A user who gets member gets reader with it.
   const isImplied = (role: string) => role === "reader" && !hasRole(roles, "member");
-  const missing = usualRoles(consumer).filter((role) => !hasRole(roles, role) && !isImplied(role));
-  const wanted = missing.length === 0 ? "a role that may do this" : `the role ${missing.join(" and the role ")}`;
-  return `ask the cloud's operator for ${wanted} in project ${project.name}`;
+  const missing = getRequiredRoles(consumer).filter((role) => !hasRole(roles, role) && !isImplied(role));
+  const desired = missing.length === 0 ? "a role that may do this" : `the role ${missing.join(" and the role ")}`;
+  return `ask the cloud's operator for ${desired} in project ${project.name}`;
 }
 
 /**
@@ -137,24 +137,28 @@ export function askForRoles({ roles, project }: OpenStack, consumer: Consumer): 
  *
  * @throws {UnfitCredential} if they are of no use to it
  */
-export function grantableRoles(cloud: OpenStack, consumer: Consumer): OpenStack["roles"] {
+export function getGrantableRoles(cloud: OpenStack, consumer: Consumer): OpenStack["roles"] {
   const roles = cloud.roles.filter((role) => !isAdmin(role));
   if (mayWrite(roles)) return roles;
-  throw new UnfitCredential(
-    `this login has only the roles ${namesOf(cloud.roles)}, and ${consumer} needs one that may write and is not an administrator's`,
-    askForRoles(cloud, consumer),
+  throw new UnusableCredentialError(
+    `this login has only the roles ${formatRoles(cloud.roles)}, and ${consumer} needs one that may write and is not an administrator's`,
+    adviseRoles(cloud, consumer),
   );
 }
 
 /** The first test request of a program that the cloud denies to a login; undefined if it denies none. */
-export async function denialOf(login: OpenStack, consumer: Consumer, witness?: Witness): Promise<string | undefined> {
-  const { tests, ofNode } = NEEDS[consumer];
+export async function findDeniedRequest(
+  login: OpenStack,
+  consumer: Consumer,
+  probeTarget?: ProbeTarget,
+): Promise<string | undefined> {
+  const { tests, getNodeResource } = REQUIREMENTS[consumer];
   try {
     for (const [service, path] of tests) await login.find(service, path);
-    const [service, kind, id = ""] = ofNode(witness?.port ?? {});
+    const [service, kind, id = ""] = getNodeResource(probeTarget?.port ?? {});
     const path = `${kind}/${id}`;
     if (id === "" || (await login.find(service, path)) !== undefined) return undefined;
-    const exists = (await witness?.cloud.find(service, path)) !== undefined;
+    const exists = (await probeTarget?.cloud.find(service, path)) !== undefined;
     return exists ? `GET ${service}${path}: 404, although it exists` : undefined;
   } catch (error) {
     if (isDenied(error)) return error.message;
@@ -171,62 +175,70 @@ export async function denialOf(login: OpenStack, consumer: Consumer, witness?: W
  * @param port - port of a node, with which the credential is tested
  * @throws {UnfitCredential} if only an administrator could use the services
  */
-export async function leastCredential(
+export async function createMinimalCredential(
   cloud: OpenStack,
   cluster: string,
   consumer: Consumer,
   port: NodePort = {},
 ): Promise<NewApplicationCredential> {
-  const all = grantableRoles(cloud, consumer);
-  const usual = all.filter(({ name }) => NEEDS[consumer].roles.includes(name.toLowerCase()));
+  const all = getGrantableRoles(cloud, consumer);
+  const usual = all.filter(({ name }) => REQUIREMENTS[consumer].roles.includes(name.toLowerCase()));
   let denial = usual.length === 0 ? "the login has none of the usual ones" : "the login lacks the role member";
   // The tests only read, so they would pass with reader alone.
   const isMember = hasRole(usual, "member") || hasRole(usual, "_member_");
   for (const roles of isMember && usual.length < all.length ? [usual, all] : [all]) {
-    const forRoles = denial;
-    for (const rules of [{ rules: rulesOf(cloud, consumer) }, {}]) {
+    const roleDenial = denial;
+    for (const rules of [{ rules: buildAccessRules(cloud, consumer) }, {}]) {
       const rights = { roles: roles.map(({ id }) => id), ...rules };
-      const made = await createApplicationCredential(cloud, cluster, consumer, rights);
-      const denied = await tryNew({ cloud, port }, consumer, made);
+      const created = await createApplicationCredential(cloud, cluster, consumer, rights);
+      const denied = await testNewCredential({ cloud, port }, consumer, created);
       if (denied === undefined) {
-        if (roles.length > usual.length) say(`warning: ${made.name} has the roles ${namesOf(roles)}: ${forRoles}`);
-        if (!("rules" in rules)) say(`${withoutRules(made.name)}. With them, it was refused: ${denial}`);
-        return made;
+        if (roles.length > usual.length)
+          log.info(`warning: ${created.name} has the roles ${formatRoles(roles)}: ${roleDenial}`);
+        if (!("rules" in rules))
+          log.info(`${formatNoRulesWarning(created.name)}. With them, it was refused: ${denial}`);
+        return created;
       }
       denial = denied;
     }
   }
-  const admin = adminRoleOf(cloud.roles);
-  throw new UnfitCredential(
-    `with the roles ${namesOf(all)}, ${consumer} is refused (${denial})${admin === undefined ? "" : `, and the role ${admin} never goes into a cluster`}`,
-    askForRoles(cloud, consumer),
+  const admin = findAdminRole(cloud.roles);
+  throw new UnusableCredentialError(
+    `with the roles ${formatRoles(all)}, ${consumer} is refused (${denial})${admin === undefined ? "" : `, and the role ${admin} never goes into a cluster`}`,
+    adviseRoles(cloud, consumer),
   );
 }
 
 /** Warning about a credential without access rules. */
-export const withoutRules = (name: string): string =>
+export const formatNoRulesWarning = (name: string): string =>
   `warning: ${name} has no access rules, so it may do all that its roles allow, such as deleting servers`;
 
 /** Why a new credential cannot be used; undefined if it can. It is deleted unless it can. */
-async function tryNew(witness: Witness, consumer: Consumer, made: CredentialKey): Promise<string | undefined> {
-  const { cloud } = witness;
-  let isFit = false;
+async function testNewCredential(
+  probeTarget: ProbeTarget,
+  consumer: Consumer,
+  created: CredentialKey,
+): Promise<string | undefined> {
+  const { cloud } = probeTarget;
+  let isUsable = false;
   try {
-    const login = await loginWith(cloud.credentials, made);
-    const admin = adminRoleOf(login.roles);
+    const login = await loginWith(cloud.credentials, created);
+    const admin = findAdminRole(login.roles);
     const denial =
-      admin === undefined ? await denialOf(login, consumer, witness) : `one of them implies the role ${admin}`;
-    isFit = denial === undefined;
+      admin === undefined
+        ? await findDeniedRequest(login, consumer, probeTarget)
+        : `one of them implies the role ${admin}`;
+    isUsable = denial === undefined;
     return denial;
   } finally {
-    if (!isFit) await deleteApplicationCredential(cloud, made.id);
+    if (!isUsable) await deleteApplicationCredential(cloud, created.id);
   }
 }
 
-const rulesOf = (cloud: OpenStack, consumer: Consumer): readonly AccessRule[] =>
-  Object.entries(NEEDS[consumer].requests).flatMap(([name, requests]) =>
+const buildAccessRules = (cloud: OpenStack, consumer: Consumer): readonly AccessRule[] =>
+  Object.entries(REQUIREMENTS[consumer].requests).flatMap(([name, requests]) =>
     cloud
-      .typesOf(name)
+      .listServiceTypes(name)
       .flatMap((service) =>
         requests.flatMap(([methods, path]) => methods.split(" ").map((method) => ({ service, method, path }))),
       ),
@@ -243,7 +255,7 @@ export const isRejected = (error: unknown): error is LoginError =>
   error instanceof LoginError && [401, 403, 404].includes(error.status ?? 0);
 
 /** True if an application credential still logs in to the project of `cloud`. */
-export async function stillWorks(cloud: OpenStack, key: CredentialKey): Promise<boolean> {
+export async function isStillValid(cloud: OpenStack, key: CredentialKey): Promise<boolean> {
   try {
     return (await loginWith(cloud.credentials, key)).project.id === cloud.project.id;
   } catch (error) {

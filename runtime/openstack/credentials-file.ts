@@ -1,21 +1,21 @@
-import { messageOf } from "../result";
+import { getMessage } from "../result";
 import type { Consumer } from "./application-credentials";
 import type { OpenStack } from "./client";
 import {
-  adminRoleOf,
   type CredentialKey,
-  denialOf,
+  findAdminRole,
+  findDeniedRequest,
+  getRequiredRoles,
   isRejected,
   loginWith,
   mayWrite,
-  UnfitCredential,
-  usualRoles,
-  type Witness,
+  type ProbeTarget,
+  UnusableCredentialError,
 } from "./consumers";
-import { entriesIn, quotesFor } from "./entry";
+import { adviseQuotes, readCloudEntries } from "./entry";
 
 /** The operator's own credential for a program, logged in. */
-export interface GivenCredential {
+export interface ProvidedCredential {
   readonly key: CredentialKey;
   readonly login: OpenStack;
 }
@@ -25,41 +25,46 @@ export interface GivenCredential {
  *
  * @throws {UnfitCredential} if it must not go into the cluster; any other error says nothing about it
  */
-export async function tryCredentialsFile(witness: Witness, consumer: Consumer, file: string): Promise<GivenCredential> {
-  const { cloud } = witness;
-  const key = keyOf(file);
-  const roles = usualRoles(consumer).map((role) => `--role ${role}`);
-  const unfit = (text: string) =>
-    new UnfitCredential(
+export async function tryCredentialsFile(
+  probeTarget: ProbeTarget,
+  consumer: Consumer,
+  file: string,
+): Promise<ProvidedCredential> {
+  const { cloud } = probeTarget;
+  const key = readCredentialKey(file);
+  const roles = getRequiredRoles(consumer).map((role) => `--role ${role}`);
+  const createError = (text: string) =>
+    new UnusableCredentialError(
       `the application credential in ${file} ${text}`,
       `create another one in project ${cloud.project.name} with 'openstack application credential create NAME ${roles.join(" ")}', and write it into that file`,
     );
   const login = await loginWith(cloud.credentials, key).catch((error: unknown) => {
-    throw isRejected(error) ? unfit(`cannot log in (${error.text})`) : error;
+    throw isRejected(error) ? createError(`cannot log in (${error.text})`) : error;
   });
   // The programs would find nothing there, and take that for "already deleted".
-  if (login.project.id !== cloud.project.id) throw unfit(`is for project ${login.project.name} (${login.project.id})`);
-  const admin = adminRoleOf(login.roles);
-  if (admin !== undefined) throw unfit(`has the role ${admin}, which counts in every project of the cloud`);
-  if (!mayWrite(login.roles)) throw unfit("has no role that may create anything");
-  const denial = await denialOf(login, consumer, witness);
-  if (denial !== undefined) throw unfit(`is refused (${denial})`);
+  if (login.project.id !== cloud.project.id)
+    throw createError(`is for project ${login.project.name} (${login.project.id})`);
+  const admin = findAdminRole(login.roles);
+  if (admin !== undefined) throw createError(`has the role ${admin}, which counts in every project of the cloud`);
+  if (!mayWrite(login.roles)) throw createError("has no role that may create anything");
+  const denial = await findDeniedRequest(login, consumer, probeTarget);
+  if (denial !== undefined) throw createError(`is refused (${denial})`);
   return { key, login };
 }
 
 /** The application credential in a clouds.yaml, as Horizon offers it for download. */
-function keyOf(file: string): CredentialKey {
+function readCredentialKey(file: string): CredentialKey {
   const remedy = "correct the file, or credentialsFile of cloudProvider";
   let entries;
   try {
-    entries = [...entriesIn(file).values()];
+    entries = [...readCloudEntries(file).values()];
   } catch (error) {
-    throw new UnfitCredential(messageOf(error), remedy);
+    throw new UnusableCredentialError(getMessage(error), remedy);
   }
   const { application_credential_id: id, application_credential_secret: secret } = entries[0]?.auth ?? {};
   if (entries.length === 1 && id !== undefined && secret !== undefined) return { id, secret };
-  throw new UnfitCredential(
+  throw new UnusableCredentialError(
     `${file} must have one entry, with application_credential_id and application_credential_secret`,
-    quotesFor(entries[0] ?? {}) ?? remedy,
+    adviseQuotes(entries[0] ?? {}) ?? remedy,
   );
 }

@@ -1,7 +1,16 @@
 import { readFileSync } from "node:fs";
-import { didYouMean } from "../common/nearest";
-import { Failure, messageOf } from "../result";
-import { isMapping, listOf, lostAt, type Mapping, mappingOf, readYaml, textOf, truthOf } from "./go-yaml";
+import { formatSuggestion } from "../common/nearest";
+import { Failure, getMessage } from "../result";
+import {
+  findLostAt,
+  isMapping,
+  type Mapping,
+  parseBoolean,
+  parseList,
+  parseMapping,
+  parseString,
+  readYaml,
+} from "./go-yaml";
 
 /** Keys of a login in clouds.yaml. */
 export const AUTH_KEYS = [
@@ -62,7 +71,7 @@ export interface CloudFiles {
 }
 
 /** A profile that no file describes. */
-export class UnknownProfile extends Failure {
+export class UnknownProfileError extends Failure {
   public readonly remedy: string;
 
   public constructor(text: string, remedy: string) {
@@ -72,48 +81,53 @@ export class UnknownProfile extends Failure {
 }
 
 /** Remedy for an entry with a value that is empty for lack of quotes. */
-export const quotesFor = ({ unquoted }: Entry): string | undefined =>
+export const adviseQuotes = ({ unquoted }: Entry): string | undefined =>
   unquoted && `put the value of ${unquoted} in quotes, since YAML takes its first character for syntax`;
 
 /** Entries of a file by name; `key` is their parent key. */
-export function entriesIn(file: string, key = "clouds"): ReadonlyMap<string, Entry> {
+export function readCloudEntries(file: string, key = "clouds"): ReadonlyMap<string, Entry> {
   try {
-    const all = mappingOf(mappingOf(readYaml(readFileSync(file), file), "it")[key], key);
-    return new Map(Object.entries(all).map(([name, value]) => [name, entryFrom(mappingOf(value, name), name, file)]));
+    const all = parseMapping(parseMapping(readYaml(readFileSync(file), file), "it")[key], key);
+    return new Map(
+      Object.entries(all).map(([name, value]) => [name, parseEntry(parseMapping(value, name), name, file)]),
+    );
   } catch (error) {
     if (error instanceof Failure) throw error;
-    throw new Failure(`${file} cannot be read: ${messageOf(error)}`);
+    throw new Failure(`${file} cannot be read: ${getMessage(error)}`);
   }
 }
 
-function entryFrom(value: Mapping, name: string, file: string): Entry {
-  const texts = (keys: readonly string[], from: Mapping, place: string) =>
+function parseEntry(value: Mapping, name: string, file: string): Entry {
+  const parseStrings = (keys: readonly string[], from: Mapping, keyPath: string) =>
     Object.fromEntries(
       keys.flatMap((key) => {
-        const text = textOf(from[key], `${place}.${key}`);
+        const text = parseString(from[key], `${keyPath}.${key}`);
         return text === undefined ? [] : [[key, text]];
       }),
     );
-  const verify = truthOf(value["verify"], `${name}.verify`);
-  const written = mappingOf(value["auth"], `${name}.auth`);
-  const auth = texts(AUTH_KEYS, written, `${name}.auth`);
-  const lost = AUTH_KEYS.find((key) => lostAt(written[key]) !== undefined);
-  const regions = listOf(value["regions"], `${name}.regions`).map((region) =>
-    regionFrom(region, `${name}.regions`, file),
+  const verify = parseBoolean(value["verify"], `${name}.verify`);
+  const written = parseMapping(value["auth"], `${name}.auth`);
+  const auth = parseStrings(AUTH_KEYS, written, `${name}.auth`);
+  const lost = AUTH_KEYS.find((key) => findLostAt(written[key]) !== undefined);
+  const regions = parseList(value["regions"], `${name}.regions`).map((region) =>
+    parseRegion(region, `${name}.regions`, file),
   );
   return {
-    ...texts(TEXT_KEYS, value, name),
+    ...parseStrings(TEXT_KEYS, value, name),
     ...(Object.keys(auth).length === 0 ? {} : { auth }),
-    ...(lost === undefined ? {} : { unquoted: `${lost} in line ${lostAt(written[lost]) ?? 1} of ${file}` }),
+    ...(lost === undefined ? {} : { unquoted: `${lost} in line ${findLostAt(written[lost]) ?? 1} of ${file}` }),
     ...(verify === undefined ? {} : { verify }),
     ...(regions.length === 0 ? {} : { regions }),
   };
 }
 
-function regionFrom(region: unknown, place: string, file: string) {
-  if (!isMapping(region)) return { name: textOf(region, place) ?? "" };
+function parseRegion(region: unknown, keyPath: string, file: string) {
+  if (!isMapping(region)) return { name: parseString(region, keyPath) ?? "" };
   const { name, values } = region;
-  return { name: textOf(name, `${place}.name`) ?? "", values: entryFrom(mappingOf(values, place), place, file) };
+  return {
+    name: parseString(name, `${keyPath}.name`) ?? "",
+    values: parseEntry(parseMapping(values, keyPath), keyPath, file),
+  };
 }
 
 /**
@@ -122,43 +136,43 @@ function regionFrom(region: unknown, place: string, file: string) {
  * The steps and their order are those of GetCloudFromYAML:
  * https://github.com/gophercloud/utils/blob/8f6f0255f600/openstack/clientconfig/requests.go
  */
-export function entryOf(name: string, region: string | undefined, files: CloudFiles): Entry {
-  const clouds = entriesIn(files.clouds);
+export function resolveEntry(name: string, region: string | undefined, files: CloudFiles): Entry {
+  const clouds = readCloudEntries(files.clouds);
   let entry = clouds.get(name);
   if (entry === undefined) {
-    throw new Failure(`${files.clouds} has no cloud ${name}${didYouMean(name, [...clouds.keys()])}`);
+    throw new Failure(`${files.clouds} has no cloud ${name}${formatSuggestion(name, [...clouds.keys()])}`);
   }
   const profile = entry.profile ?? entry.cloud;
   if (profile !== undefined) {
-    const profiles = files.public === undefined ? undefined : entriesIn(files.public, "public-clouds");
+    const profiles = files.public === undefined ? undefined : readCloudEntries(files.public, "public-clouds");
     const found = profiles?.get(profile);
     if (found === undefined) {
       const where = files.public === undefined ? "there is no clouds-public.yaml" : `${files.public} does not have it`;
       const key = entry.profile === undefined ? "cloud" : "profile";
       const url =
         entry.auth?.auth_url === undefined ? ", and write the auth_url that 'openstack configuration show' prints" : "";
-      throw new UnknownProfile(
+      throw new UnknownProfileError(
         `cloud ${name} has the profile ${profile}, and ${where}`,
         `the openstack command has profiles built in, and OpenTofu does not; remove the key ${key} from the entry${url}`,
       );
     }
-    entry = merged(entry, found);
+    entry = mergeEntries(entry, found);
   }
-  const secure = files.secure === undefined ? undefined : entriesIn(files.secure).get(name);
-  if (secure !== undefined) entry = merged(secure, entry);
+  const secure = files.secure === undefined ? undefined : readCloudEntries(files.secure).get(name);
+  if (secure !== undefined) entry = mergeEntries(secure, entry);
   // Before the region is merged, so a region cannot turn this off.
   entry = { ...entry, verify: entry.verify ?? true };
-  const there = region === undefined ? undefined : entry.regions?.find((one) => one.name === region);
-  return there === undefined ? entry : merged(there.values ?? {}, entry);
+  const regionEntry = region === undefined ? undefined : entry.regions?.find((one) => one.name === region);
+  return regionEntry === undefined ? entry : mergeEntries(regionEntry.values ?? {}, entry);
 }
 
 /** Merges two entries. Values of the first take precedence, except for missing ones and `false`. */
-function merged(over: Entry, under: Entry): Entry {
+function mergeEntries(override: Entry, base: Entry): Entry {
   return {
-    ...under,
-    ...over,
-    auth: { ...under.auth, ...over.auth },
-    regions: [...(over.regions ?? []), ...(under.regions ?? [])],
-    ...(over.verify === true || under.verify === undefined ? {} : { verify: under.verify }),
+    ...base,
+    ...override,
+    auth: { ...base.auth, ...override.auth },
+    regions: [...(override.regions ?? []), ...(base.regions ?? [])],
+    ...(override.verify === true || base.verify === undefined ? {} : { verify: base.verify }),
   };
 }

@@ -26,7 +26,7 @@ export type Mapping = Readonly<Record<string, unknown>>;
  * @throws for invalid YAML, without quoting the line, which may contain a password
  */
 export const readYaml = (bytes: Buffer, file: string): unknown =>
-  parseSecretYaml(decoded(bytes), file, { schema: "failsafe", merge: true }, (document, lineAt) => {
+  parseSecretYaml(decode(bytes), file, { schema: "failsafe", merge: true }, (document, lineAt) => {
     visit(document, {
       Scalar: (key, node) => {
         if (key === "key" || node.type !== "PLAIN") return;
@@ -38,26 +38,26 @@ export const readYaml = (bytes: Buffer, file: string): unknown =>
   });
 
 /** Go also reads UTF-16, which PowerShell writes, and takes a carriage return alone for a line end. */
-const decoded = (bytes: Buffer): string =>
+const decode = (bytes: Buffer): string =>
   bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8").replace(/\r(?!\n)/g, "\n");
 
 /** Line of a value that is empty only because it begins with !, & or # and has no quotes. */
-export const lostAt = (value: unknown): number | undefined => (value instanceof Plain ? value.lostAt : undefined);
+export const findLostAt = (value: unknown): number | undefined => (value instanceof Plain ? value.lostAt : undefined);
 
-const isNothing = (value: unknown): boolean =>
+const isNull = (value: unknown): boolean =>
   value === undefined || value === null || (value instanceof Plain && /^(~|null|Null|NULL)?$/.test(value.text));
 
 /** A string; undefined for a missing or empty one. */
-export function textOf(value: unknown, name: string): string | undefined {
-  if (isNothing(value)) return undefined;
+export function parseString(value: unknown, name: string): string | undefined {
+  if (isNull(value)) return undefined;
   const text = value instanceof Plain ? value.text : value;
   if (typeof text !== "string") throw new Failure(`${name} must be a string; put it in quotes`);
   return text === "" ? undefined : text;
 }
 
 /** A boolean, also in the notation of YAML 1.1, such as "yes"; `true` and `false` must not be quoted. */
-export function truthOf(value: unknown, name: string): boolean | undefined {
-  if (isNothing(value)) return undefined;
+export function parseBoolean(value: unknown, name: string): boolean | undefined {
+  if (isNull(value)) return undefined;
   const text = value instanceof Plain ? value.text : value;
   if (typeof text === "string") {
     if (value instanceof Plain && /^(true|True|TRUE|false|False|FALSE)$/.test(text)) return /^t/i.test(text);
@@ -72,15 +72,15 @@ export const isMapping = (value: unknown): value is Mapping =>
   typeof value === "object" && value !== null && !(value instanceof Plain) && !Array.isArray(value);
 
 /** A mapping; empty if it is missing. */
-export function mappingOf(value: unknown, name: string): Mapping {
-  if (isNothing(value)) return {};
+export function parseMapping(value: unknown, name: string): Mapping {
+  if (isNull(value)) return {};
   if (!isMapping(value)) throw new Failure(`${name} must be a mapping`);
   return value;
 }
 
 /** A list; empty if it is missing. */
-export function listOf(value: unknown, name: string): readonly unknown[] {
-  if (isNothing(value)) return [];
+export function parseList(value: unknown, name: string): readonly unknown[] {
+  if (isNull(value)) return [];
   if (!Array.isArray(value)) throw new Failure(`${name} must be a list`);
   return value;
 }

@@ -9,14 +9,14 @@ export class LoginError extends Failure {
   /** HTTP status of Keystone's refusal; undefined if it was not asked, or has not answered. */
   public readonly status: number | undefined;
   /** True if Keystone has not answered, or has failed, so that the same login may work later. */
-  public readonly isPassing: boolean;
+  public readonly isTransient: boolean;
 
-  public constructor(text: string, remedy: string, status?: number, isPassing = (status ?? 0) >= 500) {
+  public constructor(text: string, remedy: string, status?: number, isTransient = (status ?? 0) >= 500) {
     super(`${text}: ${remedy}`);
     this.text = text;
     this.remedy = remedy;
     this.status = status;
-    this.isPassing = isPassing;
+    this.isTransient = isTransient;
   }
 }
 
@@ -32,14 +32,14 @@ const VARIABLES: Readonly<Record<AuthKey, readonly string[]>> = {
 };
 
 /** Login of the environment alone; of two variables, the provider uses the first. */
-export const authOf = (variables: NodeJS.ProcessEnv): Auth => ({
+export const readEnvAuth = (variables: NodeJS.ProcessEnv): Auth => ({
   default_domain: "default",
-  ...filled((names) => names.map((name) => variables[name]).find(Boolean)),
+  ...buildAuth((names) => names.map((name) => variables[name]).find(Boolean)),
 });
 
 /** Login of an entry, completed from the environment; of two variables, the provider uses the last. */
-const completed = (auth: Auth, variables: NodeJS.ProcessEnv): Auth => ({
-  ...filled((names) =>
+const completeAuth = (auth: Auth, variables: NodeJS.ProcessEnv): Auth => ({
+  ...buildAuth((names) =>
     names
       .map((name) => variables[name])
       .filter(Boolean)
@@ -48,9 +48,9 @@ const completed = (auth: Auth, variables: NodeJS.ProcessEnv): Auth => ({
   ...auth,
 });
 
-const filled = (valueOf: (names: readonly string[]) => string | undefined): Auth =>
+const buildAuth = (pickValue: (names: readonly string[]) => string | undefined): Auth =>
   Object.fromEntries(
-    AUTH_KEYS.map((key) => [key, valueOf(VARIABLES[key])] as const).filter(([, value]) => value !== undefined),
+    AUTH_KEYS.map((key) => [key, pickValue(VARIABLES[key])] as const).filter(([, value]) => value !== undefined),
   );
 
 /**
@@ -62,15 +62,15 @@ const filled = (valueOf: (names: readonly string[]) => string | undefined): Auth
  *
  * @throws {LoginError} for missing or conflicting keys; it names the keys, but never their values
  */
-export function loginOf(entry: Entry, variables: NodeJS.ProcessEnv): Login {
+export function buildLogin(entry: Entry, variables: NodeJS.ProcessEnv): Login {
   refuseOtherVersions(entry, variables);
-  const auth = completed(entry.auth ?? {}, variables);
+  const auth = completeAuth(entry.auth ?? {}, variables);
   const isCredential = [auth.application_credential_id, auth.application_credential_name]
     .concat(auth.application_credential_secret)
     .some(Boolean);
-  const isOfProject = (auth.project_id ?? auth.project_name) !== undefined;
-  const user = isCredential || isOfProject ? withDomains(auth) : auth;
-  const scope = isCredential ? undefined : scopeOf(user, isOfProject);
+  const isProjectScoped = (auth.project_id ?? auth.project_name) !== undefined;
+  const user = isCredential || isProjectScoped ? fillDomains(auth) : auth;
+  const scope = isCredential ? undefined : buildScope(user, isProjectScoped);
   const isToken = user.token !== undefined || entry.auth_type?.includes("token") === true;
   if (user.token !== undefined && scope === undefined) {
     // The provider uses such a token only if its renewal is turned off.
@@ -80,7 +80,7 @@ export function loginOf(entry: Entry, variables: NodeJS.ProcessEnv): Login {
       "export OS_ALLOW_REAUTH=false to use it until it expires, or remove the token",
     );
   }
-  const identity = isToken ? identityOf({ ...user, ...NOBODY }) : identityOf(user);
+  const identity = isToken ? buildIdentity({ ...user, ...NO_USER }) : buildIdentity(user);
   return { isToken, body: { auth: { identity, ...(scope === undefined ? {} : { scope }) } } };
 }
 
@@ -93,12 +93,13 @@ const OTHER_TYPE = /^\w*(oidc|openid|saml|adfs|sso|kerb|oauth|totp|multifactor|t
  * @throws {LoginError} unless there is a token or an application credential, which the provider would use
  */
 export function refuseOtherTypes(entry: Entry, variables: NodeJS.ProcessEnv): void {
-  const { password, token, application_credential_secret: secret } = completed(entry.auth ?? {}, variables);
+  const { password, token, application_credential_secret: secret } = completeAuth(entry.auth ?? {}, variables);
   if (token !== undefined || (password === undefined && secret !== undefined)) return;
   // The variable says nothing about a password in clouds.yaml, and without an identity provider it is left from another login.
   const isFederated = Boolean(variables["OS_IDENTITY_PROVIDER"] || variables["OS_PROTOCOL"]);
-  const isMeant = password === undefined || (password === variables["OS_PASSWORD"] && isFederated);
-  const [type] = OTHER_TYPE.exec(entry.auth_type ?? (isMeant ? variables["OS_AUTH_TYPE"] : undefined) ?? "") ?? [];
+  const variableApplies = password === undefined || (password === variables["OS_PASSWORD"] && isFederated);
+  const [type] =
+    OTHER_TYPE.exec(entry.auth_type ?? (variableApplies ? variables["OS_AUTH_TYPE"] : undefined) ?? "") ?? [];
   if (type === undefined) return;
   const [key, drop, separate] =
     entry.auth_type === undefined
@@ -112,7 +113,7 @@ export function refuseOtherTypes(entry: Entry, variables: NodeJS.ProcessEnv): vo
 }
 
 /** Keys that are ignored if there is a token. */
-const NOBODY = Object.fromEntries(
+const NO_USER = Object.fromEntries(
   (["username", "user_id", "password", "user_domain_id", "user_domain_name"] as const).map((key) => [key, undefined]),
 );
 
@@ -132,14 +133,14 @@ function refuseOtherVersions({ auth, auth_type, identity_api_version }: Entry, v
 }
 
 /** Sets the domains of the user and the project from `domain_*` or `default_domain` if they are missing. */
-function withDomains(auth: Auth): Auth {
-  const of = (whose: "user" | "project") => {
-    const id = auth[`${whose}_domain_id`] ?? auth.domain_id;
-    const name = auth[`${whose}_domain_name`] ?? auth.domain_name;
+function fillDomains(auth: Auth): Auth {
+  const resolveDomain = (owner: "user" | "project") => {
+    const id = auth[`${owner}_domain_id`] ?? auth.domain_id;
+    const name = auth[`${owner}_domain_name`] ?? auth.domain_name;
     return { id: (id ?? name) === undefined ? auth.default_domain : id, name };
   };
-  const [user, project] = [of("user"), of("project")];
-  return defined({
+  const [user, project] = [resolveDomain("user"), resolveDomain("project")];
+  return omitUndefined({
     ...auth,
     user_domain_id: user.id,
     user_domain_name: user.name,
@@ -148,11 +149,11 @@ function withDomains(auth: Auth): Auth {
   });
 }
 
-const defined = (auth: Readonly<Record<string, string | undefined>>): Auth =>
+const omitUndefined = (auth: Readonly<Record<string, string | undefined>>): Auth =>
   Object.fromEntries(Object.entries(auth).filter(([, value]) => value !== undefined));
 
-function scopeOf(auth: Auth, isOfProject: boolean): object | undefined {
-  if (!isOfProject) {
+function buildScope(auth: Auth, isProjectScoped: boolean): object | undefined {
+  if (!isProjectScoped) {
     if (auth.system_scope !== undefined) return { system: { all: true } };
     const domain =
       auth.domain_id === undefined ? auth.domain_name && { name: auth.domain_name } : { id: auth.domain_id };
@@ -162,22 +163,22 @@ function scopeOf(auth: Auth, isOfProject: boolean): object | undefined {
   const { project_domain_id: id, project_domain_name: name } = auth;
   if ((id ?? name) === undefined) {
     // If one domain is missing, the other one often is too.
-    const isOfUserToo = auth.username !== undefined && (auth.user_domain_id ?? auth.user_domain_name) === undefined;
-    const [key, variable] = isOfUserToo
+    const lacksUserDomain = auth.username !== undefined && (auth.user_domain_id ?? auth.user_domain_name) === undefined;
+    const [key, variable] = lacksUserDomain
       ? ["user_domain_name and project_domain_name", "OS_USER_DOMAIN_NAME and OS_PROJECT_DOMAIN_NAME"]
       : ["project_domain_name", "OS_PROJECT_DOMAIN_NAME"];
     throw new LoginError(
       `the credentials name project ${auth.project_name ?? ""}, but not its domain`,
-      `add ${key} to clouds.yaml, or export ${variable}; ${likelyDomain(auth, "user")}`,
+      `add ${key} to clouds.yaml, or export ${variable}; ${suggestDomain(auth, "user")}`,
     );
   }
   return { project: { name: auth.project_name, domain: id === undefined ? { name } : { id } } };
 }
 
 /** Identity of a login: a password if there is one, otherwise a token or an application credential. */
-function identityOf(auth: Auth): object {
+function buildIdentity(auth: Auth): object {
   const { password, token, application_credential_secret: secret } = auth;
-  if (password !== undefined) return { methods: ["password"], password: { user: { ...userOf(auth), password } } };
+  if (password !== undefined) return { methods: ["password"], password: { user: { ...buildUser(auth), password } } };
   if (token !== undefined) return { methods: ["token"], token: { id: token } };
   const { application_credential_id: id, application_credential_name: name } = auth;
   if ((id ?? name) === undefined) {
@@ -192,11 +193,11 @@ function identityOf(auth: Auth): object {
       "add application_credential_secret to clouds.yaml, or export OS_APPLICATION_CREDENTIAL_SECRET",
     );
   }
-  const credential = id === undefined ? { name, user: ownerOf(auth) } : { id };
+  const credential = id === undefined ? { name, user: buildOwner(auth) } : { id };
   return { methods: ["application_credential"], application_credential: { ...credential, secret } };
 }
 
-function userOf(auth: Auth): object {
+function buildUser(auth: Auth): object {
   const { username, user_id: id, user_domain_id: domainId, user_domain_name: domainName } = auth;
   if ((username === undefined) === (id === undefined)) {
     throw new LoginError(
@@ -212,13 +213,13 @@ function userOf(auth: Auth): object {
       id === undefined ? "remove one, from clouds.yaml or the OS_* variables" : "log in by username",
     );
   }
-  return { name: username, domain: domainOf(auth) };
+  return { name: username, domain: buildUserDomain(auth) };
 }
 
 /** Owner of an application credential, which is required if it is given by name. */
-function ownerOf(auth: Auth): object {
+function buildOwner(auth: Auth): object {
   if (auth.user_id !== undefined) return { id: auth.user_id };
-  if (auth.username !== undefined) return { name: auth.username, domain: domainOf(auth) };
+  if (auth.username !== undefined) return { name: auth.username, domain: buildUserDomain(auth) };
   throw new LoginError(
     "the credentials have the name of an application credential, but not its user",
     "add application_credential_id, or username, to clouds.yaml",
@@ -226,25 +227,25 @@ function ownerOf(auth: Auth): object {
 }
 
 /** Hint at a missing domain: a user and a project are usually in the same one. */
-function likelyDomain(auth: Auth, other: "user" | "project"): string {
+function suggestDomain(auth: Auth, other: "user" | "project"): string {
   const [name, id] = [auth[`${other}_domain_name`], auth[`${other}_domain_id`]];
   if (name !== undefined) return `it is probably that of the ${other}, ${name}`;
   if (id === undefined) return "most clouds have the domain Default";
   return `for the domain of the ${other}, set ${other === "user" ? "project" : "user"}_domain_id to ${id} instead`;
 }
 
-function domainOf(auth: Auth): object {
+function buildUserDomain(auth: Auth): object {
   const { user_domain_id: id, user_domain_name: name } = auth;
   if (id !== undefined) return { id };
   if (name !== undefined) return { name };
   throw new LoginError(
     "the credentials lack the domain of the user",
-    `add user_domain_name to clouds.yaml, or export OS_USER_DOMAIN_NAME; ${likelyDomain(auth, "project")}`,
+    `add user_domain_name to clouds.yaml, or export OS_USER_DOMAIN_NAME; ${suggestDomain(auth, "project")}`,
   );
 }
 
 /** Groups of variables that may conflict with an entry. */
-const RIVALS: readonly (readonly string[])[] = [
+const CONFLICTING_VARIABLES: readonly (readonly string[])[] = [
   VARIABLES.token,
   [
     ...VARIABLES.application_credential_id,
@@ -260,22 +261,26 @@ const RIVALS: readonly (readonly string[])[] = [
  *
  * @param isAlone - true without an entry, so that variables can only conflict with each other
  */
-export function overruling(entry: Entry, variables: NodeJS.ProcessEnv, isAlone: boolean): readonly string[] {
-  const used = attempt(entry, variables);
-  return RIVALS.slice(0, isAlone ? 2 : undefined)
+export function findOverridingVariables(
+  entry: Entry,
+  variables: NodeJS.ProcessEnv,
+  isEnvOnly: boolean,
+): readonly string[] {
+  const used = tryBuildLogin(entry, variables);
+  return CONFLICTING_VARIABLES.slice(0, isEnvOnly ? 2 : undefined)
     .map((names) => names.filter((name) => variables[name]))
     .filter((names) => {
       if (names.length === 0) return false;
       const others = Object.fromEntries(Object.entries(variables).filter(([name]) => !names.includes(name)));
-      const without = attempt(isAlone ? { auth: authOf(others) } : entry, others);
+      const without = tryBuildLogin(isEnvOnly ? { auth: readEnvAuth(others) } : entry, others);
       return without !== undefined && !isDeepStrictEqual(without, used);
     })
     .flat();
 }
 
-function attempt(entry: Entry, variables: NodeJS.ProcessEnv): Login | undefined {
+function tryBuildLogin(entry: Entry, variables: NodeJS.ProcessEnv): Login | undefined {
   try {
-    return loginOf(entry, variables);
+    return buildLogin(entry, variables);
   } catch {
     return undefined;
   }

@@ -7,12 +7,12 @@ import type { OpenStack } from "./client";
  */
 
 /** Anything with the time of its creation; Neutron has it only with an extension. */
-export interface Dated {
+export interface Timestamped {
   readonly created_at?: string;
 }
 
 /** Load balancer of Octavia. */
-export interface LoadBalancer extends Dated {
+export interface LoadBalancer extends Timestamped {
   readonly id: string;
   readonly name: string;
   readonly provisioning_status: string;
@@ -26,7 +26,7 @@ export interface LoadBalancer extends Dated {
 }
 
 /** Floating IP of Neutron. */
-export interface FloatingIp extends Dated {
+export interface FloatingIp extends Timestamped {
   readonly id: string;
   readonly floating_ip_address: string;
   readonly port_id: string | null;
@@ -34,7 +34,7 @@ export interface FloatingIp extends Dated {
 }
 
 /** Security group of Neutron. */
-export interface SecurityGroup extends Dated {
+export interface SecurityGroup extends Timestamped {
   readonly id: string;
   readonly name: string;
   readonly description: string;
@@ -51,7 +51,7 @@ export interface Port {
 }
 
 /** Volume or snapshot of Cinder. */
-export interface Stored extends Dated {
+export interface CinderResource extends Timestamped {
   readonly id: string;
   readonly name: string | null;
   /** In GiB. */
@@ -65,11 +65,11 @@ export interface Stored extends Dated {
 }
 
 /** All load balancers of the project. */
-export const loadBalancers = (cloud: OpenStack): Promise<readonly LoadBalancer[]> =>
-  ofProject(cloud, "load-balancer", "/v2.0/lbaas/loadbalancers", "loadbalancers");
+export const listLoadBalancers = (cloud: OpenStack): Promise<readonly LoadBalancer[]> =>
+  listInProject(cloud, "load-balancer", "/v2.0/lbaas/loadbalancers", "loadbalancers");
 
 /** Addresses to which a load balancer sends connections. A member without a subnet is in that of the load balancer. */
-export async function membersOf(cloud: OpenStack, { pools = [], vip_subnet_id: own }: LoadBalancer) {
+export async function listPoolMembers(cloud: OpenStack, { pools = [], vip_subnet_id: own }: LoadBalancer) {
   type Member = { readonly address: string; readonly subnet_id: string | null };
   const lists = pools.map(({ id }) =>
     cloud.list<Member>("load-balancer", `/v2.0/lbaas/pools/${id}/members`, "members"),
@@ -78,73 +78,80 @@ export async function membersOf(cloud: OpenStack, { pools = [], vip_subnet_id: o
 }
 
 /** All ports of the project. */
-export const ports = (cloud: OpenStack): Promise<readonly Port[]> =>
-  ofProject(cloud, "network", "/v2.0/ports", "ports");
+export const listPorts = (cloud: OpenStack): Promise<readonly Port[]> =>
+  listInProject(cloud, "network", "/v2.0/ports", "ports");
 
 /** All security groups of the project. */
-export const allSecurityGroups = (cloud: OpenStack): Promise<readonly SecurityGroup[]> =>
-  ofProject(cloud, "network", "/v2.0/security-groups", "security_groups");
+export const listSecurityGroups = (cloud: OpenStack): Promise<readonly SecurityGroup[]> =>
+  listInProject(cloud, "network", "/v2.0/security-groups", "security_groups");
 
 /** Floating IPs that Kubernetes has made, for all clusters of the project. */
-export const floatingIps = async (cloud: OpenStack): Promise<readonly FloatingIp[]> =>
-  (await ofProject<FloatingIp>(cloud, "network", "/v2.0/floatingips", "floatingips")).filter(({ description }) =>
+export const listKubernetesFloatingIps = async (cloud: OpenStack): Promise<readonly FloatingIp[]> =>
+  (await listInProject<FloatingIp>(cloud, "network", "/v2.0/floatingips", "floatingips")).filter(({ description }) =>
     description.startsWith("Floating IP for Kubernetes "),
   );
 
 /** Security groups that Kubernetes has made for the load balancers of any cluster with this name. */
-export const securityGroups = async (cloud: OpenStack, cluster: string): Promise<readonly SecurityGroup[]> =>
-  (await allSecurityGroups(cloud)).filter(
+export const listKubernetesSecurityGroups = async (
+  cloud: OpenStack,
+  cluster: string,
+): Promise<readonly SecurityGroup[]> =>
+  (await listSecurityGroups(cloud)).filter(
     ({ description }) =>
       (description.startsWith("Security Group for ") && description.endsWith(` in cluster ${cluster}`)) ||
-      (description.startsWith("Security group created for Ingress ") && isFrom(description, cluster)),
+      (description.startsWith("Security group created for Ingress ") && isFromCluster(description, cluster)),
   );
 
 /** All volumes of the project. */
-export const allVolumes = (cloud: OpenStack): Promise<readonly Stored[]> =>
-  listed(cloud, "volumev3", "/volumes/detail", "volumes");
+export const listVolumes = (cloud: OpenStack): Promise<readonly CinderResource[]> =>
+  listIfAvailable(cloud, "volumev3", "/volumes/detail", "volumes");
 
 /** Snapshots that any cluster with this name has taken. */
-export const snapshots = async (cloud: OpenStack, cluster: string): Promise<readonly Stored[]> =>
-  (await listed<Stored>(cloud, "volumev3", "/snapshots/detail", "snapshots")).filter((one) => isMarked(one, cluster));
+export const listClusterSnapshots = async (cloud: OpenStack, cluster: string): Promise<readonly CinderResource[]> =>
+  (await listIfAvailable<CinderResource>(cloud, "volumev3", "/snapshots/detail", "snapshots")).filter((one) =>
+    isMarked(one, cluster),
+  );
 
 /** Whether a cluster with this name has made a volume or a snapshot. */
-export const isMarked = ({ metadata }: Stored, cluster: string): boolean =>
+export const isMarked = ({ metadata }: CinderResource, cluster: string): boolean =>
   metadata["cinder.csi.openstack.org/cluster"] === cluster;
 
 /** IDs of the servers to which a volume is attached. */
-export const serversOf = ({ attachments = [] }: Stored): readonly string[] =>
+export const getAttachedServers = ({ attachments = [] }: CinderResource): readonly string[] =>
   attachments.flatMap(({ server_id: server }) => server ?? []);
 
 /** Whether a load balancer was made for a Service or an Ingress, of any cluster. */
-export const isOfKubernetes = ({ name }: LoadBalancer): boolean => PREFIX.test(name);
+export const isKubernetesBalancer = ({ name }: LoadBalancer): boolean => PREFIX.test(name);
 
 /** Whether a load balancer was made for a Service or an Ingress of a cluster with this name. */
-export const isOf = ({ name }: LoadBalancer, cluster: string): boolean => isServiceOf(name, cluster);
+export const isClusterBalancer = ({ name }: LoadBalancer, cluster: string): boolean =>
+  isClusterServiceName(name, cluster);
 
 /** Whether Services of this cluster and of others use a load balancer, or Services use one that a person made. */
 export const isShared = ({ name, tags = [] }: LoadBalancer, cluster: string): boolean => {
   const users = [...tags, name].filter((user) => PREFIX.test(user));
-  const own = users.filter((user) => isServiceOf(user, cluster));
+  const own = users.filter((user) => isClusterServiceName(user, cluster));
   return own.length > 0 && (own.length < users.length || !PREFIX.test(name));
 };
 
 /** Whether a load balancer has a floating IP, and a cluster of the same name has made both. */
-export const isMadeFor = ({ port_id: port, description }: FloatingIp, one: LoadBalancer): boolean =>
-  port !== null && port === one.vip_port_id && isOf(one, description.split(" from cluster ").at(-1) ?? "");
+export const isCreatedFor = ({ port_id: port, description }: FloatingIp, one: LoadBalancer): boolean =>
+  port !== null && port === one.vip_port_id && isClusterBalancer(one, description.split(" from cluster ").at(-1) ?? "");
 
 /** Whether a floating IP was made for a cluster with this name. */
-export const isAddressOf = ({ description }: FloatingIp, cluster: string): boolean => isFrom(description, cluster);
+export const isClusterFloatingIp = ({ description }: FloatingIp, cluster: string): boolean =>
+  isFromCluster(description, cluster);
 
 /** Namespace and name of a volume's claim or of a snapshot in Kubernetes, if the storage driver notes them. */
-export const claimOf = ({ metadata }: Stored): string | undefined =>
+export const getClaimName = ({ metadata }: CinderResource): string | undefined =>
   ["pvc", "volumesnapshot"]
     .map((kind) => ["namespace", "name"].map((key) => metadata[`csi.storage.k8s.io/${kind}/${key}`]))
     .find((names) => !names.includes(undefined))
     ?.join("/");
 
 /** Name, size and claim of a volume or a snapshot. */
-export const describe = (one: Stored): string =>
-  `${one.name || one.id} (${[`${one.size} GiB`, claimOf(one) ?? []].flat().join(", ")})`;
+export const describeCinderResource = (one: CinderResource): string =>
+  `${one.name || one.id} (${[`${one.size} GiB`, getClaimName(one) ?? []].flat().join(", ")})`;
 
 const PREFIX = /^kube_(service|ingress)_/;
 
@@ -152,17 +159,22 @@ const PREFIX = /^kube_(service|ingress)_/;
  * True for `kube_service_<cluster>_<namespace>_<name>`. Namespaces and names have no underscore, but the names of other clusters
  * may: one of `demo_x` is not of `demo`.
  */
-function isServiceOf(name: string, cluster: string): boolean {
+function isClusterServiceName(name: string, cluster: string): boolean {
   const rest = name.replace(PREFIX, "");
   return rest !== name && rest.startsWith(`${cluster}_`) && rest.slice(cluster.length + 1).split("_").length === 2;
 }
 
-const isFrom = (description: string, cluster: string): boolean => description.endsWith(` from cluster ${cluster}`);
+const isFromCluster = (description: string, cluster: string): boolean =>
+  description.endsWith(` from cluster ${cluster}`);
 
 /** An administrator would see the entries of all projects. */
-const ofProject = <T>(cloud: OpenStack, service: string, path: string, key: string): Promise<readonly T[]> =>
-  listed(cloud, service, `${path}?project_id=${cloud.project.id}`, key);
+const listInProject = <T>(cloud: OpenStack, service: string, path: string, key: string): Promise<readonly T[]> =>
+  listIfAvailable(cloud, service, `${path}?project_id=${cloud.project.id}`, key);
 
 /** A list of a service; empty if the cloud has no such service. */
-const listed = async <T>(cloud: OpenStack, service: string, path: string, key: string): Promise<readonly T[]> =>
-  cloud.has(service) ? cloud.list<T>(service, path, key) : [];
+const listIfAvailable = async <T>(
+  cloud: OpenStack,
+  service: string,
+  path: string,
+  key: string,
+): Promise<readonly T[]> => (cloud.has(service) ? cloud.list<T>(service, path, key) : []);

@@ -8,13 +8,13 @@ interface Offer {
 }
 
 /** Enabled entries of a list of Octavia; undefined if its release lacks the list. */
-export async function offersOf(cloud: OpenStack, list: string, key: string): Promise<readonly Offer[] | undefined> {
-  const answer = await cloud.find<Readonly<Record<string, readonly Offer[]>>>("load-balancer", `/v2.0/lbaas/${list}`);
-  return answer?.[key]?.filter(({ enabled = true }) => enabled);
+export async function listOffers(cloud: OpenStack, list: string, key: string): Promise<readonly Offer[] | undefined> {
+  const response = await cloud.find<Readonly<Record<string, readonly Offer[]>>>("load-balancer", `/v2.0/lbaas/${list}`);
+  return response?.[key]?.filter(({ enabled = true }) => enabled);
 }
 
 /** Names of a cluster file that Octavia has to offer; an empty or missing one leaves the choice to the cloud. */
-export interface WantedOffers {
+export interface DesiredOffers {
   readonly provider: string;
   readonly flavor?: string | undefined;
   readonly zone?: string | undefined;
@@ -32,22 +32,22 @@ interface MissingOffer {
  *
  * @param path - their section in the cluster file
  */
-export async function missingOffers(
+export async function findMissingOffers(
   cloud: OpenStack,
   path: readonly string[],
-  { provider, flavor = "", zone = "" }: WantedOffers,
+  { provider, flavor = "", zone = "" }: DesiredOffers,
 ): Promise<readonly MissingOffer[]> {
   const key = path.join(".");
   const [providers, flavors, zones] = await Promise.all([
-    offersOf(cloud, "providers", "providers"),
-    flavor === "" ? undefined : offersOf(cloud, "flavors", "flavors"),
-    zone === "" ? undefined : offersOf(cloud, "availabilityzones", "availability_zones"),
+    listOffers(cloud, "providers", "providers"),
+    flavor === "" ? undefined : listOffers(cloud, "flavors", "flavors"),
+    zone === "" ? undefined : listOffers(cloud, "availabilityzones", "availability_zones"),
   ]);
   const missing: MissingOffer[] = [];
-  const lacks = (what: "flavor" | "zone", name: string, there: readonly string[]) =>
+  const addMissing = (what: "flavor" | "zone", name: string, available: readonly string[]) =>
     missing.push({
       text: `the cloud has no load balancer ${what} ${name}`,
-      remedy: `remove ${key}.${what}${there.length === 0 ? "" : `, or set it to one of ${there.join(", ")}`}`,
+      remedy: `remove ${key}.${what}${available.length === 0 ? "" : `, or set it to one of ${available.join(", ")}`}`,
     });
   if (providers?.some(({ name }) => name === provider) === false) {
     const value = ["amphora", "ovn"].find((one) => providers.some(({ name }) => name === one));
@@ -60,14 +60,14 @@ export async function missingOffers(
     );
   }
   if (flavors?.some(({ id }) => id === flavor) === false) {
-    lacks(
+    addMissing(
       "flavor",
       flavor,
       flavors.map(({ id = "", name }) => `${id} (${name})`),
     );
   }
   if (zones?.some(({ name }) => name === zone) === false)
-    lacks(
+    addMissing(
       "zone",
       zone,
       zones.map(({ name }) => name),

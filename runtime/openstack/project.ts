@@ -1,6 +1,6 @@
 import { Failure } from "../result";
 import { OpenStack } from "./client";
-import { credentials } from "./clouds";
+import { resolveCredentials } from "./clouds";
 
 /** The provider's settings for a cluster's project; an empty text is that of the environment. */
 export interface ProjectInput {
@@ -18,7 +18,7 @@ export interface ProjectInput {
  */
 export async function loginTo({ cloud, region, endpoints, project }: ProjectInput): Promise<OpenStack> {
   const found = await OpenStack.login(
-    credentials({ cloud: cloud || undefined, region: region || undefined, endpoints }, process.env, "."),
+    resolveCredentials({ cloud: cloud || undefined, region: region || undefined, endpoints }, process.env, "."),
   );
   if (found.project.id === project) return found;
   throw new Failure(

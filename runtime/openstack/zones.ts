@@ -1,10 +1,10 @@
 import type { Cluster } from "../cluster/cluster";
 import type { KubernetesObject } from "../cluster/kubernetes";
-import { installedClasses, type StorageClass } from "../cluster/storage-classes";
+import { listInstalledClasses, type StorageClass } from "../cluster/storage-classes";
 import { VOLUME_ZONE } from "../common/labels";
-import { say } from "../log";
+import { log } from "../log";
 import { Failure } from "../result";
-import { listed } from "../wait";
+import { listOrFail } from "../wait";
 import type { OpenStack } from "./client";
 
 interface Zones {
@@ -26,52 +26,52 @@ interface ZonedClass {
   readonly zone?: string | undefined;
 }
 
-const PAIR = "give each class of cloudProvider.volumes its zone and nodeZones";
+const PAIR_REMEDY = "give each class of cloudProvider.volumes its zone and nodeZones";
 
 /** Zones of nodes that volumes cannot follow. The driver reads the zone from a label, which not every name fits in. */
-const withoutCinder = (ofNodes: readonly string[], ofCinder: readonly string[]): readonly string[] =>
-  ofNodes.filter((zone) => !/^[\w.-]{1,63}$/.test(zone) || !ofCinder.includes(zone));
+const findZonesWithoutCinder = (nodeZones: readonly string[], cinderZones: readonly string[]): readonly string[] =>
+  nodeZones.filter((zone) => !/^[\w.-]{1,63}$/.test(zone) || !cinderZones.includes(zone));
 
-const outside = (classes: readonly ZonedClass[], zones: readonly string[]): readonly ZonedClass[] =>
+const filterOutsideZones = (classes: readonly ZonedClass[], zones: readonly string[]): readonly ZonedClass[] =>
   classes.filter(({ zone }) => zone !== undefined && !zones.includes(zone));
 
 /** A class whose volumes no pod could use. */
-interface UselessClass extends ZonedClass {
+interface UnusableClass extends ZonedClass {
   readonly text: string;
   readonly remedy: string;
 }
 
 /** Classes without `nodeZones` whose volumes would be bound to a zone that has no node, and that no pool names. */
-export const strandedClasses = (
+export const findStrandedClasses = (
   classes: readonly ZonedClass[],
-  ofNodes: readonly string[],
-  ofPools: readonly string[],
-  ofCinder: readonly string[],
-): readonly UselessClass[] =>
-  ofNodes.length < 2 || withoutCinder(ofNodes, ofCinder).length > 0
+  nodeZones: readonly string[],
+  poolZones: readonly string[],
+  cinderZones: readonly string[],
+): readonly UnusableClass[] =>
+  nodeZones.length < 2 || findZonesWithoutCinder(nodeZones, cinderZones).length > 0
     ? []
-    : outside(classes, [...ofNodes, ...ofPools]).map(({ name, zone = "" }) => ({
+    : filterOutsideZones(classes, [...nodeZones, ...poolZones]).map(({ name, zone = "" }) => ({
         name,
         zone,
         text: `no pod could use a volume of the StorageClass ${name}, since volumes follow zones and no node is in ${zone}`,
-        remedy: `remove its zone, or ${PAIR}, such as [${ofNodes.join(", ")}] if all nodes can attach its volumes`,
+        remedy: `remove its zone, or ${PAIR_REMEDY}, such as [${nodeZones.join(", ")}] if all nodes can attach its volumes`,
       }));
 
-const zonesOf = async (cloud: OpenStack, service: string): Promise<readonly string[]> =>
+const listZones = async (cloud: OpenStack, service: string): Promise<readonly string[]> =>
   (await cloud.get<Zones>(service, "/os-availability-zone")).availabilityZoneInfo.map(({ zoneName }) => zoneName);
 
 /** Refuses useless classes, but only warns of those that are installed already, or whose zone is among the `possible` ones. */
-async function refuseNew(
+async function refuseUnusableClasses(
   cluster: Cluster,
   objects: readonly StorageClass[],
-  useless: readonly UselessClass[],
+  unusable: readonly UnusableClass[],
   possible: readonly string[] = [],
 ): Promise<void> {
-  const installed = useless.length === 0 ? [] : await installedClasses(cluster, objects);
-  for (const { name, zone = "", text, remedy } of useless) {
+  const installed = unusable.length === 0 ? [] : await listInstalledClasses(cluster, objects);
+  for (const { name, zone = "", text, remedy } of unusable) {
     if (!installed.includes(name) && !possible.includes(zone))
       throw new Failure(`${text}: ${remedy}, then apply again`);
-    say(`warning: ${text}: ${remedy}`);
+    log.info(`warning: ${text}: ${remedy}`);
   }
 }
 
@@ -82,42 +82,43 @@ async function refuseNew(
  * @param isPaired - true if the classes say which nodes can attach their volumes
  * @param ofPools - zones that pools name; an empty text stands for Nova's choice
  */
-export async function volumeTopology(
+export async function resolveVolumeTopology(
   cloud: OpenStack,
   cluster: Cluster,
   objects: readonly StorageClass[],
   isPaired: boolean,
-  ofPools: readonly string[] = [],
+  poolZones: readonly string[] = [],
 ): Promise<{ readonly topology: boolean; readonly ignoresVolumeZone: boolean }> {
   const { nodes, kubernetes } = cluster;
   const all = objects.map(({ metadata: { name }, parameters }) => ({ name, zone: parameters?.availability }));
-  const ofCinder = await zonesOf(cloud, "volumev3");
-  const lacking = outside(all, ofCinder).map(({ name, zone = "" }) => ({
+  const cinderZones = await listZones(cloud, "volumev3");
+  const lacking = filterOutsideZones(all, cinderZones).map(({ name, zone = "" }) => ({
     name,
     text: `Cinder has no zone ${zone}`,
-    remedy: `set cloudProvider.volumes.classes.${name}.zone to one of ${ofCinder.join(", ")}`,
+    remedy: `set cloudProvider.volumes.classes.${name}.zone to one of ${cinderZones.join(", ")}`,
   }));
-  await refuseNew(cluster, objects, lacking);
+  await refuseUnusableClasses(cluster, objects, lacking);
   if (isPaired) return { topology: true, ignoresVolumeZone: true };
-  const classes = all.filter(({ zone = "" }) => ofCinder.includes(zone));
+  const classes = all.filter(({ zone = "" }) => cinderZones.includes(zone));
   const names = new Set(nodes.map(({ name }) => name));
   const servers = (await cloud.list<Server>("compute", "/servers/detail", "servers")).filter(({ name }) =>
     names.has(name),
   );
-  const ofNodes = [...new Set(servers.map((one) => one["OS-EXT-AZ:availability_zone"] ?? ""))].sort();
-  const stranded = strandedClasses(classes, ofNodes, ofPools, ofCinder);
-  const possible = stranded.length > 0 && ofPools.includes("") ? await zonesOf(cloud, "compute") : [];
-  await refuseNew(cluster, objects, stranded, possible);
-  const missing = withoutCinder(ofNodes, ofCinder);
+  const nodeZones = [...new Set(servers.map((one) => one["OS-EXT-AZ:availability_zone"] ?? ""))].sort();
+  const stranded = findStrandedClasses(classes, nodeZones, poolZones, cinderZones);
+  const possible = stranded.length > 0 && poolZones.includes("") ? await listZones(cloud, "compute") : [];
+  await refuseUnusableClasses(cluster, objects, stranded, possible);
+  const missing = findZonesWithoutCinder(nodeZones, cinderZones);
   // If all nodes share a zone, the other classes are bound to that one either way.
-  const ignoresVolumeZone = ofNodes.length < 2 && outside(classes, [...ofNodes, ...ofPools]).length > 0;
+  const ignoresVolumeZone =
+    nodeZones.length < 2 && filterOutsideZones(classes, [...nodeZones, ...poolZones]).length > 0;
   if (missing.length === 0) return { topology: true, ignoresVolumeZone };
-  const volumes = await listed("the volumes of the cluster", () =>
+  const volumes = await listOrFail("the volumes of the cluster", () =>
     kubernetes.list<PersistentVolume>(["persistentvolumes"]),
   );
   if (volumes.some(({ spec }) => JSON.stringify(spec.nodeAffinity ?? {}).includes(VOLUME_ZONE))) {
     throw new Failure(
-      `Cinder lacks ${missing.length === 1 ? "a zone" : "zones"} of the nodes, ${missing.join(", ")}, and existing volumes belong to zones: ${PAIR}, then apply again`,
+      `Cinder lacks ${missing.length === 1 ? "a zone" : "zones"} of the nodes, ${missing.join(", ")}, and existing volumes belong to zones: ${PAIR_REMEDY}, then apply again`,
     );
   }
   return { topology: false, ignoresVolumeZone: false };

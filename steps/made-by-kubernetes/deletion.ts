@@ -1,7 +1,7 @@
-import { say } from "../../runtime/log";
+import { log } from "../../runtime/log";
+import { isDenied, OpenStackApiError } from "../../runtime/openstack/api-error";
 import type { OpenStack } from "../../runtime/openstack/client";
-import { isDenied, Refusal } from "../../runtime/openstack/refusal";
-import { type Check, messageOf, no, unknown, YES } from "../../runtime/result";
+import { type Check, err, getMessage, no, OK } from "../../runtime/result";
 import { waitFor } from "../../runtime/wait";
 
 /**
@@ -12,9 +12,9 @@ import { waitFor } from "../../runtime/wait";
 export async function remove(cloud: OpenStack, what: string, service: string, path: string): Promise<string> {
   try {
     await cloud.request("DELETE", service, path);
-    say(`deleting ${what}`);
+    log.info(`deleting ${what}`);
   } catch (error) {
-    if (!(error instanceof Refusal) || ![400, 404, 409].includes(error.status)) throw error;
+    if (!(error instanceof OpenStackApiError) || ![400, 404, 409].includes(error.status)) throw error;
     if (error.status !== 404) return `${what}: ${error.message}`;
   }
   return `${what} is being deleted`;
@@ -26,19 +26,19 @@ export async function remove(cloud: OpenStack, what: string, service: string, pa
  *
  * @param attempt - lists what is left, and does what it can to remove it
  */
-export async function untilGone(
-  seconds: number,
+export async function retryUntilGone(
+  timeoutSeconds: number,
   what: string,
   attempt: () => Promise<readonly string[]>,
 ): Promise<Check> {
-  let outcome: Check = YES;
-  await waitFor(seconds, `${what} to be deleted`, async () => {
+  let outcome: Check = OK;
+  await waitFor(timeoutSeconds, `${what} to be deleted`, async () => {
     try {
       const left = await attempt();
-      outcome = left.length === 0 ? YES : no(left.join("; "));
+      outcome = left.length === 0 ? OK : no(left.join("; "));
     } catch (error) {
-      outcome = isDenied(error) ? no(error.message) : unknown(messageOf(error));
-      if (isDenied(error)) return YES;
+      outcome = isDenied(error) ? no(error.message) : err(getMessage(error));
+      if (isDenied(error)) return OK;
     }
     return outcome;
   });

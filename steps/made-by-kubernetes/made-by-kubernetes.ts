@@ -1,52 +1,44 @@
-import { say } from "../../runtime/log";
-import { applicationCredentials, deleteApplicationCredential } from "../../runtime/openstack/application-credentials";
+import { log } from "../../runtime/log";
+import { ignoreDenied } from "../../runtime/openstack/api-error";
+import {
+  deleteApplicationCredential,
+  listApplicationCredentials,
+} from "../../runtime/openstack/application-credentials";
 import type { OpenStack } from "../../runtime/openstack/client";
 import { LoginError } from "../../runtime/openstack/login";
 import {
   type FloatingIp,
-  floatingIps,
-  isMadeFor,
-  isOf,
-  isOfKubernetes,
+  isClusterBalancer,
+  isCreatedFor,
+  isKubernetesBalancer,
   isShared,
+  listKubernetesFloatingIps,
+  listKubernetesSecurityGroups,
+  listLoadBalancers,
+  listPorts,
   type LoadBalancer,
-  loadBalancers,
-  ports,
-  securityGroups,
 } from "../../runtime/openstack/made-by-kubernetes";
 import {
-  createdAt,
-  examine,
+  examineBalancers,
   type Footprint,
-  footprintIn,
-  livingClusters,
+  getCreationTime,
+  listLiveClusters,
   mayPredate,
+  readNetworkFootprint,
 } from "../../runtime/openstack/ownership";
 import { loginTo, type ProjectInput } from "../../runtime/openstack/project";
-import { unlessDenied } from "../../runtime/openstack/refusal";
-import {
-  type Answer,
-  type Check,
-  Failure,
-  isNo,
-  known,
-  messageOf,
-  no,
-  orFail,
-  unknown,
-  YES,
-} from "../../runtime/result";
+import { type Check, err, Failure, getMessage, isNo, no, OK, ok, type Result, unwrap } from "../../runtime/result";
 import { waitFor } from "../../runtime/wait";
-import { isBeingDestroyed } from "../destroying";
-import { remove, untilGone } from "./deletion";
-import { listKept } from "./kept";
-import { usersOf } from "./network-users";
+import { isBeingDestroyed } from "../destroy-marker";
+import { remove, retryUntilGone } from "./deletion";
+import { reportLeftovers } from "./leftovers";
+import { listNetworkUsers } from "./network-users";
 import { removeVolumes } from "./volume-removal";
 
 export interface MadeByKubernetesInput extends ProjectInput {
   readonly cluster: string;
   /** State address of a resource that is missing only if the cluster itself is being destroyed. */
-  readonly whole: string;
+  readonly clusterMarker: string;
   /** ID of the network that is destroyed with the cluster; empty if it stays. */
   readonly network: string;
   /** ID of the nodes' network if it stays. Older states lack it. */
@@ -56,11 +48,11 @@ export interface MadeByKubernetesInput extends ProjectInput {
   /** True to keep the volumes of claims, and their snapshots. */
   readonly keepVolumes: boolean;
   /** Time limit for load balancers. */
-  readonly seconds: number;
+  readonly timeoutSeconds: number;
 }
 
 /** Time limit in seconds for everything but load balancers and volumes. */
-const SOON = 180;
+const DEFAULT_TIMEOUT = 180;
 
 /** Name that the cloud controller and Cinder CSI give to a cluster by default: what has it may belong to any cluster of the project. */
 const DEFAULT_NAME = "kubernetes";
@@ -73,90 +65,93 @@ const DEFAULT_NAME = "kubernetes";
  * the step has ended does the state tell what is the cluster's. Everything else that is left is named.
  */
 export async function removeMadeByKubernetes(input: MadeByKubernetesInput): Promise<void> {
-  const { cluster, whole, network, existingNetwork = "", group = "", keepVolumes } = input;
-  const isWhole = orFail(
-    await isBeingDestroyed(cluster, whole),
+  const { cluster, clusterMarker, network, existingNetwork = "", group = "", keepVolumes } = input;
+  const isDestroying = unwrap(
+    await isBeingDestroyed(cluster, clusterMarker),
     (reason) => `it is not known whether the whole cluster is being destroyed: ${reason}. Run tofu destroy again`,
   );
-  const cloud = isWhole ? await login(input) : undefined;
+  const cloud = isDestroying ? await login(input) : undefined;
   if (cloud === undefined) return;
-  const footprint = orFail(
-    await waitFor(SOON, "Neutron", () =>
-      answerOf(footprintIn(cloud, network || existingNetwork, network !== "", group)),
+  const footprint = unwrap(
+    await waitFor(DEFAULT_TIMEOUT, "Neutron", () =>
+      toResult(readNetworkFootprint(cloud, network || existingNetwork, network !== "", group)),
     ),
-    cannotList,
+    formatListFailure,
   );
-  const others = network === "" ? YES : await awaitOthers(cloud, input);
-  if (!others.known && !isNo(others)) throw new Failure(cannotList(others.reason));
+  const others = network === "" ? OK : await awaitOthers(cloud, input);
+  if (!others.ok && !isNo(others)) throw new Failure(formatListFailure(others.reason));
   const isNamed = cluster !== DEFAULT_NAME;
   // Alone in its own network, all load balancers there are the cluster's, also if its cloud controller has another name for it.
-  const isMeant = (one: LoadBalancer) =>
-    (isNamed && isOf(one, cluster)) ||
-    (network !== "" && others.known && one.vip_network_id === network && isOfKubernetes(one));
-  const isAlone = (one: LoadBalancer) => isMeant(one) && !isShared(one, cluster);
+  const isCandidate = (one: LoadBalancer) =>
+    (isNamed && isClusterBalancer(one, cluster)) ||
+    (network !== "" && others.ok && one.vip_network_id === network && isKubernetesBalancer(one));
+  const isExclusive = (one: LoadBalancer) => isCandidate(one) && !isShared(one, cluster);
   const outcomes: Readonly<Record<string, Check>> = {
-    "load balancers": await removeLoadBalancers(cloud, footprint, input.seconds, isAlone),
-    "security groups": isNamed ? await removeSecurityGroups(cloud, cluster, footprint) : YES,
+    "load balancers": await removeLoadBalancers(cloud, footprint, input.timeoutSeconds, isExclusive),
+    "security groups": isNamed ? await removeSecurityGroups(cloud, cluster, footprint) : OK,
     "application credentials": await removeCredentials(cloud, cluster),
-    volumes: isNamed && !keepVolumes ? await removeVolumes(cloud, cluster, footprint) : YES,
+    volumes: isNamed && !keepVolumes ? await removeVolumes(cloud, cluster, footprint) : OK,
   };
-  for (const [what, outcome] of Object.entries(outcomes)) if (!outcome.known) warn(what, outcome.reason);
-  if (!isNamed) say(`what has the cluster name ${cluster} may belong to other clusters, so look before you delete it:`);
-  await listKept(cloud, cluster, footprint);
-  const unanswered = Object.entries(outcomes).filter(([, outcome]) => !outcome.known && !isNo(outcome));
+  for (const [what, outcome] of Object.entries(outcomes)) if (!outcome.ok) warn(what, outcome.reason);
+  if (!isNamed)
+    log.info(`what has the cluster name ${cluster} may belong to other clusters, so look before you delete it:`);
+  await reportLeftovers(cloud, cluster, footprint);
+  const unanswered = Object.entries(outcomes).filter(([, outcome]) => !outcome.ok && !isNo(outcome));
   if (unanswered.length > 0) {
     const what = unanswered.map(([name]) => name).join(" and ");
     throw new Failure(`${what} of cluster ${cluster} may be left, since the cloud fails. Run tofu destroy again`);
   }
-  if (network !== "") await awaitUnused(cloud, input, others.known ? SOON : 0);
+  if (network !== "") await awaitUnused(cloud, input, others.ok ? DEFAULT_TIMEOUT : 0);
 }
 
-const cannotList = (reason: string): string =>
+const formatListFailure = (reason: string): string =>
   `what Kubernetes has made in the cloud cannot be listed: ${reason}. Run tofu destroy again`;
 
-const answerOf = <T>(request: Promise<T>): Promise<Answer<T>> =>
-  request.then(known, (error: unknown) => unknown(messageOf(error)));
+const toResult = <T>(request: Promise<T>): Promise<Result<T>> =>
+  request.then(ok, (error: unknown) => err(getMessage(error)));
 
 /** Logs in; undefined if the login is wrong, which must not keep a cluster from being destroyed. */
 async function login(input: MadeByKubernetesInput): Promise<OpenStack | undefined> {
-  const found = await waitFor(SOON, "Keystone", async (): Promise<Answer<OpenStack | undefined>> => {
+  const found = await waitFor(DEFAULT_TIMEOUT, "Keystone", async (): Promise<Result<OpenStack | undefined>> => {
     try {
-      return known(await loginTo(input));
+      return ok(await loginTo(input));
     } catch (error) {
-      if (error instanceof LoginError && error.isPassing) return unknown(error.message);
-      warn("load balancers, floating IPs and volumes", messageOf(error));
-      return known(undefined);
+      if (error instanceof LoginError && error.isTransient) return err(error.message);
+      warn("load balancers, floating IPs and volumes", getMessage(error));
+      return ok(undefined);
     }
   });
-  return orFail(found, cannotList);
+  return unwrap(found, formatListFailure);
 }
 
 const warn = (what: string, reason: string): void => {
-  say(`warning: ${what} that Kubernetes has made may be left in the cloud: ${reason}`);
+  log.info(`warning: ${what} that Kubernetes has made may be left in the cloud: ${reason}`);
 };
 
 /** Waits for servers and ports of a composed stack, which OpenTofu may be deleting. */
 const awaitOthers = (cloud: OpenStack, { cluster, network }: MadeByKubernetesInput): Promise<Check> =>
-  untilGone(SOON, `other servers and ports in the network of ${cluster}`, async () =>
-    (await usersOf(cloud, network)).flatMap(({ isLoadBalancer, text }) => (isLoadBalancer ? [] : text)),
+  retryUntilGone(DEFAULT_TIMEOUT, `other servers and ports in the network of ${cluster}`, async () =>
+    (await listNetworkUsers(cloud, network)).flatMap(({ isLoadBalancer, text }) => (isLoadBalancer ? [] : text)),
   );
 
 async function removeLoadBalancers(
   cloud: OpenStack,
   footprint: Footprint,
   seconds: number,
-  isMeant: (one: LoadBalancer) => boolean,
+  isCandidate: (one: LoadBalancer) => boolean,
 ): Promise<Check> {
-  const octavia = await waitFor(Math.min(seconds, SOON), "Octavia", () => answerOf(unlessDenied(loadBalancers(cloud))));
-  if (!octavia.known && (await hasNoBalancerPorts(cloud, footprint))) return no(octavia.reason);
-  return untilGone(seconds, "load balancers of Services", async () => {
-    const ours = (await examine(cloud, footprint, isMeant)).filter(({ doubt }) => doubt === undefined);
-    const addresses = ours.length === 0 ? [] : await floatingIps(cloud);
+  const octavia = await waitFor(Math.min(seconds, DEFAULT_TIMEOUT), "Octavia", () =>
+    toResult(ignoreDenied(listLoadBalancers(cloud))),
+  );
+  if (!octavia.ok && (await hasNoBalancerPorts(cloud, footprint))) return no(octavia.reason);
+  return retryUntilGone(seconds, "load balancers of Services", async () => {
+    const ours = (await examineBalancers(cloud, footprint, isCandidate)).filter(({ doubt }) => doubt === undefined);
+    const addresses = ours.length === 0 ? [] : await listKubernetesFloatingIps(cloud);
     return Promise.all(
       ours.map((one) => {
         // A Service can ask for an address that another cluster has left for it.
         const isOwn = (address: FloatingIp) =>
-          isMadeFor(address, one) && !mayPredate(address, footprint.since ?? createdAt(one));
+          isCreatedFor(address, one) && !mayPredate(address, footprint.since ?? getCreationTime(one));
         return removeLoadBalancer(cloud, one, addresses.find(isOwn));
       }),
     );
@@ -165,8 +160,8 @@ async function removeLoadBalancers(
 
 /** True if Neutron says that no load balancer is in the cluster's network, so that Octavia need not be waited for. */
 async function hasNoBalancerPorts(cloud: OpenStack, { networks }: Footprint): Promise<boolean> {
-  const users = await answerOf(Promise.all(networks.map((network) => usersOf(cloud, network))));
-  return users.known && !users.value.flat().some(({ isLoadBalancer }) => isLoadBalancer);
+  const users = await toResult(Promise.all(networks.map((network) => listNetworkUsers(cloud, network))));
+  return users.ok && !users.value.flat().some(({ isLoadBalancer }) => isLoadBalancer);
 }
 
 /** The floating IP goes first: without its load balancer, nothing tells whose it is. */
@@ -187,13 +182,15 @@ async function removeLoadBalancer(
 
 /** A cloud controller puts its groups on the ports of its nodes, and those of this cluster are gone. */
 const removeSecurityGroups = (cloud: OpenStack, cluster: string, { since }: Footprint): Promise<Check> =>
-  untilGone(SOON, "security groups of Services", async () => {
-    const groups = (await securityGroups(cloud, cluster)).filter((one) => !mayPredate(one, since));
+  retryUntilGone(DEFAULT_TIMEOUT, "security groups of Services", async () => {
+    const groups = (await listKubernetesSecurityGroups(cloud, cluster)).filter((one) => !mayPredate(one, since));
     if (groups.length === 0) return [];
-    const used = (await ports(cloud)).flatMap(({ security_groups: ids = [] }) => ids);
-    const balancers = await unlessDenied(loadBalancers(cloud));
+    const used = (await listPorts(cloud)).flatMap(({ security_groups: ids = [] }) => ids);
+    const balancers = await ignoreDenied(listLoadBalancers(cloud));
     // It makes the group of a Service after the load balancer, and uses it a moment later.
-    const services = balancers.filter((one) => isOf(one, cluster)).map(({ name }) => name.split("_").slice(-2));
+    const services = balancers
+      .filter((one) => isClusterBalancer(one, cluster))
+      .map(({ name }) => name.split("_").slice(-2));
     const isNeeded = (description: string) => services.some((names) => description.includes(` ${names.join("/")} `));
     return Promise.all(
       groups
@@ -204,11 +201,11 @@ const removeSecurityGroups = (cloud: OpenStack, cluster: string, { since }: Foot
 
 /** Only this program makes credentials with such names, so only a namesake of its own can have them too. */
 const removeCredentials = (cloud: OpenStack, cluster: string): Promise<Check> =>
-  untilGone(SOON, "application credentials of the cluster", async () => {
-    const all = await applicationCredentials(cloud, cluster);
-    if (all.length > 0 && (await livingClusters(cloud, cluster)).length > 0) {
+  retryUntilGone(DEFAULT_TIMEOUT, "application credentials of the cluster", async () => {
+    const all = await listApplicationCredentials(cloud, cluster);
+    if (all.length > 0 && (await listLiveClusters(cloud, cluster)).length > 0) {
       for (const { name } of all)
-        say(`application credential ${name} stays, since another cluster is called ${cluster}`);
+        log.info(`application credential ${name} stays, since another cluster is called ${cluster}`);
       return [];
     }
     return Promise.all(
@@ -229,11 +226,11 @@ async function awaitUnused(
   { cluster, network }: MadeByKubernetesInput,
   seconds: number,
 ): Promise<void> {
-  const unused = await untilGone(seconds, `ports in the network of ${cluster}`, async () => {
-    const users = await usersOf(cloud, network);
+  const unused = await retryUntilGone(seconds, `ports in the network of ${cluster}`, async () => {
+    const users = await listNetworkUsers(cloud, network);
     return users.length === 0 ? [] : [users.map(({ text }) => text).join(", ")];
   });
-  if (unused.known) return;
+  if (unused.ok) return;
   throw new Failure(
     isNo(unused)
       ? `the network of cluster ${cluster} (${network}) cannot be deleted, since it is still in use: ${unused.reason}. Delete these, then run tofu destroy again`

@@ -22,19 +22,19 @@ export interface NetworkUser {
  * Ports in a network, without Neutron's own: those for DHCP and metadata go with the network, and that of the router before it. The
  * owner of a network sees the ports of all projects, such as Octavia's.
  */
-export async function usersOf(cloud: OpenStack, network: string): Promise<readonly NetworkUser[]> {
+export async function listNetworkUsers(cloud: OpenStack, network: string): Promise<readonly NetworkUser[]> {
   const ports = await cloud.list<Port>("network", `/v2.0/ports?network_id=${network}`, "ports");
   const hasBalancer = ports.some(({ name }) => BALANCER.test(name));
   return ports
     .filter(({ device_owner: owner }) => !owner.startsWith("network:"))
-    .map((one) => userOf(one, hasBalancer));
+    .map((one) => toNetworkUser(one, hasBalancer));
 }
 
 /**
  * Octavia names its ports, and so does its driver for OVN; the port of an amphora belongs to Nova once it is attached:
  * https://github.com/openstack/octavia/blob/000b577f3e9c/octavia/network/drivers/neutron/allowed_address_pairs.py
  */
-function userOf({ id, name, device_id: device, device_owner: owner }: Port, hasBalancer: boolean): NetworkUser {
+function toNetworkUser({ id, name, device_id: device, device_owner: owner }: Port, hasBalancer: boolean): NetworkUser {
   const balancer = BALANCER.exec(name)?.[1];
   if (balancer !== undefined) {
     const removal = `openstack loadbalancer delete --cascade ${balancer}`;

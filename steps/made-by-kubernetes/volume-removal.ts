@@ -1,17 +1,17 @@
-import { say } from "../../runtime/log";
+import { log } from "../../runtime/log";
 import type { OpenStack } from "../../runtime/openstack/client";
 import {
-  allVolumes,
-  describe,
+  type CinderResource,
+  describeCinderResource,
+  getAttachedServers,
   isMarked,
-  serversOf,
-  snapshots,
-  type Stored,
+  listClusterSnapshots,
+  listVolumes,
 } from "../../runtime/openstack/made-by-kubernetes";
-import { createdAt, type Footprint, mayPredate, signOfNamesake } from "../../runtime/openstack/ownership";
+import { findNamesakeEvidence, type Footprint, getCreationTime, mayPredate } from "../../runtime/openstack/ownership";
 import type { Check } from "../../runtime/result";
 import { clock } from "../../runtime/wait";
-import { remove, untilGone } from "./deletion";
+import { remove, retryUntilGone } from "./deletion";
 
 /** Seconds for which a volume must be seen detached: one whose pod moves to another node is detached for a moment, too. */
 const DETACHED_SECONDS = 60;
@@ -19,8 +19,8 @@ const DETACHED_SECONDS = 60;
 const TIMEOUT_SECONDS = 360 + DETACHED_SECONDS;
 
 /** True if a server has a volume, or is getting or losing it. */
-export const isAttached = (one: Stored): boolean =>
-  serversOf(one).length > 0 || ["reserved", "attaching", "in-use", "detaching"].includes(one.status);
+export const isAttached = (one: CinderResource): boolean =>
+  getAttachedServers(one).length > 0 || ["reserved", "attaching", "in-use", "detaching"].includes(one.status);
 
 /**
  * Deletes the volumes and snapshots of a cluster whose servers are gone. The name on them says who has made them, not who uses them
@@ -31,29 +31,29 @@ export const isAttached = (one: Stored): boolean =>
  */
 export function removeVolumes(cloud: OpenStack, cluster: string, footprint: Footprint): Promise<Check> {
   const watch = new AttachmentWatch(cloud);
-  const isOld = (one: Stored) => mayPredate(one, footprint.since);
+  const isOld = (one: CinderResource) => mayPredate(one, footprint.since);
   let hasNoNamesake = false;
-  return untilGone(TIMEOUT_SECONDS, "volumes and snapshots of claims", async () => {
-    const copies = (await snapshots(cloud, cluster)).filter((one) => !isOld(one));
-    const disks = (await allVolumes(cloud)).filter(
+  return retryUntilGone(TIMEOUT_SECONDS, "volumes and snapshots of claims", async () => {
+    const copies = (await listClusterSnapshots(cloud, cluster)).filter((one) => !isOld(one));
+    const disks = (await listVolumes(cloud)).filter(
       (one) => isMarked(one, cluster) || copies.some(({ volume_id: source }) => source === one.id),
     );
-    await watch.look(disks);
-    const isKept = (one: Stored) => watch.isUsed(one) || (isMarked(one, cluster) && isOld(one));
-    const doomed = [
+    await watch.poll(disks);
+    const isKept = (one: CinderResource) => watch.isUsed(one) || (isMarked(one, cluster) && isOld(one));
+    const toDelete = [
       ...copies.map((one) => ({ kind: "snapshot", one, disk: disks.find(({ id }) => id === one.volume_id) })),
       ...disks.filter((one) => isMarked(one, cluster)).map((one) => ({ kind: "volume", one, disk: one })),
     ].filter(({ disk }) => disk === undefined || !isKept(disk));
-    if (doomed.length === 0) return [];
+    if (toDelete.length === 0) return [];
 
     // Only a volume that this cluster has made, and that is older than its server, is known to have moved there.
     const foreign = disks.find(
       (one) => isMarked(one, cluster) && watch.isUsed(one) && (isOld(one) || watch.isYoungerThanItsServer(one)),
     );
-    const sign = foreign && `volume ${describe(foreign)}`;
-    const namesake = sign ?? (hasNoNamesake ? undefined : await signOfNamesake(cloud, cluster, footprint));
+    const evidence = foreign && `volume ${describeCinderResource(foreign)}`;
+    const namesake = evidence ?? (hasNoNamesake ? undefined : await findNamesakeEvidence(cloud, cluster, footprint));
     if (namesake !== undefined) {
-      say(`warning: no volume is deleted, since ${namesake} may belong to another cluster called ${cluster}`);
+      log.info(`warning: no volume is deleted, since ${namesake} may belong to another cluster called ${cluster}`);
       return [];
     }
     hasNoNamesake = true;
@@ -62,10 +62,10 @@ export function removeVolumes(cloud: OpenStack, cluster: string, footprint: Foot
 
     const left: string[] = [];
     for (const kind of ["snapshot", "volume"]) {
-      const removals = doomed
+      const removals = toDelete
         .filter((each) => each.kind === kind)
         .map(async ({ one, disk }) => {
-          const text = `${kind} ${describe(one)}`;
+          const text = `${kind} ${describeCinderResource(one)}`;
           // Cinder refuses to delete it again.
           if (one.status === "deleting") return `${text} is being deleted`;
           if (disk !== undefined && !watch.isFree(disk)) return `${text} may be in use`;
@@ -87,48 +87,48 @@ class AttachmentWatch {
   /** Creation time of the existing server that had a volume, by the volume's ID. */
   readonly #used = new Map<string, number | undefined>();
   readonly #detachedSince = new Map<string, number>();
-  #firstLook: number | undefined;
-  #lastLook = 0;
+  #firstPollAt: number | undefined;
+  #lastPollAt = 0;
 
   public constructor(cloud: OpenStack) {
     this.#cloud = cloud;
   }
 
   public get isLongEnough(): boolean {
-    return this.#hasLasted(this.#firstLook);
+    return this.#hasLasted(this.#firstPollAt);
   }
 
-  public async look(volumes: readonly Stored[]): Promise<void> {
-    this.#lastLook = clock.now();
-    this.#firstLook ??= this.#lastLook;
+  public async poll(volumes: readonly CinderResource[]): Promise<void> {
+    this.#lastPollAt = clock.now();
+    this.#firstPollAt ??= this.#lastPollAt;
     for (const one of volumes) {
       if (isAttached(one)) this.#detachedSince.delete(one.id);
-      else if (!this.#detachedSince.has(one.id)) this.#detachedSince.set(one.id, this.#lastLook);
+      else if (!this.#detachedSince.has(one.id)) this.#detachedSince.set(one.id, this.#lastPollAt);
     }
     for (const one of volumes.filter((each) => !this.isUsed(each))) {
       // An attachment may outlive a deleted node for a while.
-      for (const server of serversOf(one)) {
+      for (const server of getAttachedServers(one)) {
         const found = await this.#cloud.find<{ readonly server: Server }>("compute", `/servers/${server}`);
-        if (found !== undefined) this.#used.set(one.id, createdAt({ created_at: found.server.created }));
+        if (found !== undefined) this.#used.set(one.id, getCreationTime({ created_at: found.server.created }));
       }
     }
   }
 
   /** True if an existing server had it at any poll. */
-  public isUsed({ id }: Stored): boolean {
+  public isUsed({ id }: CinderResource): boolean {
     return this.#used.has(id);
   }
 
-  public isYoungerThanItsServer(one: Stored): boolean {
-    return (createdAt(one) ?? -Infinity) > (this.#used.get(one.id) ?? Infinity);
+  public isYoungerThanItsServer(one: CinderResource): boolean {
+    return (getCreationTime(one) ?? -Infinity) > (this.#used.get(one.id) ?? Infinity);
   }
 
   /** True if it has been detached for long enough. */
-  public isFree({ id }: Stored): boolean {
+  public isFree({ id }: CinderResource): boolean {
     return this.#hasLasted(this.#detachedSince.get(id));
   }
 
   #hasLasted(since = Infinity): boolean {
-    return this.#lastLook - since >= DETACHED_SECONDS;
+    return this.#lastPollAt - since >= DETACHED_SECONDS;
   }
 }

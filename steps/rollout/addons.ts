@@ -1,5 +1,5 @@
 import type { Cluster } from "../../runtime/cluster/cluster";
-import { notReady } from "../../runtime/cluster/health";
+import { listNotReady } from "../../runtime/cluster/health";
 import {
   type Kubernetes,
   type KubernetesNode,
@@ -7,10 +7,10 @@ import {
   reportsReady,
   type Taint,
 } from "../../runtime/cluster/kubernetes";
-import { type RollingWorkload, selectorOf } from "../../runtime/cluster/rolled-out";
-import { troubleOf } from "../../runtime/cluster/workloads";
-import { say } from "../../runtime/log";
-import { all, type Check, no, orFail, YES } from "../../runtime/result";
+import { formatSelector, type RollingWorkload } from "../../runtime/cluster/rolled-out";
+import { findPodProblems } from "../../runtime/cluster/workloads";
+import { log } from "../../runtime/log";
+import { type Check, checkAll, no, OK, unwrap } from "../../runtime/result";
 import { clock, waitFor } from "../../runtime/wait";
 import type { Rollout } from "./context";
 
@@ -26,62 +26,70 @@ const AGENTS = "k8s-app in (flannel,cilium,kube-proxy)";
  *
  * @param manifests - names of the manifests in the machine config
  */
-export async function needAddons({ cluster, seconds }: Rollout, manifests: readonly string[]): Promise<void> {
-  const need = async (what: string, namespace: string, check: () => Promise<Check>) => {
-    orFail(
-      await waitFor(seconds, what, check),
+export async function requireAddons({ cluster, timeoutSeconds }: Rollout, manifests: readonly string[]): Promise<void> {
+  const requireRunning = async (what: string, namespace: string, check: () => Promise<Check>) => {
+    unwrap(
+      await waitFor(timeoutSeconds, what, check),
       (reason) =>
-        `${what} does not run after ${seconds}s: ${reason}. See 'kubectl -n ${namespace} describe pods'. Repair that, or revert the change, then apply again`,
+        `${what} does not run after ${timeoutSeconds}s: ${reason}. See 'kubectl -n ${namespace} describe pods'. Repair that, or revert the change, then apply again`,
     );
   };
-  const deployment = (name: string, namespace = "kube-system") =>
-    need(name, namespace, () => runsDeployment(cluster.kubernetes, namespace, name));
-  const agents = () => runsAgents(cluster);
+  const requireDeployment = (name: string, namespace = "kube-system") =>
+    requireRunning(name, namespace, () => runsDeployment(cluster.kubernetes, namespace, name));
+  const checkAgents = () => runsAgents(cluster);
   // A crashing pod is Ready for a moment after each start.
-  await need("the pod network", "kube-system", () => all(agents, () => clock.sleep(5).then(agents)));
-  await deployment("coredns");
+  await requireRunning("the pod network", "kube-system", () =>
+    checkAll(checkAgents, () => clock.sleep(5).then(checkAgents)),
+  );
+  await requireDeployment("coredns");
   // metrics-server is ready only with the kubelets' certificates, and a larger stack may install its own approver later.
   if (!manifests.includes(APPROVER)) return;
-  await deployment(APPROVER, APPROVER);
-  if (manifests.includes(METRICS)) await deployment(METRICS);
+  await requireDeployment(APPROVER, APPROVER);
+  if (manifests.includes(METRICS)) await requireDeployment(METRICS);
 }
 
 /** Check of the pod network on the Ready nodes of the cluster file. */
 async function runsAgents(cluster: Cluster): Promise<Check> {
   const pods = await cluster.kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", AGENTS]);
-  if (!pods.known) return pods;
+  if (!pods.ok) return pods;
   const unready = new Map(pods.value.filter((pod) => !reportsReady(pod)).map((pod) => [pod.spec.nodeName, pod]));
   const names = cluster.nodes.flatMap(({ name }) => (unready.has(name) ? name : []));
-  if (names.length === 0) return YES;
-  const down = await notReady(cluster, names);
-  if (!down.known) return down;
+  if (names.length === 0) return OK;
+  const down = await listNotReady(cluster, names);
+  if (!down.ok) return down;
   const pod = unready.get(names.find((name) => !down.value.includes(name)) ?? "");
-  if (pod === undefined) return YES;
-  return no(`on ${pod.spec.nodeName ?? ""}, ${troubleOf(pod).at(0) ?? `${pod.metadata.name} is not Ready`}`);
+  if (pod === undefined) return OK;
+  return no(`on ${pod.spec.nodeName ?? ""}, ${findPodProblems(pod).at(0) ?? `${pod.metadata.name} is not Ready`}`);
 }
 
 /** Taints that go by themselves. A cordon does not. */
-const PASSING = /^node\.(kubernetes|cilium)\.io\/(?!unschedulable)/;
+const TRANSIENT_TAINTS = /^node\.(kubernetes|cilium)\.io\/(?!unschedulable)/;
 /** Taints that CoreDNS and the approver tolerate, and metrics-server does not. */
 const TOLERATED = ["node-role.kubernetes.io/control-plane", "node.cloudprovider.kubernetes.io/uninitialized"];
 
 /** Check that a Deployment has a ready pod and no outdated one, if the cluster has it and a node can take its pods. */
 async function runsDeployment(kubernetes: Kubernetes, namespace: string, name: string): Promise<Check> {
   const found = await kubernetes.find<RollingWorkload>(["deployment", name, "--namespace", namespace]);
-  if (!found.known) return found;
-  if (found.value === undefined || found.value.spec?.replicas === 0) return YES;
+  if (!found.ok) return found;
+  if (found.value === undefined || found.value.spec?.replicas === 0) return OK;
   const { availableReplicas = 0, replicas = 0, updatedReplicas = 0, observedGeneration = 0 } = found.value.status ?? {};
   const isSeen = observedGeneration >= (found.value.metadata.generation ?? 0);
-  if (isSeen && availableReplicas > 0 && replicas <= updatedReplicas) return YES;
+  if (isSeen && availableReplicas > 0 && replicas <= updatedReplicas) return OK;
   const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
-  if (!nodes.known) return nodes;
+  if (!nodes.ok) return nodes;
   const repels = ({ key, effect }: Taint) =>
-    effect !== "PreferNoSchedule" && !PASSING.test(key) && (name === METRICS || !TOLERATED.includes(key));
+    effect !== "PreferNoSchedule" && !TRANSIENT_TAINTS.test(key) && (name === METRICS || !TOLERATED.includes(key));
   // A larger stack may add tolerations, nodes or a cloud controller after this step.
   if (nodes.value.every(({ spec }) => spec.taints?.some(repels))) {
-    say(`warning: no pod of ${name} can start, since every node has a taint that it does not tolerate`);
-    return YES;
+    log.info(`warning: no pod of ${name} can start, since every node has a taint that it does not tolerate`);
+    return OK;
   }
-  const pods = await kubernetes.list<Pod>(["pods", "--selector", selectorOf(found.value), "--namespace", namespace]);
-  return pods.known ? no(pods.value.flatMap(troubleOf).at(0) ?? "no new pod is ready") : pods;
+  const pods = await kubernetes.list<Pod>([
+    "pods",
+    "--selector",
+    formatSelector(found.value),
+    "--namespace",
+    namespace,
+  ]);
+  return pods.ok ? no(pods.value.flatMap(findPodProblems).at(0) ?? "no new pod is ready") : pods;
 }

@@ -16,7 +16,7 @@ export interface Conflict {
  * - .spec.replicas
  * ```
  */
-export function conflictsIn(text: string): readonly Conflict[] {
+export function parseConflicts(text: string): readonly Conflict[] {
   const found: Conflict[] = [];
   let manager = "";
   for (const line of text.split("\n")) {
@@ -29,23 +29,23 @@ export function conflictsIn(text: string): readonly Conflict[] {
 }
 
 /** Where a field is: its mapping or list, and its key there. */
-type Place = readonly [owner: Record<string, unknown> | unknown[], key: string | number];
+type FieldLocation = readonly [owner: Record<string, unknown> | unknown[], key: string | number];
 
 /** Finds a field. Undefined if the object does not have it. */
-function placeOf(value: unknown, path: string): Place | undefined {
-  const within = (owner: Place[0], key: string | number, rest: string): Place | undefined =>
-    rest === "" ? [owner, key] : placeOf((owner as Record<string | number, unknown>)[key], rest);
+function locateField(value: unknown, path: string): FieldLocation | undefined {
+  const descend = (owner: FieldLocation[0], key: string | number, rest: string): FieldLocation | undefined =>
+    rest === "" ? [owner, key] : locateField((owner as Record<string | number, unknown>)[key], rest);
   if (Array.isArray(value)) {
-    const [whole = "", selector = ""] = /^\[((?:"(?:[^"\\]|\\.)*"|[^"\]])*)\]/.exec(path) ?? [];
+    const [segment = "", selector = ""] = /^\[((?:"(?:[^"\\]|\\.)*"|[^"\]])*)\]/.exec(path) ?? [];
     const index = value.findIndex((item, i) => isSelected(item, i, selector));
-    return whole === "" || index < 0 ? undefined : within(value, index, path.slice(whole.length));
+    return segment === "" || index < 0 ? undefined : descend(value, index, path.slice(segment.length));
   }
   if (!isMapping(value)) return undefined;
   // Names may contain dots, such as those of annotations, so the longest one that fits is meant.
   const [key] = Object.keys(value)
     .filter((name) => path.startsWith(`.${name}`) && /^([.[]|$)/.test(path.slice(name.length + 1)))
     .sort((a, b) => b.length - a.length);
-  return key === undefined ? undefined : within(value, key, path.slice(key.length + 1));
+  return key === undefined ? undefined : descend(value, key, path.slice(key.length + 1));
 }
 
 /** Selectors: `0`, `="value"`, or `containerPort=80,protocol="TCP"`. */
@@ -60,16 +60,16 @@ function isSelected(item: unknown, index: number, selector: string): boolean {
 }
 
 /** Value of a field; undefined if the object does not have it. */
-export function fieldOf(object: unknown, path: string): unknown {
-  const place = placeOf(object, path);
-  return place && (place[0] as Record<string | number, unknown>)[place[1]];
+export function getField(object: unknown, path: string): unknown {
+  const location = locateField(object, path);
+  return location && (location[0] as Record<string | number, unknown>)[location[1]];
 }
 
 /** Copy of an object without some fields. */
-export function withoutFields<T>(object: T, paths: readonly string[]): T {
+export function omitFields<T>(object: T, paths: readonly string[]): T {
   const copy = structuredClone(object);
   for (const path of paths) {
-    const [owner, key] = placeOf(copy, path) ?? [];
+    const [owner, key] = locateField(copy, path) ?? [];
     if (Array.isArray(owner)) owner.splice(Number(key), 1);
     else if (owner !== undefined) Reflect.deleteProperty(owner, String(key));
   }

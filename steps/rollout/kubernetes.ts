@@ -1,14 +1,14 @@
-import { endCiliumRights } from "../../runtime/cluster/cilium";
-import { areReady, isUp, othersHealthy, staysHealthy } from "../../runtime/cluster/health";
+import { revokeCiliumRights } from "../../runtime/cluster/cilium";
+import { areOthersHealthy, areReady, isUp, staysHealthy } from "../../runtime/cluster/health";
 import type { Pod } from "../../runtime/cluster/kubernetes";
-import { editedManifests, forcedManifests, forgetManifests } from "../../runtime/cluster/manifests";
+import { forgetManifests, getForcedManifests, listEditedManifests } from "../../runtime/cluster/manifests";
 import type { ClusterNode } from "../../runtime/cluster/nodes";
 import { backUpBefore } from "../../runtime/cluster/snapshot";
-import { checkStep, minor } from "../../runtime/cluster/versions";
-import { ask, programs } from "../../runtime/exec";
-import { say } from "../../runtime/log";
-import { clientVersion, releaseOf } from "../../runtime/node/release";
-import { all, type Answer, Failure, known, no, orFail } from "../../runtime/result";
+import { checkUpgradeStep, getMinor } from "../../runtime/cluster/versions";
+import { exec, programs } from "../../runtime/exec";
+import { log } from "../../runtime/log";
+import { getRelease, getTalosctlVersion } from "../../runtime/node/release";
+import { checkAll, Failure, no, ok, type Result, unwrap } from "../../runtime/result";
 import { waitFor } from "../../runtime/wait";
 import type { Rollout } from "./context";
 
@@ -19,33 +19,35 @@ import type { Rollout } from "./context";
 const MARK = "talos-openstack/kubernetes-upgrade";
 
 /** Versions of Kubernetes in use, the lowest first. */
-async function versions({ cluster }: Rollout): Promise<Answer<readonly string[]>> {
+async function listRunningVersions({ cluster }: Rollout): Promise<Result<readonly string[]>> {
   const { kubernetes } = cluster;
   // Other nodes, such as virtual kubelets, have versions of their own.
-  const nodes = await kubernetes.nodes(cluster.nodes.map(({ name }) => name));
-  if (!nodes.known) return nodes;
+  const nodes = await kubernetes.getNodes(cluster.nodes.map(({ name }) => name));
+  if (!nodes.ok) return nodes;
   const pods = await kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", "tier=control-plane"]);
-  if (!pods.known) return pods;
+  if (!pods.ok) return pods;
   const found = [
     ...[...nodes.value.values()].map(({ status }) => status.nodeInfo.kubeletVersion),
     // Image: registry.k8s.io/kube-apiserver:v1.36.3@sha256:…
     ...pods.value.map(({ spec }) => /:(v[^:@]+)(@|$)/.exec(spec.containers[0]?.image ?? "")?.[1] ?? ""),
   ];
-  const order = (version: string) => minor(version) * 1000 + Number(version.split(".")[2]);
-  return known([...new Set(found.filter((version) => version !== ""))].sort((a, b) => order(a) - order(b)));
+  const toSortKey = (version: string) => getMinor(version) * 1000 + Number(version.split(".")[2]);
+  return ok([...new Set(found.filter((version) => version !== ""))].sort((a, b) => toSortKey(a) - toSortKey(b)));
 }
 
 /** Fails if an upgrade would reset objects that were edited in Kubernetes, unless FORCE_MANIFESTS names them. */
-async function checkEdits({ cluster, seconds }: Rollout, node: ClusterNode): Promise<void> {
-  const edited = orFail(
-    await waitFor(seconds, "a comparison of manifests with Kubernetes", () => editedManifests(cluster, node)),
+async function checkEdits({ cluster, timeoutSeconds }: Rollout, node: ClusterNode): Promise<void> {
+  const edited = unwrap(
+    await waitFor(timeoutSeconds, "a comparison of manifests with Kubernetes", () =>
+      listEditedManifests(cluster, node),
+    ),
     (reason) => `edits that an upgrade would reset cannot be checked: ${reason}. Nothing is touched; apply again`,
   );
-  const kept = edited.filter(({ object }) => !forcedManifests().includes(object));
-  if (kept.length === 0) return;
-  const words = kept.map(({ object, by }) => `${object} (by ${by})`).join(", ");
+  const unforced = edited.filter(({ object }) => !getForcedManifests().includes(object));
+  if (unforced.length === 0) return;
+  const details = unforced.map(({ object, by }) => `${object} (by ${by})`).join(", ");
   throw new Failure(
-    `an upgrade of Kubernetes resets objects to their manifests, and these were edited in the cluster: ${words}. Nothing is touched. To keep an edit, see docs/changes.md; to reset it: FORCE_MANIFESTS="${kept.map(({ object }) => object).join(" ")}" tofu apply`,
+    `an upgrade of Kubernetes resets objects to their manifests, and these were edited in the cluster: ${details}. Nothing is touched. To keep an edit, see docs/changes.md; to reset it: FORCE_MANIFESTS="${unforced.map(({ object }) => object).join(" ")}" tofu apply`,
   );
 }
 
@@ -56,19 +58,19 @@ async function checkEdits({ cluster, seconds }: Rollout, node: ClusterNode): Pro
  * https://github.com/siderolabs/talos/blob/v1.14.1/pkg/cluster/kubernetes/talos_managed.go
  */
 async function checkClient(
-  { cluster, seconds }: Rollout,
+  { cluster, timeoutSeconds }: Rollout,
   { name, address }: ClusterNode,
   talos: string,
 ): Promise<void> {
-  const client = await clientVersion();
-  const runs = orFail(
-    await waitFor(seconds, `the Talos API of ${name}`, () => releaseOf(cluster, address)),
+  const client = await getTalosctlVersion();
+  const talosRelease = unwrap(
+    await waitFor(timeoutSeconds, `the Talos API of ${name}`, () => getRelease(cluster, address)),
     (reason) => `${name} does not report its version of Talos: ${reason}. Apply again`,
   );
-  const version = talos || runs.version;
-  if (client === undefined || minor(client) >= minor(version)) return;
+  const version = talos || talosRelease.version;
+  if (client === undefined || getMinor(client) >= getMinor(version)) return;
   throw new Failure(
-    `talosctl on this machine is ${client}, and ${name} ${version === runs.version ? "runs" : "gets"} Talos ${version}: an older talosctl cannot upgrade its Kubernetes reliably. Install talosctl ${version} or newer, then apply again. Kubernetes is not touched`,
+    `talosctl on this machine is ${client}, and ${name} ${version === talosRelease.version ? "runs" : "gets"} Talos ${version}: an older talosctl cannot upgrade its Kubernetes reliably. Install talosctl ${version} or newer, then apply again. Kubernetes is not touched`,
   );
 }
 
@@ -78,20 +80,27 @@ async function checkClient(
  * @param talos - version of Talos that control planes get before; empty if they keep theirs
  */
 export async function checkKubernetes(rollout: Rollout, version: string, talos = ""): Promise<string | undefined> {
-  const { cluster, seconds } = rollout;
+  const { cluster, timeoutSeconds } = rollout;
   const [node] = cluster.controlPlanes;
   if (node === undefined) return undefined;
-  const run = orFail(
-    await waitFor(seconds, "the versions that run", () => versions(rollout)),
+  const running = unwrap(
+    await waitFor(timeoutSeconds, "the versions that run", () => listRunningVersions(rollout)),
     (reason) => `the current versions of Kubernetes cannot be read: ${reason}. Apply again`,
   );
-  const seen = orFail(
-    await waitFor(60, `the Node ${node.name}`, () => cluster.kubernetes.node(node.name)),
+  const seen = unwrap(
+    await waitFor(60, `the Node ${node.name}`, () => cluster.kubernetes.getNode(node.name)),
     (reason) => `${node.name} cannot be read from the Kubernetes API: ${reason}. Apply again`,
   );
-  const [lowest = version, highest = lowest] = [run[0], run.at(-1)];
-  if (run.length === 1 && lowest === version && seen.metadata.annotations?.[MARK] === undefined) return undefined;
-  checkStep({ who: "the cluster", what: "Kubernetes", key: "kubernetes.version", lowest, highest, wanted: version });
+  const [lowest = version, highest = lowest] = [running[0], running.at(-1)];
+  if (running.length === 1 && lowest === version && seen.metadata.annotations?.[MARK] === undefined) return undefined;
+  checkUpgradeStep({
+    subject: "the cluster",
+    product: "Kubernetes",
+    key: "kubernetes.version",
+    lowest,
+    highest,
+    desired: version,
+  });
   await checkClient(rollout, node, talos);
   await checkEdits(rollout, node);
   return lowest;
@@ -104,63 +113,63 @@ export async function checkKubernetes(rollout: Rollout, version: string, talos =
  * @param images - options for images from other registries than Talos' defaults
  */
 export async function upgradeKubernetes(rollout: Rollout, version: string, images: readonly string[]): Promise<void> {
-  const { cluster, lock, seconds } = rollout;
+  const { cluster, lock, timeoutSeconds } = rollout;
   const { kubernetes, controlPlanes, nodes } = cluster;
   const [node] = controlPlanes;
   if (node === undefined) return;
   // Checked again, since changing the nodes may have taken long.
   const lowest = await checkKubernetes(rollout, version);
   if (lowest === undefined) {
-    say(`every node runs Kubernetes ${version} already`);
+    log.info(`every node runs Kubernetes ${version} already`);
     return;
   }
-  const options = ["--with-docs=false", "--with-examples=false", ...images, ...(await withoutPruning())];
+  const options = ["--with-docs=false", "--with-examples=false", ...images, ...(await getNoPruneArgs())];
   const healthy = {
     holds: () =>
-      all(
-        () => othersHealthy(cluster, node),
+      checkAll(
+        () => areOthersHealthy(cluster, node),
         () => isUp(cluster, node),
       ),
-    refusal: (reason: string) =>
+    formatRefusal: (reason: string) =>
       `Kubernetes is not upgraded while the control plane is not healthy: ${reason}. Repair that, then apply again`,
   };
-  const expected = await lock.take(node, { conditions: [healthy] });
+  const expected = await lock.acquire(node, { conditions: [healthy] });
   try {
-    await backUpBefore(cluster, `kubernetes-${version}`, seconds);
+    await backUpBefore(cluster, `kubernetes-${version}`, timeoutSeconds);
     await lock.check(node);
-    orFail(
+    unwrap(
       await kubernetes.annotate(node.name, { [MARK]: version }),
       (reason) => `${node.name} cannot be annotated: ${reason}. Apply again`,
     );
     // Otherwise a later `talosctl upgrade-k8s` without --manifests-no-prune would delete them.
-    orFail(
-      await waitFor(seconds, "Talos to release objects without a manifest", () => forgetManifests(cluster)),
+    unwrap(
+      await waitFor(timeoutSeconds, "Talos to release objects without a manifest", () => forgetManifests(cluster)),
       (reason) =>
         `objects that have left the manifests cannot be listed: ${reason}. Kubernetes is not upgraded yet; apply again`,
     );
-    const limit = seconds * nodes.length;
-    say(`Kubernetes is upgraded from ${lowest} to ${version}: at most ${limit}s`);
+    const limit = timeoutSeconds * nodes.length;
+    log.info(`Kubernetes is upgraded from ${lowest} to ${version}: at most ${limit}s`);
     await cluster.renewTalosconfig(limit);
     await lock.check(node);
     await upgrade(rollout, node, version, options, limit);
-    orFail(
-      await waitFor(seconds, `the control plane to be healthy with Kubernetes ${version}`, () =>
+    unwrap(
+      await waitFor(timeoutSeconds, `the control plane to be healthy with Kubernetes ${version}`, () =>
         staysHealthy(cluster, node, expected),
       ),
       (reason) =>
-        `the control plane is not healthy after ${seconds}s with Kubernetes ${version}: ${reason}. Repair that, then apply again`,
+        `the control plane is not healthy after ${timeoutSeconds}s with Kubernetes ${version}: ${reason}. Repair that, then apply again`,
     );
-    orFail(
-      await waitFor(seconds, `every node to be Ready with Kubernetes ${version}`, async () => {
-        const run = await versions(rollout);
-        if (!run.known) return run;
-        const other = run.value.find((one) => one !== version);
+    unwrap(
+      await waitFor(timeoutSeconds, `every node to be Ready with Kubernetes ${version}`, async () => {
+        const running = await listRunningVersions(rollout);
+        if (!running.ok) return running;
+        const other = running.value.find((one) => one !== version);
         return other === undefined ? await areReady(cluster, nodes) : no(`some part still runs ${other}`);
       }),
       (reason) =>
-        `the upgrade to Kubernetes ${version} is not complete after ${seconds}s: ${reason}. See 'kubectl get nodes', repair that, then apply again`,
+        `the upgrade to Kubernetes ${version} is not complete after ${timeoutSeconds}s: ${reason}. See 'kubectl get nodes', repair that, then apply again`,
     );
-    orFail(
+    unwrap(
       await kubernetes.annotate(node.name, { [MARK]: undefined }),
       (reason) => `the annotation ${MARK} cannot be removed from ${node.name}: ${reason}. Apply again`,
     );
@@ -170,16 +179,16 @@ export async function upgradeKubernetes(rollout: Rollout, version: string, image
     throw error;
   }
   // The upgrade has restored the binding.
-  await endCiliumRights(cluster, seconds);
-  say(`the cluster runs Kubernetes ${version}`);
+  await revokeCiliumRights(cluster, timeoutSeconds);
+  log.info(`the cluster runs Kubernetes ${version}`);
 }
 
 /**
  * talosctl 1.13 and newer deletes objects that have left the manifests unless this option is set; older versions do not have it.
  */
-async function withoutPruning(): Promise<readonly string[]> {
-  const help = await ask({ program: "talosctl", args: ["upgrade-k8s", "--help"], seconds: 10 });
-  const text = help.known ? help.value : "";
+async function getNoPruneArgs(): Promise<readonly string[]> {
+  const help = await exec({ program: "talosctl", args: ["upgrade-k8s", "--help"], timeoutSeconds: 10 });
+  const text = help.ok ? help.value : "";
   return text.includes("prune") || !text.includes("--pre-pull-images") ? ["--manifests-no-prune"] : [];
 }
 
@@ -188,26 +197,26 @@ async function upgrade(
   { address }: ClusterNode,
   version: string,
   options: readonly string[],
-  seconds: number,
+  timeoutSeconds: number,
 ): Promise<void> {
   const endpoint = `https://${cluster.endpoint}:6443`;
   const args = ["upgrade-k8s", "--to", version.replace(/^v/, ""), "--endpoint", endpoint, ...options];
-  const told = new Progress(cluster.nodes, version);
+  const progress = new Progress(cluster.nodes, version);
   const { status } = await programs.run({
-    ...cluster.talos.callOf(address, args, seconds),
+    ...cluster.talos.buildCall(address, args, timeoutSeconds),
     onLine: (line) => {
-      told.add(line);
+      progress.add(line);
     },
   });
   if (status === 0) return;
-  process.stderr.write(`${told.last}\n`);
+  process.stderr.write(`${progress.last}\n`);
   throw new Failure(
     `the upgrade to Kubernetes ${version} has stopped, see the reason above. Completed parts stay upgraded. Resolve the problem, then apply again to continue`,
   );
 }
 
 /** Number of lines printed for a failed upgrade. */
-const LINES = 12;
+const FAILURE_LINES = 12;
 
 /** Prints the progress of the upgrade. Keeps its output for a failure, without the diffs of manifests, which include Secrets. */
 class Progress {
@@ -224,7 +233,7 @@ class Progress {
   }
 
   public get last(): string {
-    return this.#kept.slice(-LINES).join("\n");
+    return this.#kept.slice(-FAILURE_LINES).join("\n");
   }
 
   public add(line: string): void {
@@ -235,9 +244,9 @@ class Progress {
       const node = this.#nodes.find((one) => one.address === address);
       const controlPlanes = this.#nodes.filter(({ machineType }) => machineType === "controlplane").length;
       const steps = this.#nodes.length + 3 * controlPlanes;
-      say(`${this.#component} of ${node?.name ?? address} runs ${this.#version} (${this.#done}/${steps})`);
+      log.info(`${this.#component} of ${node?.name ?? address} runs ${this.#version} (${this.#done}/${steps})`);
     }
-    if (/^ < (created|configured|deleted) /.test(line)) say(line.slice(3));
+    if (/^ < (created|configured|deleted) /.test(line)) log.info(line.slice(3));
     if (line.startsWith("--- ")) this.#differs = true;
     else if (/^( [<>] |[A-Za-z])/.test(line)) this.#differs = false;
     if (!this.#differs) this.#kept.push(line);

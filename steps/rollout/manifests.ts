@@ -1,80 +1,94 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { needCilium } from "../../runtime/cluster/cilium";
+import { waitForCilium } from "../../runtime/cluster/cilium";
 import type { Cluster } from "../../runtime/cluster/cluster";
-import { hiddenErrors, manifestErrors, notInstalled, whyMissing } from "../../runtime/cluster/manifest-errors";
+import {
+  explainMissingManifest,
+  filterHiddenErrors,
+  formatInstallFailure,
+  readManifestErrors,
+} from "../../runtime/cluster/manifest-errors";
 import {
   type AddedManifests,
-  addedManifests,
-  forcedManifests,
   forgetManifests,
-  nameOf,
+  getForcedManifests,
+  getManifestName,
+  listAddedManifests,
 } from "../../runtime/cluster/manifests";
 import type { ClusterNode } from "../../runtime/cluster/nodes";
-import { placeOfUrl } from "../../runtime/common/text";
-import { keep } from "../../runtime/files";
-import { complain, say } from "../../runtime/log";
-import { type Answer, type Check, Failure, isNo, known, no, orFail, unknown, YES } from "../../runtime/result";
+import { getHostAndPath } from "../../runtime/common/text";
+import { writePrivate } from "../../runtime/files";
+import { log } from "../../runtime/log";
+import { type Check, err, Failure, isNo, no, OK, ok, type Result, unwrap } from "../../runtime/result";
 import { clock, waitFor } from "../../runtime/wait";
-import { type AppliedManifests, appliedNow, isApplied, isSame, readApplied, writeApplied } from "./applied-manifests";
+import {
+  type AppliedManifests,
+  isApplied,
+  isSame,
+  readApplied,
+  toAppliedManifests,
+  writeApplied,
+} from "./applied-manifests";
 import { applyManifests } from "./apply-manifests";
 import type { Rollout } from "./context";
 
 /** Time limit in seconds for an answer of Kubernetes, and for control planes to fetch their manifests. */
-const SECONDS = 120;
+const MANIFEST_TIMEOUT = 120;
 
 /** Record of a cluster of which nothing is known, so that every object is applied. */
-const NOTHING: AppliedManifests = { names: [], objects: {} };
+const EMPTY_RECORD: AppliedManifests = { names: [], objects: {} };
 
 /** File that has the first record until Kubernetes takes it. */
-const draftOf = ({ secrets }: Cluster): string => join(dirname(secrets.file), "manifests.before-rollout");
+const getDraftPath = ({ secrets }: Cluster): string => join(dirname(secrets.file), "manifests.before-rollout");
 
 const readDraft = (cluster: Cluster): AppliedManifests | undefined =>
-  existsSync(draftOf(cluster)) ? (JSON.parse(readFileSync(draftOf(cluster), "utf8")) as AppliedManifests) : undefined;
+  existsSync(getDraftPath(cluster))
+    ? (JSON.parse(readFileSync(getDraftPath(cluster), "utf8")) as AppliedManifests)
+    : undefined;
 
 /**
  * Stores the manifests before the first rollout changes them, since only what changes is applied. The cluster may come from an older
  * release without a record; in a new one, Talos has just created the objects. Does not wait for Kubernetes, since the rollout may repair
  * the node without which it does not answer.
  */
-export async function rememberManifests({ cluster }: Pick<Rollout, "cluster">): Promise<void> {
+export async function recordInitialManifests({ cluster }: Pick<Rollout, "cluster">): Promise<void> {
   const applied = await readApplied(cluster);
-  if (applied.known && applied.value !== undefined) return;
-  const first = readDraft(cluster) ?? (await installed(cluster));
-  if (applied.known && (await writeApplied(cluster, first)).known) return;
-  keep(draftOf(cluster), JSON.stringify(first));
+  if (applied.ok && applied.value !== undefined) return;
+  const first = readDraft(cluster) ?? (await readInstalled(cluster));
+  if (applied.ok && (await writeApplied(cluster, first)).ok) return;
+  writePrivate(getDraftPath(cluster), JSON.stringify(first));
 }
 
 /** The record in Kubernetes. A draft goes there first, since the next apply may run on another machine. */
-export async function needRecord(cluster: Cluster): Promise<AppliedManifests> {
-  const stored = orFail(
-    await waitFor(SECONDS, "the manifests that were applied last", () => readApplied(cluster)),
+export async function requireManifestRecord(cluster: Cluster): Promise<AppliedManifests> {
+  const stored = unwrap(
+    await waitFor(MANIFEST_TIMEOUT, "the manifests that were applied last", () => readApplied(cluster)),
     (reason) => `the manifests that were applied last cannot be read: ${reason}. Apply again`,
   );
-  const before = stored ?? readDraft(cluster) ?? NOTHING;
+  const before = stored ?? readDraft(cluster) ?? EMPTY_RECORD;
   if (stored === undefined) await store(cluster, before);
-  rmSync(draftOf(cluster), { force: true });
+  rmSync(getDraftPath(cluster), { force: true });
   return before;
 }
 
 /** What Talos has installed: not the manifests that it has failed to fetch. */
-async function installed(cluster: Cluster): Promise<AppliedManifests> {
-  const added = await settled(cluster, cluster.controlPlanes.slice(0, 1));
-  if (!added.known) return NOTHING;
+async function readInstalled(cluster: Cluster): Promise<AppliedManifests> {
+  const added = await waitForManifests(cluster, cluster.controlPlanes.slice(0, 1));
+  if (!added.ok) return EMPTY_RECORD;
   const { names, missing } = added.value;
-  return appliedNow({ ...added.value, names: names.filter((name) => !missing.includes(name)) });
+  return toAppliedManifests({ ...added.value, names: names.filter((name) => !missing.includes(name)) });
 }
 
 /** Manifests of the first of these control planes, after a wait for those that any of them still fetches; callers must look at `missing`. */
-async function settled(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<Answer<AddedManifests>> {
-  let seen: Answer<AddedManifests> = unknown("the cluster has no control plane");
-  await waitFor(SECONDS, "control planes to fetch their manifests", async () => {
-    const each = await Promise.all(nodes.map((node) => addedManifests(cluster, node)));
-    const silent = each.find((added) => !added.known);
-    const missing = [...new Set(each.flatMap((added) => (added.known ? added.value.missing : [])))];
+async function waitForManifests(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<Result<AddedManifests>> {
+  let seen: Result<AddedManifests> = err("the cluster has no control plane");
+  await waitFor(MANIFEST_TIMEOUT, "control planes to fetch their manifests", async () => {
+    const each = await Promise.all(nodes.map((node) => listAddedManifests(cluster, node)));
+    const unreachable = each.find((added) => !added.ok);
+    const missing = [...new Set(each.flatMap((added) => (added.ok ? added.value.missing : [])))];
     const [first = seen] = each;
-    seen = silent ?? (first.known ? known({ ...first.value, missing }) : first);
-    return seen.known && missing.length > 0 ? unknown(`missing: ${missing.map(placeOfUrl).join(", ")}`) : seen;
+    seen = unreachable ?? (first.ok ? ok({ ...first.value, missing }) : first);
+    return seen.ok && missing.length > 0 ? err(`missing: ${missing.map(getHostAndPath).join(", ")}`) : seen;
   });
   return seen;
 }
@@ -83,18 +97,20 @@ async function settled(cluster: Cluster, nodes: readonly ClusterNode[]): Promise
  * Applies the manifests that differ from those applied last, since Talos only creates objects. Tries all of them before it fails, and
  * leaves those that are gone from the cluster file to their new owners. Returns the names of the manifests.
  */
-export async function followManifests(rollout: Rollout): Promise<readonly string[]> {
+export async function syncManifests(rollout: Rollout): Promise<readonly string[]> {
   const { cluster } = rollout;
-  const before = await needRecord(cluster);
-  const now = orFail(
-    await settled(cluster, cluster.controlPlanes),
+  const before = await requireManifestRecord(cluster);
+  const now = unwrap(
+    await waitForManifests(cluster, cluster.controlPlanes),
     (reason) => `the control planes do not list their manifests: ${reason}. Apply again`,
   );
   await applyChanges(rollout, before, now);
   for (const node of cluster.controlPlanes.slice(0, 1)) {
-    const installs = await waitFor(SECONDS, "Talos to install the manifests", () => hasInstalled(cluster, node, now));
-    orFail(installs, (reason) =>
-      isNo(installs) ? notInstalled(reason) : `the log of ${node.name} cannot be read: ${reason}. Apply again`,
+    const installs = await waitFor(MANIFEST_TIMEOUT, "Talos to install the manifests", () =>
+      hasInstalled(cluster, node, now),
+    );
+    unwrap(installs, (reason) =>
+      isNo(installs) ? formatInstallFailure(reason) : `the log of ${node.name} cannot be read: ${reason}. Apply again`,
     );
   }
   return now.names;
@@ -104,75 +120,77 @@ export async function followManifests(rollout: Rollout): Promise<readonly string
 const TRY_SECONDS = 10;
 
 async function hasInstalled(cluster: Cluster, node: ClusterNode, { missing }: AddedManifests): Promise<Check> {
-  for (let looks = 1; ; looks++) {
-    const errors = await manifestErrors(cluster, node);
-    if (!errors.known) return errors;
-    const hidden = hiddenErrors(errors.value, missing);
+  for (let attempts = 1; ; attempts++) {
+    const errors = await readManifestErrors(cluster, node);
+    if (!errors.ok) return errors;
+    const hidden = filterHiddenErrors(errors.value, missing);
     const reasons = hidden.flatMap(({ isCurrent, reason }) => (isCurrent ? reason : []));
     if (reasons.length > 0) return no(reasons.slice(0, 5).join("; "));
-    if (hidden.length === 0 || looks === 2) return YES;
+    if (hidden.length === 0 || attempts === 2) return OK;
     await clock.sleep(TRY_SECONDS);
   }
 }
 
 async function applyChanges(
-  { cluster, seconds }: Rollout,
+  { cluster, timeoutSeconds }: Rollout,
   before: AppliedManifests,
   now: AddedManifests,
 ): Promise<void> {
-  const wanted = appliedNow(now);
-  if (isSame(before, wanted) && now.missing.length === 0 && forcedManifests().length === 0) return;
+  const desired = toAppliedManifests(now);
+  if (isSame(before, desired) && now.missing.length === 0 && getForcedManifests().length === 0) return;
   const failures = new Map<string, string>();
   const logs = await Promise.all(
-    (now.missing.length > 0 ? cluster.controlPlanes : []).map((node) => manifestErrors(cluster, node)),
+    (now.missing.length > 0 ? cluster.controlPlanes : []).map((node) => readManifestErrors(cluster, node)),
   );
-  const errors = logs.flatMap((log) => (log.known ? log.value : []));
+  const errors = logs.flatMap((nodeLog) => (nodeLog.ok ? nodeLog.value : []));
   for (const name of now.missing) {
     // A URL that has stopped to answer since it was applied is no change of this apply.
     if (before.names.includes(name) && URL.canParse(name)) {
-      say(
-        `warning: what ${placeOfUrl(name)} installs may be missing or outdated, since control planes cannot fetch it; see manifests.extra`,
+      log.info(
+        `warning: what ${getHostAndPath(name)} installs may be missing or outdated, since control planes cannot fetch it; see manifests.extra`,
       );
-    } else failures.set(name, whyMissing(name, errors));
+    } else failures.set(name, explainMissingManifest(name, errors));
   }
-  const due = now.objects.filter((object) => !isApplied(before, object) || forcedManifests().includes(nameOf(object)));
+  const due = now.objects.filter(
+    (object) => !isApplied(before, object) || getForcedManifests().includes(getManifestName(object)),
+  );
   for (const [name, reason] of await applyManifests(cluster, due, before)) failures.set(name, reason);
   const installer = due.find(({ kind, metadata }) => kind === "Job" && metadata.name.startsWith("cilium-install-"));
-  if (installer !== undefined && cluster.podNetwork && !failures.has(nameOf(installer))) {
-    const runs = await needCilium(cluster, installer.metadata.name, seconds);
-    if (!runs.known) failures.set(nameOf(installer), runs.reason);
+  if (installer !== undefined && cluster.podNetwork && !failures.has(getManifestName(installer))) {
+    const runs = await waitForCilium(cluster, installer.metadata.name, timeoutSeconds);
+    if (!runs.ok) failures.set(getManifestName(installer), runs.reason);
   }
-  orFail(
-    await waitFor(SECONDS, "Talos to release objects without a manifest", () => forgetManifests(cluster)),
+  unwrap(
+    await waitFor(MANIFEST_TIMEOUT, "Talos to release objects without a manifest", () => forgetManifests(cluster)),
     (reason) => `objects that have left the manifests cannot be released: ${reason}. Apply again`,
   );
   const isKept = ([name]: readonly [string, unknown]) => now.missing.length > 0 || failures.has(name);
   const isDone = ([name]: readonly [string, unknown]) => !failures.has(name);
   await store(cluster, {
-    names: wanted.names.filter((name) => !failures.has(name)),
+    names: desired.names.filter((name) => !failures.has(name)),
     objects: Object.fromEntries([
       ...Object.entries(before.objects).filter(isKept),
-      ...Object.entries(wanted.objects).filter(isDone),
+      ...Object.entries(desired.objects).filter(isDone),
     ]),
   });
   fail(failures);
 }
 
 const store = async (cluster: Cluster, applied: AppliedManifests): Promise<void> => {
-  orFail(
-    await waitFor(SECONDS, "Kubernetes to store the applied manifests", () => writeApplied(cluster, applied)),
+  unwrap(
+    await waitFor(MANIFEST_TIMEOUT, "Kubernetes to store the applied manifests", () => writeApplied(cluster, applied)),
     (reason) => `the applied manifests cannot be stored: ${reason}. Apply again`,
   );
 };
 
 function fail(failures: ReadonlyMap<string, string>): void {
   const [first, ...others] = [...new Set(failures.values())].map((reason) => {
-    const names = [...failures].flatMap(([name, one]) => (one === reason ? [placeOfUrl(name)] : []));
+    const names = [...failures].flatMap(([name, one]) => (one === reason ? [getHostAndPath(name)] : []));
     return `${names.join(", ")} ${names.length === 1 ? "does not follow its manifest" : "do not follow their manifests"}: ${reason}`;
   });
   if (first === undefined) return;
   if (others.length === 0) throw new Failure(first);
-  for (const text of [first, ...others]) complain(text);
+  for (const text of [first, ...others]) log.error(text);
   throw new Failure(
     `${failures.size} objects do not follow their manifests, see above. Resolve that, then apply again`,
   );

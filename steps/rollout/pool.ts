@@ -1,7 +1,7 @@
 import type { Cluster } from "../../runtime/cluster/cluster";
-import { notReady } from "../../runtime/cluster/health";
+import { listNotReady } from "../../runtime/cluster/health";
 import type { KubernetesObject } from "../../runtime/cluster/kubernetes";
-import { type Answer, type Check, known, no, YES } from "../../runtime/result";
+import { type Check, no, OK, ok, type Result } from "../../runtime/result";
 
 /** Size up to which a pool is read whole before each node, and number of nodes changed last that are read in a larger one. */
 const WINDOW = 10;
@@ -34,29 +34,29 @@ export class Pool {
   }
 
   /** Notes a node that has been changed, and may fail later. */
-  public noteChanged(name: string): void {
+  public recordChanged(name: string): void {
     this.#recent = [...this.#recent, name].slice(-WINDOW);
   }
 
   /** Check that the pool can do without a node, besides those that are locked or not Ready. */
-  public async hasRoomFor(name: string, locked: readonly string[] = []): Promise<Check> {
-    const down = await this.#notReady();
-    if (!down.known) return down;
+  public async hasCapacityFor(name: string, locked: readonly string[] = []): Promise<Check> {
+    const down = await this.#listNotReady();
+    if (!down.ok) return down;
     const others = [...new Set([...down.value, ...locked])].filter((one) => one !== name && this.#names.has(one));
-    if (down.value.includes(name) || others.length < this.maxUnavailable) return YES;
+    if (down.value.includes(name) || others.length < this.maxUnavailable) return OK;
     return no(`not Ready or being changed: ${others.slice(0, 5).join(", ")}`);
   }
 
-  async #notReady(): Promise<Answer<readonly string[]>> {
-    const events = this.#names.size <= WINDOW ? undefined : await this.#newEvents();
-    if (events?.known === false) return events;
+  async #listNotReady(): Promise<Result<readonly string[]>> {
+    const events = this.#names.size <= WINDOW ? undefined : await this.#listNewEvents();
+    if (events?.ok === false) return events;
     const reported = events?.value.map(({ involvedObject }) => involvedObject.name) ?? this.#names;
     const names = [...new Set([...this.#suspects, ...this.#recent, ...reported])];
-    const down = await notReady(
+    const down = await listNotReady(
       this.#cluster,
       names.filter((name) => this.#names.has(name)),
     );
-    if (!down.known) return down;
+    if (!down.ok) return down;
     // Parallel changes may have found more meanwhile.
     this.#suspects = [...this.#suspects.filter((name) => !names.includes(name)), ...down.value];
     for (const { metadata } of events?.value ?? []) this.#seenEvents.add(metadata.resourceVersion);
@@ -64,10 +64,10 @@ export class Pool {
   }
 
   /** Both the kubelet and the node controller record this event; it gets a new version when it is repeated, and lasts an hour. */
-  async #newEvents(): Promise<Answer<readonly Event[]>> {
+  async #listNewEvents(): Promise<Result<readonly Event[]>> {
     const selector = ["--field-selector", "involvedObject.kind=Node,reason=NodeNotReady"];
     const events = await this.#cluster.kubernetes.list<Event>(["events", "--all-namespaces", ...selector]);
-    if (!events.known) return events;
-    return known(events.value.filter(({ metadata }) => !this.#seenEvents.has(metadata.resourceVersion)));
+    if (!events.ok) return events;
+    return ok(events.value.filter(({ metadata }) => !this.#seenEvents.has(metadata.resourceVersion)));
   }
 }

@@ -41,7 +41,7 @@ interface Entry {
 }
 
 /** Pages of `docs/reference`, by file name: every export of `constructs/index.ts` that is not deprecated. */
-export function apiReference(): ReadonlyMap<string, string> {
+export function renderApiReference(): ReadonlyMap<string, string> {
   const { options } = ts.parseJsonConfigFileContent(
     ts.readConfigFile(join(CONSTRUCTS, "..", "tsconfig.json"), (path) => ts.sys.readFile(path)).config,
     ts.sys,
@@ -51,11 +51,11 @@ export function apiReference(): ReadonlyMap<string, string> {
   const program = ts.createProgram([index], options);
   const source = program.getSourceFile(index);
   if (source === undefined) throw new Error(`${index} cannot be read`);
-  const entries = entriesOf(source, program.getTypeChecker());
+  const entries = listEntries(source, program.getTypeChecker());
   const writer = new Writer(program.getTypeChecker(), entries);
   const rows = PAGES.map(({ name, about }) => [`[${name}](${name}.md)`, about]);
   return new Map([
-    ["README.md", `${NOTE}\n\n# Reference\n\n${INTRODUCTION}\n\n${table(["Page", "Describes"], rows)}`],
+    ["README.md", `${NOTE}\n\n# Reference\n\n${INTRODUCTION}\n\n${renderTable(["Page", "Describes"], rows)}`],
     ...PAGES.map(({ name, about }) => {
       const texts = entries.filter(({ page }) => page === name).map((entry) => writer.describe(entry));
       return [`${name}.md`, [`${NOTE}\n\n# ${name}\n\n${about}\n`, ...texts].join("\n")] as const;
@@ -70,7 +70,7 @@ a value that only the apply knows: pass it on, and do not parse it. Other export
 the replacement. The types of [the cluster file](../cluster-file.md) are \`ClusterFile\` and one for each section, such as \`DnsSection\`.`;
 
 /** The exports that are documented, in the order of the index. Those of whole modules and other packages are not. */
-function entriesOf(source: ts.SourceFile, checker: ts.TypeChecker): readonly Entry[] {
+function listEntries(source: ts.SourceFile, checker: ts.TypeChecker): readonly Entry[] {
   return source.statements.filter(ts.isExportDeclaration).flatMap(({ exportClause, moduleSpecifier }) => {
     const from = moduleSpecifier !== undefined && ts.isStringLiteral(moduleSpecifier) ? moduleSpecifier.text : "";
     if (exportClause === undefined || !ts.isNamedExports(exportClause) || !from.startsWith("./")) return [];
@@ -79,13 +79,13 @@ function entriesOf(source: ts.SourceFile, checker: ts.TypeChecker): readonly Ent
       .map(({ name }) => {
         const alias = checker.getSymbolAtLocation(name);
         if (alias === undefined) throw new Error(`${from} does not export ${name.text}`);
-        return { name: name.text, symbol: checker.getAliasedSymbol(alias), page: pageOf(from) };
+        return { name: name.text, symbol: checker.getAliasedSymbol(alias), page: findPage(from) };
       });
   });
 }
 
 /** The page that describes the exports of a module, as `constructs/index.ts` names it. */
-export function pageOf(module: string): string {
+export function findPage(module: string): string {
   const page = PAGES.find(({ modules }) => modules.test(module.replace("./", "")));
   if (page === undefined) throw new Error(`${module} is on no page of the reference: add it to tools/api/reference.ts`);
   return page.name;
@@ -108,65 +108,66 @@ class Writer {
   public describe({ name, symbol, page }: Entry): string {
     const [declaration] = symbol.declarations ?? [];
     const type = this.checker.getDeclaredTypeOfSymbol(symbol);
-    const parts = [`## ${name}`, this.commentOf(symbol)];
+    const parts = [`## ${name}`, this.getComment(symbol)];
     let members: readonly ts.Symbol[] = [];
     if (declaration === undefined) throw new Error(`${name} has no declaration`);
     if (ts.isClassDeclaration(declaration)) {
-      const made = declaration.members.find(ts.isConstructorDeclaration);
-      const parameters = made === undefined ? "" : parametersOf(made);
-      if (parameters.startsWith("scope: ")) parts.push(code(`new ${name}(${parameters})`), throwsOf(made));
+      const callable = declaration.members.find(ts.isConstructorDeclaration);
+      const parameters = callable === undefined ? "" : formatParameters(callable);
+      if (parameters.startsWith("scope: "))
+        parts.push(renderCode(`new ${name}(${parameters})`), formatThrows(callable));
       members = type.getProperties().filter(isOwn);
     } else if (ts.isInterfaceDeclaration(declaration)) {
       members = type.getProperties();
     } else if (ts.isTypeAliasDeclaration(declaration)) {
-      const { literals, isMixed } = partsOf(declaration.type);
-      const text = plain(declaration.type);
+      const { literals, isMixed } = splitType(declaration.type);
+      const text = printType(declaration.type);
       if (!isMixed) members = literals.flatMap((literal) => this.checker.getTypeFromTypeNode(literal).getProperties());
-      else if (!text.includes("Omit<")) parts.push(this.linked(text, page));
+      else if (!text.includes("Omit<")) parts.push(this.renderLink(text, page));
     } else {
-      parts.push(code(`${name}${this.signatureOf(symbol, declaration)}`), throwsOf(declaration));
+      parts.push(renderCode(`${name}${this.formatSignature(symbol, declaration)}`), formatThrows(declaration));
     }
     const helpers = new Map<ts.Symbol, string>();
-    const rows = members.flatMap((member) => this.rows(member, page, helpers));
+    const rows = members.flatMap((member) => this.listRows(member, page, helpers));
     return [
       ...parts.filter((part) => part !== ""),
-      ...(rows.length === 0 ? [] : [table(["Name", "Type", "Meaning"], rows).trimEnd()]),
+      ...(rows.length === 0 ? [] : [renderTable(["Name", "Type", "Meaning"], rows).trimEnd()]),
     ]
       .join("\n\n")
       .concat("\n");
   }
 
   /** The row of a member, and rows for the members of a type that has no section: once, where it is used first. */
-  private rows(member: ts.Symbol, page: string, helpers: Map<ts.Symbol, string>, path = ""): readonly Row[] {
+  private listRows(member: ts.Symbol, page: string, helpers: Map<ts.Symbol, string>, path = ""): readonly Row[] {
     const [declaration] = member.declarations ?? [];
-    const written = declaration === undefined ? "" : this.typeOf(member, declaration);
+    const written = declaration === undefined ? "" : this.formatMemberType(member, declaration);
     // Derived types have no text of their own.
     if (written === "") return [];
     const type = this.checker.getNonNullableType(this.checker.getTypeOfSymbol(member));
     const [item] = this.checker.isArrayType(type) ? this.checker.getTypeArguments(type as ts.TypeReference) : [];
     const name = `${path}${member.name}`;
     const place = `${name}${item === undefined ? "" : "[]"}`;
-    const helper = written.includes("ClusterFile") ? undefined : this.helperOf(item ?? type);
+    const helper = written.includes("ClusterFile") ? undefined : this.findHelper(item ?? type);
     const described = helper && helpers.get(helper);
     if (helper !== undefined && described === undefined) helpers.set(helper, place);
     const object = item === undefined ? "object" : "list of objects";
     const row: Row = [
-      code(`${name}${(member.flags & ts.SymbolFlags.Optional) === 0 ? "" : "?"}`),
+      renderCode(`${name}${(member.flags & ts.SymbolFlags.Optional) === 0 ? "" : "?"}`),
       helper === undefined
-        ? this.linked(written, page)
-        : `${object}${described === undefined ? "" : `, as ${code(described)}`}`,
-      [this.commentOf(member), defaultOf(member)]
+        ? this.renderLink(written, page)
+        : `${object}${described === undefined ? "" : `, as ${renderCode(described)}`}`,
+      [this.getComment(member), formatDefault(member)]
         .filter((text) => text !== "")
         .join(" ")
         .replace(/\s+/g, " "),
     ];
     if (helper === undefined || described !== undefined) return [row];
     const inner = (item ?? type).getProperties();
-    return [row, ...inner.flatMap((one) => this.rows(one, page, helpers, `${place}.`))];
+    return [row, ...inner.flatMap((one) => this.listRows(one, page, helpers, `${place}.`))];
   }
 
   /** The interface of a type, if it has members and no section. */
-  private helperOf(type: ts.Type): ts.Symbol | undefined {
+  private findHelper(type: ts.Type): ts.Symbol | undefined {
     const symbol = type.getSymbol();
     const [declaration] = symbol?.declarations ?? [];
     if (symbol === undefined || declaration === undefined || !ts.isInterfaceDeclaration(declaration)) return undefined;
@@ -174,19 +175,19 @@ class Writer {
   }
 
   /** The type of a member as it is written, with the definitions of types that have no section. */
-  private typeOf(member: ts.Symbol, declaration: ts.Declaration): string {
+  private formatMemberType(member: ts.Symbol, declaration: ts.Declaration): string {
     const { parent } = declaration;
     const parameters = ts.isInterfaceDeclaration(parent) ? (parent.typeParameters ?? []) : [];
     const text = parameters.reduce(
-      (type, { name, default: standard }) =>
-        standard === undefined ? type : type.replace(new RegExp(`\\b${name.text}\\b`, "g"), plain(standard)),
-      textOfType(declaration),
+      (type, { name, default: defaultType }) =>
+        defaultType === undefined ? type : type.replace(new RegExp(`\\b${name.text}\\b`, "g"), printType(defaultType)),
+      getTypeText(declaration),
     );
     const { type } = declaration as { readonly type?: ts.TypeNode };
     if (type === undefined || !this.hasHiddenAlias(type)) return text;
-    const meant = this.checker.getNonNullableType(this.checker.getTypeOfSymbol(member));
+    const resolvedType = this.checker.getNonNullableType(this.checker.getTypeOfSymbol(member));
     return this.checker
-      .typeToString(meant, undefined, ts.TypeFormatFlags.InTypeAlias)
+      .typeToString(resolvedType, undefined, ts.TypeFormatFlags.InTypeAlias)
       .replace(/\breadonly |;(?= \})/g, "");
   }
 
@@ -204,27 +205,27 @@ class Writer {
   }
 
   /** The comment of a symbol: a line for each paragraph. */
-  private commentOf = (symbol: ts.Symbol): string =>
+  private getComment = (symbol: ts.Symbol): string =>
     ts
       .displayPartsToString(symbol.getDocumentationComment(this.checker))
       .trim()
       .replace(/(?<!\n)\n(?!\n)/g, " ");
 
-  private signatureOf(symbol: ts.Symbol, declaration: ts.Declaration): string {
+  private formatSignature(symbol: ts.Symbol, declaration: ts.Declaration): string {
     const [signature] = this.checker.getTypeOfSymbolAtLocation(symbol, declaration).getCallSignatures();
-    const made = signature?.getDeclaration();
-    if (signature === undefined || made === undefined) return `: ${textOfType(declaration)}`;
-    return `(${parametersOf(made)}): ${made.type === undefined ? "" : plain(made.type)}`;
+    const callable = signature?.getDeclaration();
+    if (signature === undefined || callable === undefined) return `: ${getTypeText(declaration)}`;
+    return `(${formatParameters(callable)}): ${callable.type === undefined ? "" : printType(callable.type)}`;
   }
 
   /** A type as code, with a link to the first type in it that the reference describes. */
-  private linked(text: string, from: string): string {
+  private renderLink(text: string, from: string): string {
     const [, section] = /\bClusterFile\["(\w+)"\]/.exec(text) ?? [];
-    if (section !== undefined) return `[${code(text)}](../cluster-file.md#${section.toLowerCase()})`;
+    if (section !== undefined) return `[${renderCode(text)}](../cluster-file.md#${section.toLowerCase()})`;
     const name = (text.match(/\w+/g) ?? []).find((word) => this.pages.has(word));
-    if (name === undefined) return code(text);
+    if (name === undefined) return renderCode(text);
     const page = this.pages.get(name) ?? "";
-    return `[${code(text)}](${page === from ? "" : `${page}.md`}#${name.toLowerCase()})`;
+    return `[${renderCode(text)}](${page === from ? "" : `${page}.md`}#${name.toLowerCase()})`;
   }
 }
 
@@ -237,18 +238,18 @@ const isOwn = ({ declarations = [] }: ts.Symbol): boolean =>
   );
 
 /** Object types that a type consists of, and whether there is anything else in it. */
-function partsOf(type: ts.TypeNode): { readonly literals: readonly ts.TypeLiteralNode[]; readonly isMixed: boolean } {
+function splitType(type: ts.TypeNode): { readonly literals: readonly ts.TypeLiteralNode[]; readonly isMixed: boolean } {
   if (ts.isTypeLiteralNode(type)) return { literals: [type], isMixed: false };
-  if (ts.isParenthesizedTypeNode(type)) return partsOf(type.type);
+  if (ts.isParenthesizedTypeNode(type)) return splitType(type.type);
   if (!ts.isUnionTypeNode(type) && !ts.isIntersectionTypeNode(type)) return { literals: [], isMixed: true };
-  const parts = type.types.map(partsOf);
+  const parts = type.types.map(splitType);
   return { literals: parts.flatMap(({ literals }) => literals), isMixed: parts.some(({ isMixed }) => isMixed) };
 }
 
 const PRINTER = ts.createPrinter({ removeComments: true });
 
 /** A type in one line, without comments and `readonly`. */
-const plain = (node: ts.Node): string =>
+const printType = (node: ts.Node): string =>
   PRINTER.printNode(ts.EmitHint.Unspecified, node, node.getSourceFile())
     .replace(/\s+/g, " ")
     .replace(/\breadonly /g, "")
@@ -256,40 +257,40 @@ const plain = (node: ts.Node): string =>
     .replace(/\[ (.*?) \]/g, "[$1]")
     .replace(/^\| /, "");
 
-function textOfType(declaration: ts.Declaration): string {
+function getTypeText(declaration: ts.Declaration): string {
   if (ts.isMethodDeclaration(declaration)) {
-    return `(${parametersOf(declaration)}) => ${declaration.type === undefined ? "void" : plain(declaration.type)}`;
+    return `(${formatParameters(declaration)}) => ${declaration.type === undefined ? "void" : printType(declaration.type)}`;
   }
   const { type } = declaration as { readonly type?: ts.TypeNode };
-  return type === undefined ? "" : plain(type).replace(/ \| undefined$/, "");
+  return type === undefined ? "" : printType(type).replace(/ \| undefined$/, "");
 }
 
-const parametersOf = ({ parameters }: ts.SignatureDeclaration | ts.JSDocSignature): string =>
+const formatParameters = ({ parameters }: ts.SignatureDeclaration | ts.JSDocSignature): string =>
   parameters
     .map((parameter) => {
       if (!ts.isParameter(parameter)) return "";
       const name = ts.isIdentifier(parameter.name) ? parameter.name.text : "options";
       const isOptional = parameter.initializer !== undefined || parameter.questionToken !== undefined;
-      return `${name}${isOptional ? "?" : ""}: ${parameter.type === undefined ? "" : plain(parameter.type)}`;
+      return `${name}${isOptional ? "?" : ""}: ${parameter.type === undefined ? "" : printType(parameter.type)}`;
     })
     .join(", ");
 
-const throwsOf = (declaration: ts.Node | undefined): string =>
+const formatThrows = (declaration: ts.Node | undefined): string =>
   (declaration === undefined ? [] : ts.getJSDocTags(declaration))
     .filter(({ tagName }) => tagName.text === "throws")
     .map(({ comment }) => `Throws ${ts.getTextOfJSDocComment(comment) ?? ""}`)
     .join("\n\n");
 
 /** `@default - text`, or a value. */
-function defaultOf(symbol: ts.Symbol): string {
+function formatDefault(symbol: ts.Symbol): string {
   const text = ts.displayPartsToString(symbol.getJsDocTags().find(({ name }) => name === "default")?.text).trim();
   if (text === "") return "";
-  return `Default: ${text.startsWith("- ") ? text.slice(2) : /^("[^"]*"|\S+)$/.test(text) ? code(text) : text}.`;
+  return `Default: ${text.startsWith("- ") ? text.slice(2) : /^("[^"]*"|\S+)$/.test(text) ? renderCode(text) : text}.`;
 }
 
-const code = (text: string): string => (text.includes("`") ? `\`\` ${text} \`\`` : `\`${text}\``);
+const renderCode = (text: string): string => (text.includes("`") ? `\`\` ${text} \`\`` : `\`${text}\``);
 
-const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+const renderTable = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
   [head, head.map(() => "---"), ...rows.map((cells) => cells.map((cell) => cell.replace(/\|/g, "\\|")))]
     .map((cells) => `| ${cells.join(" | ")} |\n`)
     .join("");

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "../../bin/lib/cli/command";
-import { apiReference } from "./reference";
+import { renderApiReference } from "./reference";
 
 const ROOT = join(__dirname, "..", "..");
 const EXTRACTOR = join(__dirname, "extractor");
@@ -23,7 +23,7 @@ function runTool(place: string, program: string, ...args: readonly string[]): vo
 function writeReference(): void {
   rmSync(REFERENCE, { recursive: true, force: true });
   mkdirSync(REFERENCE);
-  for (const [name, text] of apiReference()) writeFileSync(join(REFERENCE, name), text);
+  for (const [name, text] of renderApiReference()) writeFileSync(join(REFERENCE, name), text);
 }
 
 void command(

@@ -21,7 +21,7 @@ export interface Program {
 }
 
 /** A program that writes a stack below a directory, not run yet. */
-export function program(
+export function defineProgram(
   name: string,
   start: keyof typeof STARTS,
   script: string,
@@ -33,14 +33,14 @@ export function program(
 }
 
 /** Makes a process report its CPU usage on file descriptor 3. */
-const TELL_CPU = `data:text/javascript,${encodeURIComponent(
+const REPORT_CPU = `data:text/javascript,${encodeURIComponent(
   'import { writeSync } from "node:fs"; process.on("exit", () => writeSync(3, JSON.stringify(process.cpuUsage())));',
 )}`;
 
 /** Runs a program once, and records its timings. */
 export function run({ name, command, environment, wall, cpu }: Program): void {
   const start = performance.now();
-  const { status, stderr, output } = spawnSync(process.execPath, ["--import", TELL_CPU, ...command], {
+  const { status, stderr, output } = spawnSync(process.execPath, ["--import", REPORT_CPU, ...command], {
     cwd: ROOT,
     env: { ...process.env, ...environment },
     encoding: "utf8",
@@ -52,10 +52,10 @@ export function run({ name, command, environment, wall, cpu }: Program): void {
   cpu.push((user + system) / 1000);
 }
 
-const sorted = (values: readonly number[]) => [...values].sort((a, b) => a - b);
+const sortNumbers = (values: readonly number[]) => [...values].sort((a, b) => a - b);
 /** The fastest run, which has the least noise. */
-export const least = (values: readonly number[]) => sorted(values)[0] ?? NaN;
+export const getMinimum = (values: readonly number[]) => sortNumbers(values)[0] ?? NaN;
 /** The median run. */
-export const median = (values: readonly number[]) => sorted(values)[Math.floor(values.length / 2)] ?? NaN;
+export const getMedian = (values: readonly number[]) => sortNumbers(values)[Math.floor(values.length / 2)] ?? NaN;
 /** Size of the JSON. */
-export const kilobytes = ({ json }: Program) => statSync(json).size / 1000;
+export const measureKilobytes = ({ json }: Program) => statSync(json).size / 1000;

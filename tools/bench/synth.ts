@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { command } from "../../bin/lib/cli/command";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { kilobytes, least, median, type Program, program, ROOT, run } from "./programs";
+import { measureKilobytes, getMinimum, getMedian, type Program, defineProgram, ROOT, run } from "./programs";
 
 const WORKERS = [3, 30, 300, 1000] as const;
 
@@ -16,7 +16,7 @@ const MAX_LARGE = 12;
 const MAX_GROWTH = 1.5;
 
 /** The shipped cluster with another number of workers, and with networks that have room for them. */
-function clusterFile(directory: string, workers: number): string {
+function writeClusterFile(directory: string, workers: number): string {
   const shipped = parse(readFileSync(join(ROOT, "cluster.yaml"), "utf8")) as ClusterFile;
   const [pool] = Object.values(shipped.workers ?? {});
   if (pool === undefined) throw new Error("cluster.yaml has no pool of workers to vary");
@@ -31,62 +31,73 @@ function clusterFile(directory: string, workers: number): string {
   return file;
 }
 
-const wall = (p: Program) => least(p.wall);
-const cpu = (p: Program) => least(p.cpu);
+const getWallTime = (p: Program) => getMinimum(p.wall);
+const getCpuTime = (p: Program) => getMinimum(p.cpu);
 
 /** How much steeper a curve is at its end than at its beginning, by worker; 1 is a straight line. */
-function growth(programs: readonly Program[], measure: (p: Program) => number): number {
-  const slope = (from: number, to: number) => {
+function measureGrowth(programs: readonly Program[], measure: (p: Program) => number): number {
+  const computeSlope = (from: number, to: number) => {
     const [a, b] = [programs[from], programs[to]];
     if (a === undefined || b === undefined) throw new Error("a slope needs two programs");
     return (measure(b) - measure(a)) / ((WORKERS[to] ?? 0) - (WORKERS[from] ?? 0));
   };
-  return slope(2, 3) / slope(0, 2);
+  return computeSlope(2, 3) / computeSlope(0, 2);
 }
 
 function report(single: Program, shipped: Program, scaled: readonly Program[]): boolean {
-  const table = (...rows: readonly (readonly string[])[]) => {
+  const printTable = (...rows: readonly (readonly string[])[]) => {
     console.log(rows.map((row) => `| ${row.join(" | ")} |`).join("\n"));
   };
-  table(
+  printTable(
     ["Program", "Wall, ms", "Median, ms", "Processor, ms", "over one resource", "JSON, kB"],
     ["---", "---:", "---:", "---:", "---:", "---:"],
     ...[single, shipped, ...scaled].map((p) => [
       p.name,
-      ...[wall(p), median(p.wall), cpu(p)].map((milliseconds) => milliseconds.toFixed(0)),
-      `${cpu(p) < cpu(single) ? "" : "+"}${(cpu(p) - cpu(single)).toFixed(0)}`,
-      kilobytes(p).toFixed(0),
+      ...[getWallTime(p), getMedian(p.wall), getCpuTime(p)].map((milliseconds) => milliseconds.toFixed(0)),
+      `${getCpuTime(p) < getCpuTime(single) ? "" : "+"}${(getCpuTime(p) - getCpuTime(single)).toFixed(0)}`,
+      measureKilobytes(p).toFixed(0),
     ]),
   );
 
   const large = scaled.at(-1) ?? shipped;
-  const bounds: readonly (readonly [what: string, value: number, limit: number])[] = [
-    ["shipped file / one resource", wall(shipped) / wall(single), MAX_RATIO],
-    ["the same, processor", cpu(shipped) / cpu(single), MAX_RATIO],
-    [`${large.name} / one resource, processor`, cpu(large) / cpu(single), MAX_LARGE],
-    ["time of the 1000th worker / of the first", growth(scaled, wall), MAX_GROWTH],
-    ["JSON of the 1000th worker / of the first", growth(scaled, kilobytes), 1.05],
+  const limits: readonly (readonly [what: string, value: number, limit: number])[] = [
+    ["shipped file / one resource", getWallTime(shipped) / getWallTime(single), MAX_RATIO],
+    ["the same, processor", getCpuTime(shipped) / getCpuTime(single), MAX_RATIO],
+    [`${large.name} / one resource, processor`, getCpuTime(large) / getCpuTime(single), MAX_LARGE],
+    ["time of the 1000th worker / of the first", measureGrowth(scaled, getWallTime), MAX_GROWTH],
+    ["JSON of the 1000th worker / of the first", measureGrowth(scaled, measureKilobytes), 1.05],
   ];
   console.log("");
-  table(
+  printTable(
     ["Bound", "Value", "At most", ""],
     ["---", "---:", "---:", "---"],
-    ...bounds.map(([what, value, most]) => [what, value.toFixed(2), String(most), value <= most ? "ok" : "MISSED"]),
+    ...limits.map(([what, value, maximum]) => [
+      what,
+      value.toFixed(2),
+      String(maximum),
+      value <= maximum ? "ok" : "MISSED",
+    ]),
   );
-  return bounds.every(([, value, most]) => value <= most);
+  return limits.every(([, value, maximum]) => value <= maximum);
 }
 
 function main(rounds: number): void {
   const directory = mkdtempSync(join(tmpdir(), "talos-openstack-bench-"));
   try {
-    const out = (id: string) => ({ CDKTF_OUTDIR: join(directory, id) });
+    const buildOutdirEnvironment = (id: string) => ({ CDKTF_OUTDIR: join(directory, id) });
     const { name } = parse(readFileSync(join(ROOT, "cluster.yaml"), "utf8")) as ClusterFile;
-    const single = program("one resource", "tsx", join("tools", "bench", "single.ts"), "single", out("single"));
-    const shipped = program("`cluster.yaml`", "shipped", "main.ts", name, out("shipped"));
+    const single = defineProgram(
+      "one resource",
+      "tsx",
+      join("tools", "bench", "single.ts"),
+      "single",
+      buildOutdirEnvironment("single"),
+    );
+    const shipped = defineProgram("`cluster.yaml`", "shipped", "main.ts", name, buildOutdirEnvironment("shipped"));
     const scaled = WORKERS.map((n) =>
-      program(`${n} workers`, "shipped", "main.ts", name, {
-        ...out(String(n)),
-        CLUSTER_FILE: clusterFile(directory, n),
+      defineProgram(`${n} workers`, "shipped", "main.ts", name, {
+        ...buildOutdirEnvironment(String(n)),
+        CLUSTER_FILE: writeClusterFile(directory, n),
       }),
     );
     const programs = [single, shipped, ...scaled];
@@ -96,9 +107,9 @@ function main(rounds: number): void {
       // The pair that is compared most closely runs most often.
       for (const p of programs.flatMap((q) => (scaled.includes(q) ? [q] : [q, q]))) run(p);
     }
-    const good = report(single, shipped, scaled);
+    const passed = report(single, shipped, scaled);
     console.log(`\nNode ${process.version}, ${rounds} rounds.`);
-    if (!good) process.exitCode = 1;
+    if (!passed) process.exitCode = 1;
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } f
 import { join } from "node:path";
 import { command } from "../../bin/lib/cli/command";
 import { compile } from "./compile";
-import { bindingsPackage } from "./package";
+import { buildBindingsPackage } from "./package";
 import { BOUND_PROVIDER } from "./resources";
 import { SCHEMAS_DIRECTORY } from "./schema";
 
@@ -35,16 +35,16 @@ function main(target = join(ROOT, ".gen")): void {
   // Below the repository, so that the compiler finds cdktf.
   const scratch = mkdtempSync(join(ROOT, "node_modules", ".bindings-"));
   try {
-    const made = generate(scratch);
+    const generated = generate(scratch);
     // Left out: two indexes that load all types at once, and READMEs that only link to the registry.
-    const types = readdirSync(made, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    const types = readdirSync(generated, { withFileTypes: true }).filter((entry) => entry.isDirectory());
     const compiled = join(scratch, "compiled");
     compile(
-      types.map(({ name }) => join(made, name, "index.ts")),
-      made,
+      types.map(({ name }) => join(generated, name, "index.ts")),
+      generated,
       compiled,
     );
-    writeFileSync(join(compiled, "package.json"), `${JSON.stringify(bindingsPackage(), null, 2)}\n`);
+    writeFileSync(join(compiled, "package.json"), `${JSON.stringify(buildBindingsPackage(), null, 2)}\n`);
     const place = join(target, "providers", BOUND_PROVIDER.name);
     rmSync(place, { recursive: true, force: true });
     cpSync(compiled, place, { recursive: true });

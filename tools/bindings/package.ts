@@ -2,7 +2,7 @@ import packageJson from "../../package.json";
 import { BOUND_PROVIDER } from "./resources";
 
 /** The package.json of the bindings: the names are those of cdktf's own provider packages, the version the provider's. */
-export const bindingsPackage = () => ({
+export const buildBindingsPackage = () => ({
   name: `@cdktf/provider-${BOUND_PROVIDER.name}`,
   version: BOUND_PROVIDER.version,
   description: `Bindings of ${BOUND_PROVIDER.source} for CDK for Terraform, of the types that talos-openstack uses; made by "npm run get"`,

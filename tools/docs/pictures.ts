@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { type Diagram, diagramOf } from "../../bin/lib/diagram/diagram";
-import { difference } from "../../bin/lib/diagram/difference";
-import { picture } from "../../bin/lib/diagram/picture";
+import { buildDiagram, type Diagram, diffDiagrams } from "../../bin/lib/diagram/diagram";
+import { renderDiagram } from "../../bin/lib/diagram/svg";
 import { loadConfig, loadText } from "../../constructs/load";
 
 /** Directory of the documents' pictures. */
@@ -15,19 +14,19 @@ const CHANGES: readonly (readonly [before: string, after: string])[] = [
 ];
 
 /** Every picture that documents show, by the name of its file: the shipped file, what changes in it, and each example. */
-export function pictures(): ReadonlyMap<string, string> {
-  const shipped = diagramOf(loadConfig("cluster.yaml"));
+export function renderPictures(): ReadonlyMap<string, string> {
+  const shipped = buildDiagram(loadConfig("cluster.yaml"));
   const examples = readdirSync("examples").filter((file) => file.endsWith(".yaml"));
   const diagrams: readonly (readonly [string, Diagram])[] = [
     ["cluster", shipped],
-    ["difference", difference(shipped, diagramOf(changed()))],
-    ...examples.map((file) => [file.replace(".yaml", ""), diagramOf(loadConfig(`examples/${file}`))] as const),
+    ["difference", diffDiagrams(shipped, buildDiagram(loadChangedConfig()))],
+    ...examples.map((file) => [file.replace(".yaml", ""), buildDiagram(loadConfig(`examples/${file}`))] as const),
   ];
-  return new Map(diagrams.map(([name, diagram]) => [`${name}.svg`, picture(diagram)]));
+  return new Map(diagrams.map(([name, diagram]) => [`${name}.svg`, renderDiagram(diagram)]));
 }
 
 /** The shipped file with these changes. */
-function changed() {
+function loadChangedConfig() {
   const text = readFileSync("cluster.yaml", "utf8");
   return loadText(
     CHANGES.reduce((before, [old, now]) => before.replace(old, now), text),

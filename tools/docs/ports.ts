@@ -1,7 +1,7 @@
-import { portText } from "../../bin/lib/diagram/traffic";
-import { ciliumServices } from "../../constructs/machine/node-services";
-import { ownRules, serviceRules } from "../../constructs/openstack/firewall/inputs";
-import { type Remote, type FirewallInputs, firewallRules } from "../../constructs/openstack/firewall/rules";
+import { formatPort } from "../../bin/lib/diagram/diagram";
+import { listCiliumServices } from "../../constructs/machine/node-services";
+import { buildOwnRules, buildServiceRules } from "../../constructs/openstack/firewall/inputs";
+import { buildFirewallRules, type FirewallInputs, type Remote } from "../../constructs/openstack/firewall/rules";
 
 /** Placeholders for the networks of the cluster file; the rules only pass them on. */
 const ACCESS: FirewallInputs["access"] = {
@@ -13,7 +13,11 @@ const ACCESS: FirewallInputs["access"] = {
 const OWN = { access: ACCESS, cni: "none", loadBalancer: "security-group" } as const;
 
 /** Further ports for Cilium's values. */
-const ciliumWith = (values: unknown): FirewallInputs => ({ ...OWN, cni: "cilium", services: ciliumServices(values) });
+const buildCiliumInputs = (values: unknown): FirewallInputs => ({
+  ...OWN,
+  cni: "cilium",
+  services: listCiliumServices(values),
+});
 
 /** Every variant of the rules, with the setting that enables the rules that it adds. */
 const VARIANTS: readonly (readonly [when: string, inputs: FirewallInputs])[] = [
@@ -31,41 +35,47 @@ const VARIANTS: readonly (readonly [when: string, inputs: FirewallInputs])[] = [
       ["envoy.prometheus.enabled", { envoy: { prometheus: { enabled: true } } }],
       ["hubble.metrics.enabled", { hubble: { metrics: { enabled: ["dns"] } } }],
     ] as const
-  ).map(([value, values]) => [`\`cni.cilium.values\`: \`${value}\``, ciliumWith(values)] as const),
+  ).map(([value, values]) => [`\`cni.cilium.values\`: \`${value}\``, buildCiliumInputs(values)] as const),
   ["KubeSpan in a patch", { ...OWN, services: [{ name: "kubespan", protocol: "udp", ports: [51820, 51820] }] }],
-  ["`access.nodePorts`", { ...OWN, own: ownRules({ nodePorts: ["`access.nodePorts`"], rules: [] }) }],
+  ["`access.nodePorts`", { ...OWN, own: buildOwnRules({ nodePorts: ["`access.nodePorts`"], rules: [] }) }],
   ["`access.monitoring`", { ...OWN, monitoring: true }],
-  ["`cloudProvider.loadBalancers`", { ...OWN, own: ownRules({ nodePorts: [], rules: [] }, ["the nodes' network"]) }],
-  ["`cloudProvider.loadBalancers`: `kind: cilium`", { ...OWN, own: serviceRules(ACCESS) }],
+  [
+    "`cloudProvider.loadBalancers`",
+    { ...OWN, own: buildOwnRules({ nodePorts: [], rules: [] }, ["the nodes' network"]) },
+  ],
+  ["`cloudProvider.loadBalancers`: `kind: cilium`", { ...OWN, own: buildServiceRules(ACCESS) }],
   ["`loadBalancer.virtualAddress`", { ...OWN, virtualAddress: true }],
   ["`loadBalancer.ingress`", { ...OWN, ingress: { httpNodePort: 30080, httpsNodePort: 30443 } }],
 ];
 
 /** The table of open ports in `docs/network.md`, from the same rules that Neutron gets. */
-export function portsTable(): string {
-  const always = new Set(lines(VARIANTS[0]).filter((line) => VARIANTS.every((v) => lines(v).includes(line))));
+export function renderPortsTable(): string {
+  const always = new Set(
+    listRuleLines(VARIANTS[0]).filter((line) => VARIANTS.every((v) => listRuleLines(v).includes(line))),
+  );
   const rows = new Map([...always].map((line) => [line, "always"]));
   for (const variant of VARIANTS) {
-    for (const line of lines(variant)) if (!rows.has(line)) rows.set(line, variant[0]);
+    for (const line of listRuleLines(variant)) if (!rows.has(line)) rows.set(line, variant[0]);
   }
-  return table(
+  return renderTable(
     ["Group", "From", "Port", "For", "When"],
     [...rows].map(([line, when]) => [...line.split(" | "), when]),
   );
 }
 
 /** A table with columns of equal width, as Prettier writes it. */
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = head.map((title, i) => Math.max(title.length, ...rows.map((row) => row[i]?.length ?? 0)));
-  const line = (cells: readonly string[]) => `| ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(" | ")} |\n`;
-  return [head, widths.map((width) => "-".repeat(width)), ...rows].map(line).join("");
+  const formatRow = (cells: readonly string[]) =>
+    `| ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(" | ")} |\n`;
+  return [head, widths.map((width) => "-".repeat(width)), ...rows].map(formatRow).join("");
 }
 
-const lines = (variant: (typeof VARIANTS)[number] | undefined): string[] =>
+const listRuleLines = (variant: (typeof VARIANTS)[number] | undefined): string[] =>
   variant === undefined
     ? []
-    : firewallRules(variant[1])
+    : buildFirewallRules(variant[1])
         .filter(({ direction }) => direction === "ingress")
-        .map((rule) => [rule.group, from(rule.remote), portText(rule), rule.name].join(" | "));
+        .map((rule) => [rule.group, formatRemote(rule.remote), formatPort(rule), rule.name].join(" | "));
 
-const from = (remote: Remote): string => ("group" in remote ? remote.group : remote.cidr);
+const formatRemote = (remote: Remote): string => ("group" in remote ? remote.group : remote.cidr);

@@ -13,7 +13,7 @@ export const FEATURE_GATES: Readonly<
 `;
 
 /** The changes as the source file that the rules read. */
-export function featureGatesFile(changes: GateChanges): string {
+export function renderFeatureGatesFile(changes: GateChanges): string {
   const minors = Object.entries(changes).map(([minor, lists]) => {
     const lines = Object.entries(lists)
       .filter(([, names]) => names.length > 0)

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, syml
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { command } from "../../bin/lib/cli/command";
-import { FORK, type Manifest, movedManifest, nullManifest, PEERS, renamed } from "./rename";
+import { FORK, type Manifest, migrateManifest, buildNullManifest, PEERS, renamePackages } from "./rename";
 
 const ROOT = join(__dirname, "..", "..");
 const INSTALL = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"] as const;
@@ -38,15 +38,15 @@ const toJson = (value: object): string => `${JSON.stringify(value, null, 2)}\n`;
 
 function rename(copy: string): void {
   const files = run(copy, "git", "ls-files", "-z", "--", ...RENAMED).split("\0");
-  for (const file of files.filter((name) => name !== "")) rewrite(join(copy, file), renamed);
-  const manifest = (folder: string, change: (manifest: Manifest) => Manifest) => {
+  for (const file of files.filter((name) => name !== "")) rewrite(join(copy, file), renamePackages);
+  const readManifest = (folder: string, change: (manifest: Manifest) => Manifest) => {
     rewrite(join(copy, folder, "package.json"), (text) => toJson(change(JSON.parse(text) as Manifest)));
   };
-  manifest(".", movedManifest);
+  readManifest(".", migrateManifest);
   // "npm run get" regenerates it, but needs an installation first.
-  manifest(".gen/providers/openstack", (bindings) => ({ ...bindings, peerDependencies: PEERS }));
-  manifest("tools/cdktf", (cli) => ({ ...cli, version: FORK.cdktn }));
-  manifest("tools/bindings/generator", (generator) => ({
+  readManifest(".gen/providers/openstack", (bindings) => ({ ...bindings, peerDependencies: PEERS }));
+  readManifest("tools/cdktf", (cli) => ({ ...cli, version: FORK.cdktn }));
+  readManifest("tools/bindings/generator", (generator) => ({
     ...generator,
     dependencies: { "@cdktn/provider-generator": FORK.cdktn, "jsii-pacmak": FORK.pacmak },
   }));
@@ -60,11 +60,11 @@ function moveNull(target: string): void {
   for (const part of ["provider", "resource"]) {
     mkdirSync(join(target, "lib", part), { recursive: true });
     for (const file of ["index.js", "index.d.ts"].map((name) => join("lib", part, name))) {
-      writeFileSync(join(target, file), renamed(readFileSync(join(source, file), "utf8")));
+      writeFileSync(join(target, file), renamePackages(readFileSync(join(source, file), "utf8")));
     }
   }
   const { version } = JSON.parse(readFileSync(join(source, "package.json"), "utf8")) as { version: string };
-  writeFileSync(join(target, "package.json"), toJson(nullManifest(version)));
+  writeFileSync(join(target, "package.json"), toJson(buildNullManifest(version)));
 }
 
 /** The JSON of each stack by its name, without the comment in which cdktf writes its version. */

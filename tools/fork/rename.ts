@@ -20,7 +20,8 @@ const NAMES: readonly (readonly [cdktf: RegExp, cdktn: string])[] = [
 ];
 
 /** A text of this project with the fork's names of packages. */
-export const renamed = (text: string): string => NAMES.reduce((now, [cdktf, cdktn]) => now.replace(cdktf, cdktn), text);
+export const renamePackages = (text: string): string =>
+  NAMES.reduce((now, [cdktf, cdktn]) => now.replace(cdktf, cdktn), text);
 
 type Versions = Readonly<Record<string, string>>;
 
@@ -41,7 +42,7 @@ const NULL = "@cdktn/provider-null";
  *
  * The bindings of the provider null come along as a package of the repository, since the archived ones ask for cdktf.
  */
-export function movedManifest(manifest: Manifest): Manifest {
+export function migrateManifest(manifest: Manifest): Manifest {
   const peerDependencies = Object.fromEntries(
     Object.entries(manifest.peerDependencies ?? {}).filter(([name]) => name !== NULL),
   );
@@ -57,7 +58,7 @@ export function movedManifest(manifest: Manifest): Manifest {
 }
 
 /** The package.json of the bindings of the provider null. */
-export const nullManifest = (version: string) => ({
+export const buildNullManifest = (version: string) => ({
   name: NULL,
   version,
   description: "Bindings of hashicorp/null, as @cdktf/provider-null had them",

@@ -9,15 +9,15 @@ import { App } from "cdktf";
 import { ClusterStack, loadConfig } from "../../constructs";
 
 const EXAMPLES = "examples";
-const examples = (extension: string) =>
+const listExamples = (extension: string) =>
   readdirSync(EXAMPLES)
     .filter((file) => file.endsWith(extension))
     .map((file) => join(EXAMPLES, file));
 
 const app = new App();
-for (const file of ["cluster.yaml", "__tests__/fixtures/full.yaml", ...examples(".yaml")]) {
+for (const file of ["cluster.yaml", "__tests__/fixtures/full.yaml", ...listExamples(".yaml")]) {
   new ClusterStack(app, basename(file, ".yaml"), loadConfig(file));
 }
 app.synth();
 // Each is a program with an app of its own.
-for (const program of examples(".ts")) void import(join(process.cwd(), program));
+for (const program of listExamples(".ts")) void import(join(process.cwd(), program));

@@ -32,12 +32,12 @@ const KNOWN_FORMATS = ["uri", "ipv4"];
  * The cluster file as people write it, without references: keys beside a `$ref` are ignored in draft 7, so that an
  * editor would lose descriptions and defaults. Draft 7 is what yaml-language-server understands best.
  */
-export function inlinedSchema(): JsonSchema {
+export function buildInlinedSchema(): JsonSchema {
   const { definitions = {}, ...root } = z.toJSONSchema(fileSchema, {
     io: "input",
     target: "draft-7",
     override: ({ zodSchema, jsonSchema }) => {
-      const messages = messagesOf(zodSchema);
+      const messages = collectPatternMessages(zodSchema);
       for (const part of [jsonSchema, ...(jsonSchema.allOf ?? [])]) {
         const message = part.pattern === undefined ? undefined : messages.get(part.pattern);
         // An editor shows it instead of the pattern: https://github.com/redhat-developer/yaml-language-server
@@ -49,7 +49,7 @@ export function inlinedSchema(): JsonSchema {
 }
 
 /** Message for a text that matches none of its patterns. */
-function messagesOf({ _zod: { def } }: z.core.$ZodType): ReadonlyMap<string, string> {
+function collectPatternMessages({ _zod: { def } }: z.core.$ZodType): ReadonlyMap<string, string> {
   const definitions: readonly object[] = [def, ...(def.checks ?? []).map((check) => check._zod.def)];
   return new Map(
     definitions.flatMap((one) => {
@@ -61,7 +61,7 @@ function messagesOf({ _zod: { def } }: z.core.$ZodType): ReadonlyMap<string, str
 }
 
 /** The content of `cluster.schema.json`. */
-export const clusterJsonSchema = (): JsonSchema => transform(inlinedSchema(), standard);
+export const buildClusterJsonSchema = (): JsonSchema => transform(buildInlinedSchema(), dropNonStandard);
 
 function inline(schema: JsonSchema, definitions: Readonly<Record<string, JsonSchema>>): JsonSchema {
   const { $ref, allOf, ...own } = schema;
@@ -74,29 +74,30 @@ function inline(schema: JsonSchema, definitions: Readonly<Record<string, JsonSch
 }
 
 /** Drops what is no standard, or says nothing: zod's own formats, and the bounds of safe integers. */
-function standard(schema: JsonSchema): JsonSchema {
-  const noise = (key: string, value: unknown): boolean =>
+function dropNonStandard(schema: JsonSchema): JsonSchema {
+  const isNoise = (key: string, value: unknown): boolean =>
     (key === "propertyNames" && (value as JsonSchema).pattern === undefined) ||
     (key === "format" && !KNOWN_FORMATS.includes(String(value))) ||
     value === Number.MIN_SAFE_INTEGER ||
     value === Number.MAX_SAFE_INTEGER;
-  return Object.fromEntries(Object.entries(schema).filter(([key, value]) => !noise(key, value)));
+  return Object.fromEntries(Object.entries(schema).filter(([key, value]) => !isNoise(key, value)));
 }
 
 /** Applies a change to a schema and all below it, or only to its children. */
 function transform(schema: JsonSchema, change: (schema: JsonSchema) => JsonSchema, childrenOnly = false): JsonSchema {
-  const down = (child: JsonSchema) => (childrenOnly ? change(child) : transform(child, change));
-  const list = (key: "anyOf" | "oneOf") => (schema[key] === undefined ? {} : { [key]: schema[key].map(down) });
+  const descend = (child: JsonSchema) => (childrenOnly ? change(child) : transform(child, change));
+  const transformList = (key: "anyOf" | "oneOf") =>
+    schema[key] === undefined ? {} : { [key]: schema[key].map(descend) };
   const { properties, items, additionalProperties } = schema;
   const changed: JsonSchema = {
     ...schema,
-    ...list("anyOf"),
-    ...list("oneOf"),
-    ...(items === undefined ? {} : { items: down(items) }),
-    ...(typeof additionalProperties === "object" ? { additionalProperties: down(additionalProperties) } : {}),
+    ...transformList("anyOf"),
+    ...transformList("oneOf"),
+    ...(items === undefined ? {} : { items: descend(items) }),
+    ...(typeof additionalProperties === "object" ? { additionalProperties: descend(additionalProperties) } : {}),
     ...(properties === undefined
       ? {}
-      : { properties: Object.fromEntries(Object.entries(properties).map(([key, child]) => [key, down(child)])) }),
+      : { properties: Object.fromEntries(Object.entries(properties).map(([key, child]) => [key, descend(child)])) }),
   };
   return childrenOnly ? changed : change(changed);
 }

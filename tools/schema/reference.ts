@@ -1,4 +1,4 @@
-import { inlinedSchema, type JsonSchema } from "./json-schema";
+import { buildInlinedSchema, type JsonSchema } from "./json-schema";
 
 const INTRODUCTION = `<!-- Written by "npm run schema" from constructs/config/sections; do not edit. -->
 
@@ -15,8 +15,8 @@ In the tables, \`proxy.http\` is the key \`http\` below \`proxy\`, \`volumes[]\`
 `;
 
 /** The content of `docs/cluster-file.md`: every key with its type, default and meaning. */
-export function clusterReference(): string {
-  const { properties = {}, required = [] } = inlinedSchema();
+export function renderClusterReference(): string {
+  const { properties = {}, required = [] } = buildInlinedSchema();
   const { workers = {}, controlPlane = {} } = properties;
   const keys = Object.entries(properties);
   const links = keys.filter(([, schema]) => isSection(schema)).map(([key]) => `[${key}](#${key.toLowerCase()})`);
@@ -24,17 +24,17 @@ export function clusterReference(): string {
   const sections = keys
     .filter(([, schema]) => isSection(schema))
     .map(([key, schema]) => {
-      const title = `## ${key}\n\n${meaning(schema)}${required.includes(key) ? " Required." : ""}\n`;
+      const title = `## ${key}\n\n${formatDescription(schema)}${required.includes(key) ? " Required." : ""}\n`;
       if (schema === controlPlane) return `${title}Its keys are those of a pool, [below](#workers).\n`;
-      if (schema !== workers) return `${title}\n${tableOf(schema)}`;
+      if (schema !== workers) return `${title}\n${renderSectionTable(schema)}`;
       const pool = typeof workers.additionalProperties === "object" ? workers.additionalProperties : {};
-      return `${title}\n${sharedTable("Only in", { controlPlane: rows(controlPlane), workers: rows(pool) })}`;
+      return `${title}\n${renderSharedTable("Only in", { controlPlane: listRows(controlPlane), workers: listRows(pool) })}`;
     });
   return [
     INTRODUCTION,
-    table(
+    renderTable(
       HEAD,
-      values.map(([key, schema]) => row(key, schema, required.includes(key))),
+      values.map(([key, schema]) => buildRow(key, schema, required.includes(key))),
     ),
     `Sections: ${links.join(", ")}.\n`,
     ...sections,
@@ -48,14 +48,14 @@ type Row = readonly [key: string, type: string, standard: string, meaning: strin
 
 const HEAD = ["Key", "Type", "Default", "Meaning"];
 
-function tableOf(schema: JsonSchema): string {
-  if (schema.oneOf === undefined) return table(HEAD, rows(schema));
-  const kinds = schema.oneOf.map((kind) => [String(kind.properties?.["kind"]?.const), rows(kind)] as const);
-  return sharedTable("Kind", Object.fromEntries(kinds));
+function renderSectionTable(schema: JsonSchema): string {
+  if (schema.oneOf === undefined) return renderTable(HEAD, listRows(schema));
+  const kinds = schema.oneOf.map((kind) => [String(kind.properties?.["kind"]?.const), listRows(kind)] as const);
+  return renderSharedTable("Kind", Object.fromEntries(kinds));
 }
 
 /** One table of several mappings, in which a key that they share is once; the second column says which of them have it. */
-function sharedTable(column: string, mappings: Readonly<Record<string, readonly Row[]>>): string {
+function renderSharedTable(column: string, mappings: Readonly<Record<string, readonly Row[]>>): string {
   const all = Object.entries(mappings).flatMap(([name, lines]) =>
     lines.map((line) => ({ name, line, id: line.join() })),
   );
@@ -67,42 +67,42 @@ function sharedTable(column: string, mappings: Readonly<Record<string, readonly 
     const having = all.filter((one) => one.id === id).map(({ name }) => name);
     return [key, having.length === Object.keys(mappings).length ? "" : having.join(", "), ...cells];
   });
-  return table(["Key", column, ...HEAD.slice(1)], lines);
+  return renderTable(["Key", column, ...HEAD.slice(1)], lines);
 }
 
 /** Mappings whose keys are listed in one row: those of a pool's image are keys of `image`, the others are names. */
 const LISTED = ["image", "images", "provider.endpoints"];
 
 /** A row for each key below a schema, with the path that leads to it. */
-function rows(schema: JsonSchema, path = ""): readonly Row[] {
+function listRows(schema: JsonSchema, path = ""): readonly Row[] {
   const { properties, required = [], additionalProperties, items } = schema;
   if (properties !== undefined) {
     return Object.entries(properties).flatMap(([key, child]) => {
-      const own = row(`${path}${key}`, child, required.includes(key));
-      if (!LISTED.includes(own[0]) || child.properties === undefined) return [own, ...rows(child, `${own[0]}.`)];
-      const [name, , standard, text] = own;
-      return [[name, Object.keys(child.properties).map(code).join(", "), standard, text] as const];
+      const own = buildRow(`${path}${key}`, child, required.includes(key));
+      if (!LISTED.includes(own[0]) || child.properties === undefined) return [own, ...listRows(child, `${own[0]}.`)];
+      const [name, , defaultValue, text] = own;
+      return [[name, Object.keys(child.properties).map(renderCode).join(", "), defaultValue, text] as const];
     });
   }
-  if (items !== undefined) return rows(items, path.replace(/\.$/, "[]."));
-  return typeof additionalProperties === "object" ? rows(additionalProperties, `${path}<name>.`) : [];
+  if (items !== undefined) return listRows(items, path.replace(/\.$/, "[]."));
+  return typeof additionalProperties === "object" ? listRows(additionalProperties, `${path}<name>.`) : [];
 }
 
 /** Escapes Markdown characters in a table cell. */
 const escape = (text: string): string => text.replace(/[|<*_]/g, "\\$&");
 
-const code = (text: string): string => `\`${text}\``;
+const renderCode = (text: string): string => `\`${text}\``;
 
-const table = (head: readonly string[], lines: readonly (readonly string[])[]): string =>
-  [head, head.map(() => "---"), ...lines.map(([key = "", ...cells]) => [code(key), ...cells])]
+const renderTable = (head: readonly string[], lines: readonly (readonly string[])[]): string =>
+  [head, head.map(() => "---"), ...lines.map(([key = "", ...cells]) => [renderCode(key), ...cells])]
     .map((cells) => `| ${cells.join(" | ")} |\n`)
     .join("");
 
-const row = (key: string, schema: JsonSchema, isRequired: boolean): Row => [
+const buildRow = (key: string, schema: JsonSchema, isRequired: boolean): Row => [
   key,
-  typeName(schema),
-  defaultOf(schema, isRequired),
-  meaning(schema),
+  formatType(schema),
+  formatDefault(schema, isRequired),
+  formatDescription(schema),
 ];
 
 /** Defaults that follow from other values are the last sentence of a description. */
@@ -110,44 +110,44 @@ const DEFAULT = /\s*Default: (.+?)\.?$/;
 /** A default that is a value: a boolean, a path, a URL or a file's format. */
 const VALUE = /^(true|false|\S*[./]\S*)$/;
 
-const meaning = ({ description = "" }: JsonSchema): string =>
+const formatDescription = ({ description = "" }: JsonSchema): string =>
   escape(description.replace(DEFAULT, "")).replace(/docs\/([\w-]+\.md)/g, "[$&]($1)");
 
-function defaultOf(schema: JsonSchema, isRequired: boolean): string {
-  const said = DEFAULT.exec(schema.description ?? "")?.[1];
-  if (said !== undefined) return VALUE.test(said) ? code(said) : escape(said);
+function formatDefault(schema: JsonSchema, isRequired: boolean): string {
+  const statedDefault = DEFAULT.exec(schema.description ?? "")?.[1];
+  if (statedDefault !== undefined) return VALUE.test(statedDefault) ? renderCode(statedDefault) : escape(statedDefault);
   if (isRequired) return "required";
   const value = schema.default === undefined ? "{}" : JSON.stringify(schema.default);
-  return value === "{}" || value === "[]" ? "" : code(value);
+  return value === "{}" || value === "[]" ? "" : renderCode(value);
 }
 
-function typeName(schema: JsonSchema): string {
+function formatType(schema: JsonSchema): string {
   const { type, format, minimum, maximum, items, additionalProperties } = schema;
-  if (schema.title !== undefined) return `${schema.title}${range(minimum, maximum)}`;
-  if (schema.const !== undefined) return code(String(schema.const));
-  if (schema.enum !== undefined) return schema.enum.map((value) => code(String(value))).join(", ");
-  if (schema.anyOf !== undefined) return [...new Set(schema.anyOf.map(typeName))].join(" or ");
-  if (type === "integer") return `number${range(minimum, maximum)}`;
+  if (schema.title !== undefined) return `${schema.title}${formatRange(minimum, maximum)}`;
+  if (schema.const !== undefined) return renderCode(String(schema.const));
+  if (schema.enum !== undefined) return schema.enum.map((value) => renderCode(String(value))).join(", ");
+  if (schema.anyOf !== undefined) return [...new Set(schema.anyOf.map(formatType))].join(" or ");
+  if (type === "integer") return `number${formatRange(minimum, maximum)}`;
   if (type === "boolean") return "boolean";
-  if (type === "array") return `list of ${plural(items ?? {})}`;
+  if (type === "array") return `list of ${pluralize(items ?? {})}`;
   if (type === "string") return FORMATS[format ?? ""] ?? "string";
   const values = typeof additionalProperties === "object" ? additionalProperties : undefined;
-  return values?.type === undefined || values.type === "object" ? "mapping" : `mapping of ${plural(values)}`;
+  return values?.type === undefined || values.type === "object" ? "mapping" : `mapping of ${pluralize(values)}`;
 }
 
 const FORMATS: Readonly<Record<string, string>> = { uri: "URL", ipv4: "IPv4 address", cidrv4: "IPv4 network" };
 
 /** Types of several values, without their limits. */
-const plural = (schema: JsonSchema): string =>
+const pluralize = (schema: JsonSchema): string =>
   schema.type === "array"
     ? "lists"
-    : typeName(schema)
+    : formatType(schema)
         .replace(/ \(.*\)/, "")
         .split(" or ")
         .map((name) => name.replace(/(s|ch)?$/, (end: string) => (end === "" ? "s" : `${end}es`)))
         .join(" or ");
 
-function range(minimum = Number.MIN_SAFE_INTEGER, maximum = Number.MAX_SAFE_INTEGER): string {
+function formatRange(minimum = Number.MIN_SAFE_INTEGER, maximum = Number.MAX_SAFE_INTEGER): string {
   const [bounded, limited] = [minimum > Number.MIN_SAFE_INTEGER, maximum < Number.MAX_SAFE_INTEGER];
   if (bounded && limited) return ` (${minimum} to ${maximum})`;
   if (bounded) return ` (at least ${minimum})`;

@@ -17,10 +17,10 @@ const CDK_TF_JSON = {
   },
 };
 
-const state = (...resources: readonly object[]) =>
+const buildState = (...resources: readonly object[]) =>
   JSON.stringify({ version: 4, serial: 7, lineage: "line", outputs: {}, resources });
 
-const WITH_PORT = state({
+const WITH_PORT = buildState({
   mode: "managed",
   type: PORT,
   name: "port",
@@ -35,7 +35,7 @@ const TOFU =
 /** Creation time of the stub's resources. */
 const created_at = "2026-01-01T00:00:00Z";
 
-const server = (id: string, status = "ACTIVE") => ({
+const buildServer = (id: string, status = "ACTIVE") => ({
   id,
   name: "demo-node-0",
   status,
@@ -62,17 +62,17 @@ beforeEach(async () => {
   // The stub has nothing in this region: the region of the stack's provider must win.
   shell.write("clouds.yaml", JSON.stringify({ clouds: { blue: { auth, region_name: "south" } } }));
   shell.write("state", WITH_PORT);
-  haveServers(server("server"));
+  stubServers(buildServer("server"));
 });
 afterEach(() => {
   shell.remove();
   cloud.close();
 });
 
-const haveServers = (...servers: readonly object[]) => {
+const stubServers = (...servers: readonly object[]) => {
   cloud.answers.set("/compute/servers/detail", { servers });
 };
-const haveGroups = (...groups: readonly object[]) => {
+const stubGroups = (...groups: readonly object[]) => {
   cloud.answers.set("/network/v2.0/security-groups", { security_groups: groups });
 };
 
@@ -95,13 +95,13 @@ $`),
     lineage: "line",
     resources: [{ type: PORT }, { type: SERVER, instances: [{ attributes: { id: "server" } }] }],
   });
-  const [kept = ""] = backups();
-  expect(JSON.parse(shell.read(kept))).toEqual(JSON.parse(WITH_PORT));
-  expect(shell.mode(kept)).toBe("600");
+  const [backup = ""] = listBackups();
+  expect(JSON.parse(shell.read(backup))).toEqual(JSON.parse(WITH_PORT));
+  expect(shell.mode(backup)).toBe("600");
 });
 
 /** Files of earlier states. */
-const backups = () =>
+const listBackups = () =>
   readdirSync(shell.path(STACK))
     .filter((file) => file.startsWith("before-adopt"))
     .map((file) => join(STACK, file));
@@ -109,13 +109,13 @@ const backups = () =>
 test("a second adopt does not overwrite the state backup of the first", async () => {
   await adopt();
   await adopt();
-  expect(backups()).toHaveLength(2);
+  expect(listBackups()).toHaveLength(2);
 });
 
 test("resources that match only by name are listed, and adopted if their ID is given", async () => {
   const groups = { openstack_networking_secgroup_v2: { nodes: { name: "demo-nodes", tags: ["cluster=demo"] } } };
   shell.write(`${STACK}/cdk.tf.json`, JSON.stringify({ ...CDK_TF_JSON, resource: groups }));
-  haveGroups({ id: "g1", name: "demo-nodes", project_id: "p1", tags: [], created_at });
+  stubGroups({ id: "g1", name: "demo-nodes", project_id: "p1", tags: [], created_at });
   expect(await adopt()).toEqual({
     status: 1,
     stderr: "",
@@ -134,7 +134,7 @@ The state is unchanged.
 test("adopt lists resources with another owner's tags, and does not adopt them", async () => {
   const groups = { openstack_networking_secgroup_v2: { nodes: { name: "demo-nodes", tags: ["cluster=demo"] } } };
   shell.write(`${STACK}/cdk.tf.json`, JSON.stringify({ ...CDK_TF_JSON, resource: groups }));
-  haveGroups({ id: "g1", name: "demo-nodes", project_id: "p1", tags: ["team=payments"] });
+  stubGroups({ id: "g1", name: "demo-nodes", project_id: "p1", tags: ["team=payments"] });
   const { status, stdout } = await adopt("--also", "g1");
   expect([status, stdout.split("\n").slice(0, 2)]).toEqual([
     0,
@@ -152,8 +152,8 @@ test.each([
 ])(
   "a server with a node's name but not its port is named, and neither adopted nor offered for deletion: %s",
   async (_name, more) => {
-    shell.write("state", state());
-    haveServers({ ...server("theirs"), ...more });
+    shell.write("state", buildState());
+    stubServers({ ...buildServer("theirs"), ...more });
     cloud.answers.set("/network/v2.0/ports", { ports: [{ id: "p9", name: "", device_id: "theirs" }] });
     const { stdout } = await adopt("--also", "theirs");
     expect(stdout).toMatch(
@@ -163,7 +163,7 @@ test.each([
   },
 );
 
-const drift = (message: object) => `OpenTofu v1.12.6\n${JSON.stringify({ "@level": "info", ...message })}\n`;
+const formatDrift = (message: object) => `OpenTofu v1.12.6\n${JSON.stringify({ "@level": "info", ...message })}\n`;
 
 test("adopt replaces a deleted server in the state with its successor", async () => {
   const old = {
@@ -177,7 +177,7 @@ test("adopt replaces a deleted server in the state with its successor", async ()
   shell.write("state", JSON.stringify({ ...before, resources: [...before.resources, old] }));
   expect((await adopt()).stdout).toContain("The state lacks nothing that is in OpenStack");
   const change = { action: "delete", resource: { addr: `${SERVER}.server` } };
-  shell.write("drift", drift({ type: "resource_drift", change }));
+  shell.write("drift", formatDrift({ type: "resource_drift", change }));
   expect((await adopt()).status).toBe(0);
   expect((JSON.parse(shell.read("pushed")) as { resources: object[] }).resources).toEqual([
     expect.objectContaining({ type: PORT }),
@@ -210,7 +210,7 @@ test("adopt recreates a lost state from the resources in OpenStack", async () =>
 test("adopt asks to restore a missing secrets.yaml if it finds a node that the state lacks", async () => {
   const node = "demo-control-plane-0";
   shell.write(`${STACK}/cdk.tf.json`, JSON.stringify(CDK_TF_JSON).replaceAll("demo-node-0", node));
-  haveServers({ ...server("server"), name: node });
+  stubServers({ ...buildServer("server"), name: node });
   const restore = "talosconfig/demo/secrets.yaml from your backup first";
   expect((await adopt()).stdout).toContain(restore);
   shell.write("talosconfig/demo/secrets.yaml", "secret");
@@ -227,8 +227,8 @@ test("adopt uses the cloud and region of the stack's provider, and lists each re
 });
 
 test("adopt lists duplicate resources with the commands that delete them", async () => {
-  const twin = { id: "p0", name: "demo-node-0", project_id: "p1", tags: ["cluster=demo"], created_at };
-  cloud.answers.set("/network/v2.0/ports", { ports: [{ id: "port", name: "demo-node-0" }, twin] });
+  const duplicate = { id: "p0", name: "demo-node-0", project_id: "p1", tags: ["cluster=demo"], created_at };
+  cloud.answers.set("/network/v2.0/ports", { ports: [{ id: "port", name: "demo-node-0" }, duplicate] });
   const { status, stdout } = await adopt();
   expect([status, stdout.split("\n").slice(3, 7)]).toEqual([
     0,
@@ -242,10 +242,10 @@ test("adopt lists duplicate resources with the commands that delete them", async
 });
 
 test("adopt exits with 1 and names a resource that a plan would refuse to create beside a duplicate", async () => {
-  shell.write("state", state());
-  const twin = { id: "p0", name: "demo-node-0", project_id: "p1", network_id: "another", tags: ["cluster=demo"] };
-  cloud.answers.set("/network/v2.0/ports", { ports: [twin] });
-  haveServers();
+  shell.write("state", buildState());
+  const duplicate = { id: "p0", name: "demo-node-0", project_id: "p1", network_id: "another", tags: ["cluster=demo"] };
+  cloud.answers.set("/network/v2.0/ports", { ports: [duplicate] });
+  stubServers();
   expect(await adopt()).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/\nUntil then, a plan refuses to make demo-node-0 again\.\n$/) as string,
@@ -259,7 +259,7 @@ test("adopt untaints a port that was complete when its apply failed", async () =
     instances: one.instances.map((instance) => ({ ...instance, status: "tainted" })),
   }));
   shell.write("state", JSON.stringify({ ...rest, resources: broken }));
-  haveServers();
+  stubServers();
   const { stdout } = await adopt();
   expect(stdout).toContain(`No longer marked for replacement, since it is complete: ${PORT}.port\n`);
   expect(JSON.parse(shell.read("pushed"))).toEqual({ ...(JSON.parse(WITH_PORT) as object), serial: 8 });
@@ -281,7 +281,7 @@ describe("decisions for the operator: exit status 1, and the state is unchanged"
   });
 
   test("adopt exits with 1 and lists both servers if two have the same name", async () => {
-    haveServers(server("one"), server("two"));
+    stubServers(buildServer("one"), buildServer("two"));
     expect(await adopt()).toEqual({
       status: 1,
       stderr: "",
@@ -294,7 +294,7 @@ The state is unchanged.
   });
 
   test("adopt exits with 1 and lists servers that are in ERROR or being rebuilt", async () => {
-    haveServers(server("one", "ERROR"), server("two", "REBUILD"));
+    stubServers(buildServer("one", "ERROR"), buildServer("two", "REBUILD"));
     expect(await adopt()).toEqual({
       status: 1,
       stderr: "",
@@ -310,7 +310,7 @@ The state is unchanged.
 });
 
 describe("one-line errors", () => {
-  const lastLine = async () => {
+  const expectFailure = async () => {
     const { status, stderr } = await adopt();
     expect(status).toBe(1);
     return stderr;
@@ -319,19 +319,21 @@ describe("one-line errors", () => {
   test("adopt fails without a synthesized stack, and says to run synth", async () => {
     shell.write(`${STACK}/cdk.tf.json`, "{}");
     shell.runText(`rm ${STACK}/cdk.tf.json`, {});
-    expect(await lastLine()).toBe(
+    expect(await expectFailure()).toBe(
       `error: ${STACK}/cdk.tf.json does not exist: run npm run synth and tofu -chdir=${STACK} init first, with access to the state\n`,
     );
   });
 
   test("adopt fails if tofu is not installed", async () => {
     shell.runText("rm bin/tofu", {});
-    expect(await lastLine()).toMatch(/^error: tofu is not installed on this machine/);
+    expect(await expectFailure()).toMatch(/^error: tofu is not installed on this machine/);
   });
 
   test("adopt fails if Keystone refuses the login", async () => {
     cloud.answers.set("/identity/v3/auth/tokens", 401);
-    expect(await lastLine()).toMatch(/^error: no token from http.*: 401 as the test wants it: check OS_CLOUD.*\n$/);
+    expect(await expectFailure()).toMatch(
+      /^error: no token from http.*: 401 as the test wants it: check OS_CLOUD.*\n$/,
+    );
   });
 
   test("adopt fails if the stack has a DNS record and the cloud has no DNS service", async () => {
@@ -339,14 +341,14 @@ describe("one-line errors", () => {
     const provider = { openstack: [{ cloud: "blue" }] };
     const resource = { openstack_dns_recordset_v2: { record } };
     shell.write(`${STACK}/cdk.tf.json`, JSON.stringify({ provider, resource }));
-    expect(await lastLine()).toBe("error: the cloud has no dns service in its catalogue of region south\n");
+    expect(await expectFailure()).toBe("error: the cloud has no dns service in its catalogue of region south\n");
   });
 
   test("adopt fails with OpenTofu's diagnostic if the refresh fails", async () => {
     const diagnostic = { severity: "error", summary: "Invalid power_state for instance a: BUILD" };
-    shell.write("drift", drift({ type: "diagnostic", diagnostic }));
+    shell.write("drift", formatDrift({ type: "diagnostic", diagnostic }));
     shell.stub("tofu", `${TOFU}; case "$*" in *" plan "*) exit 1 ;; esac`);
-    expect(await lastLine()).toMatch(/^error: tofu .* failed: Invalid power_state for instance a: BUILD\n$/);
+    expect(await expectFailure()).toMatch(/^error: tofu .* failed: Invalid power_state for instance a: BUILD\n$/);
   });
 
   test("adopt fails with OpenTofu's error if the state is locked", async () => {
@@ -354,7 +356,7 @@ describe("one-line errors", () => {
       "tofu",
       'case "$*" in *pull*) cat state ;; *plan*) ;; *) echo "Error acquiring the state lock" >&2; exit 1 ;; esac',
     );
-    expect(await lastLine()).toBe(
+    expect(await expectFailure()).toBe(
       `error: tofu -chdir=${STACK} state push -no-color - failed: Error acquiring the state lock\n`,
     );
   });

@@ -1,5 +1,5 @@
 import { find } from "../../../bin/lib/adopt/find";
-import { stateWith } from "../../../bin/lib/adopt/new-state";
+import { addToState } from "../../../bin/lib/adopt/new-state";
 import type { Cloud, Row } from "../../../bin/lib/openstack/resources/cloud";
 import type { JsonObject, Stack, State } from "../../../bin/lib/tofu/stack";
 
@@ -93,7 +93,7 @@ const STACK: Stack = {
   },
 };
 
-const rule = (id: string, row: JsonObject): Row => ({
+const buildRule = (id: string, row: JsonObject): Row => ({
   id,
   security_group_id: "nodes",
   remote_group_id: null,
@@ -135,7 +135,7 @@ const RECORDS = "dns/v2/zones/zone/recordsets";
 const SERVERS = "compute/servers/detail";
 const SERVER_GROUPS = "compute/os-server-groups";
 const VOLUMES = "volumev3/volumes/detail";
-const octavia = (list: string) => `load-balancer/v2.0/lbaas/${list}?project_id=ours`;
+const buildOctaviaPath = (list: string) => `load-balancer/v2.0/lbaas/${list}?project_id=ours`;
 
 /** A cloud with every resource of the stack, plus resources of other owners. */
 const LISTS: Readonly<Record<string, readonly Row[]>> = {
@@ -160,7 +160,7 @@ const LISTS: Readonly<Record<string, readonly Row[]>> = {
   ],
   [GROUPS]: [{ ...ours, id: "nodes", name: "demo-nodes" }],
   "network/v2.0/security-group-rules?security_group_id=nodes": [
-    rule("kubelet", {
+    buildRule("kubelet", {
       direction: "ingress",
       ethertype: "IPv4",
       protocol: "tcp",
@@ -168,28 +168,28 @@ const LISTS: Readonly<Record<string, readonly Row[]>> = {
       port_range_max: 10250,
       remote_group_id: "nodes",
     }),
-    rule("egress", { direction: "egress", ethertype: "IPv6" }),
-    rule("other", { direction: "egress", ethertype: "IPv4" }),
+    buildRule("egress", { direction: "egress", ethertype: "IPv6" }),
+    buildRule("other", { direction: "egress", ethertype: "IPv4" }),
   ],
   [PORTS]: [PORT, { ...PORT, id: "port-elsewhere", network_id: "other-net" }],
   [FLOATING_IPS]: [
     { ...ours, id: "ip", floating_ip_address: "198.51.100.7", port_id: "port", description: "" },
     { ...ours, id: "free-ip", floating_ip_address: "198.51.100.8", port_id: null, description: "demo-lb" },
   ],
-  [octavia("loadbalancers")]: [
+  [buildOctaviaPath("loadbalancers")]: [
     { ...ours, id: "balancer", name: "demo-lb", vip_address: "10.0.0.7", provisioning_status: "ACTIVE" },
     { id: "foreign-balancer", name: "demo-lb", project_id: "theirs", vip_address: "10.0.0.7" },
   ],
-  [octavia("listeners")]: [
+  [buildOctaviaPath("listeners")]: [
     { ...ours, id: "listener", protocol_port: 6443, default_pool_id: "pool", loadbalancers: [{ id: "balancer" }] },
     { id: "other-listener", protocol_port: 50000, default_pool_id: "other-pool", loadbalancers: [{ id: "balancer" }] },
     { id: "elsewhere", protocol_port: 6443, default_pool_id: "third-pool", loadbalancers: [{ id: "other-balancer" }] },
   ],
-  [octavia("pools")]: [
+  [buildOctaviaPath("pools")]: [
     { id: "pool", provisioning_status: "ACTIVE" },
     { id: "other-pool", provisioning_status: "ACTIVE" },
   ],
-  [octavia("healthmonitors")]: [
+  [buildOctaviaPath("healthmonitors")]: [
     { id: "monitor", name: "demo-lb-api", pools: [{ id: "pool" }] },
     { id: "other-monitor", name: "demo-lb-api", pools: [{ id: "other-pool" }] },
   ],
@@ -227,7 +227,7 @@ const IDS = {
 };
 
 /** A cloud that serves the lists above, and fails on any other. */
-const cloudOf =
+const stubCloud =
   (changes: Readonly<Record<string, readonly Row[]>> = {}) =>
   (): Promise<Cloud> =>
     Promise.resolve({
@@ -240,7 +240,7 @@ const cloudOf =
 
 test("adopt finds a hidden image, although Glance lists it only on request", async () => {
   const stack = { resource: { openstack_images_image_v2: { image: { name: "demo-talos", hidden: true, tags } } } };
-  const { adopted } = await find(stack, undefined, cloudOf({ [IMAGES]: [], [`${IMAGES}&os_hidden=true`]: [IMAGE] }));
+  const { adopted } = await find(stack, undefined, stubCloud({ [IMAGES]: [], [`${IMAGES}&os_hidden=true`]: [IMAGE] }));
   expect(adopted.map(({ id }) => id)).toEqual(["image"]);
 });
 
@@ -260,47 +260,50 @@ test("adopt looks up an existing subnet by name within its network, as the provi
     "network/v2.0/networks?name=Nodes": [{ id: "net", name: "nodes" }],
     "network/v2.0/subnets?name=v4&network_id=net": [{ id: "v4", name: "v4", network_id: "net" }],
   };
-  const { adopted } = await find(stack, undefined, cloudOf(lists));
+  const { adopted } = await find(stack, undefined, stubCloud(lists));
   expect(adopted.map(({ attributes }) => attributes)).toMatchObject([{ id: "port", fixed_ip: [{ subnet_id: "v4" }] }]);
 });
 
 /** A state with every resource except these. */
-async function stateWithout(...addresses: readonly (keyof typeof IDS)[]): Promise<State> {
-  const { adopted: all } = await find(STACK, undefined, cloudOf());
-  const kept = all.filter(({ wanted }) => !addresses.some((address) => address === wanted.address));
-  return stateWith(undefined, kept, STACK, "registry.opentofu.org/x/openstack");
+async function buildStateWithout(...addresses: readonly (keyof typeof IDS)[]): Promise<State> {
+  const { adopted: all } = await find(STACK, undefined, stubCloud());
+  const kept = all.filter(({ desired }) => !addresses.some((address) => address === desired.address));
+  return addToState(undefined, kept, STACK, "registry.opentofu.org/x/openstack");
 }
 
-const idsOf = (found: Awaited<ReturnType<typeof find>>) =>
-  Object.fromEntries(found.adopted.map(({ wanted, id }) => [wanted.address, id]));
+const getAdoptedIds = (found: Awaited<ReturnType<typeof find>>) =>
+  Object.fromEntries(found.adopted.map(({ desired, id }) => [desired.address, id]));
 
 test("adopt finds every resource of a lost state by its name and its parent", async () => {
-  const found = await find(STACK, undefined, cloudOf());
-  expect(idsOf(found)).toEqual(IDS);
+  const found = await find(STACK, undefined, stubCloud());
+  expect(getAdoptedIds(found)).toEqual(IDS);
   expect(found).toMatchObject({ ambiguous: [], unfinished: [], failed: [], absent: [] });
 });
 
 test("the search for lost resources does not query the cloud if the state is complete", async () => {
-  const nobody = () => Promise.reject(new Error("asked"));
-  expect((await find(STACK, await stateWithout(), nobody)).adopted).toEqual([]);
+  const failIfCalled = () => Promise.reject(new Error("asked"));
+  expect((await find(STACK, await buildStateWithout(), failIfCalled)).adopted).toEqual([]);
 });
 
-test.each(Object.entries(IDS))("adopt finds %s if it is the only resource missing from the state", async (address, id) => {
-  const found = await find(STACK, await stateWithout(address as keyof typeof IDS), cloudOf());
-  expect(idsOf(found)).toEqual({ [address]: id });
-});
+test.each(Object.entries(IDS))(
+  "adopt finds %s if it is the only resource missing from the state",
+  async (address, id) => {
+    const found = await find(STACK, await buildStateWithout(address as keyof typeof IDS), stubCloud());
+    expect(getAdoptedIds(found)).toEqual({ [address]: id });
+  },
+);
 
 test("a resource that is already in the state is not adopted under a second address", async () => {
   const other = { openstack_networking_network_v2: { second: { name: "demo" } } };
   const stack = { ...STACK, resource: { ...STACK.resource, ...other } };
-  const { adopted, absent } = await find(stack, await stateWithout(), cloudOf());
+  const { adopted, absent } = await find(stack, await buildStateWithout(), stubCloud());
   expect(adopted).toEqual([]);
   expect(absent.map(({ address }) => address)).toEqual(["openstack_networking_network_v2.second"]);
 });
 
 test("adopt leaves every resource to the next apply if the cloud is empty", async () => {
   const empty = Object.fromEntries(Object.keys(LISTS).map((list) => [list, []]));
-  const found = await find(STACK, undefined, cloudOf(empty));
+  const found = await find(STACK, undefined, stubCloud(empty));
   expect(found.absent).toHaveLength(Object.keys(IDS).length);
   expect(found.adopted).toEqual([]);
 });
@@ -309,16 +312,16 @@ test("adopt identifies a floating IP without a port by its description", async (
   const ips = (LISTS[FLOATING_IPS] ?? []).filter(({ port_id: port }) => port === null);
   const found = await find(
     STACK,
-    await stateWithout("openstack_networking_floatingip_v2.ip"),
-    cloudOf({ [FLOATING_IPS]: ips }),
+    await buildStateWithout("openstack_networking_floatingip_v2.ip"),
+    stubCloud({ [FLOATING_IPS]: ips }),
   );
-  expect(idsOf(found)).toEqual({ "openstack_networking_floatingip_v2.ip": "free-ip" });
+  expect(getAdoptedIds(found)).toEqual({ "openstack_networking_floatingip_v2.ip": "free-ip" });
 });
 
 test("adopt identifies the association of an existing floating IP by its address and port", async () => {
   const own = { floating_ip: "198.51.100.7", port_id: "${openstack_networking_port_v2.port.id}" };
   const stack = { ...STACK, resource: { ...STACK.resource, openstack_networking_floatingip_associate_v2: { own } } };
-  expect(idsOf(await find(stack, await stateWithout(), cloudOf()))).toEqual({
+  expect(getAdoptedIds(await find(stack, await buildStateWithout(), stubCloud()))).toEqual({
     "openstack_networking_floatingip_associate_v2.own": "ip",
   });
 });
@@ -326,20 +329,28 @@ test("adopt identifies the association of an existing floating IP by its address
 describe("two resources with the same name", () => {
   test("adopt picks the server group with known members if two have the same name", async () => {
     const lists = { [SERVER_GROUPS]: [{ ...GROUP, id: "empty", members: [] }, GROUP] };
-    const found = await find(STACK, await stateWithout("openstack_compute_servergroup_v2.group"), cloudOf(lists));
-    expect(idsOf(found)).toEqual({ "openstack_compute_servergroup_v2.group": "group" });
+    const found = await find(
+      STACK,
+      await buildStateWithout("openstack_compute_servergroup_v2.group"),
+      stubCloud(lists),
+    );
+    expect(getAdoptedIds(found)).toEqual({ "openstack_compute_servergroup_v2.group": "group" });
   });
 
   test("adopt picks the security group that the state refers to if two have the same name", async () => {
     const lists = { [GROUPS]: ["copy", "nodes"].map((id) => ({ ...ours, id, name: "demo-nodes" })) };
-    const found = await find(STACK, await stateWithout("openstack_networking_secgroup_v2.nodes"), cloudOf(lists));
-    expect(idsOf(found)).toEqual({ "openstack_networking_secgroup_v2.nodes": "nodes" });
+    const found = await find(
+      STACK,
+      await buildStateWithout("openstack_networking_secgroup_v2.nodes"),
+      stubCloud(lists),
+    );
+    expect(getAdoptedIds(found)).toEqual({ "openstack_networking_secgroup_v2.nodes": "nodes" });
   });
 
   test("adopt picks the port in use if two have the same name, and reports the other", async () => {
     const unused = { ...PORT, id: "unused", device_owner: "", fixed_ips: [] };
-    const found = await find(STACK, undefined, cloudOf({ [PORTS]: [unused, PORT] }));
-    expect(idsOf(found)).toEqual(IDS);
+    const found = await find(STACK, undefined, stubCloud({ [PORTS]: [unused, PORT] }));
+    expect(getAdoptedIds(found)).toEqual(IDS);
     expect(found.superfluous.map(({ id }) => id)).toEqual(["unused"]);
   });
 
@@ -347,8 +358,8 @@ describe("two resources with the same name", () => {
     const lists = { [IMAGES]: ["a", "b"].map((id) => ({ ...IMAGE, id })) };
     const { adopted, ambiguous } = await find(
       STACK,
-      await stateWithout("openstack_images_image_v2.image"),
-      cloudOf(lists),
+      await buildStateWithout("openstack_images_image_v2.image"),
+      stubCloud(lists),
     );
     expect(adopted).toEqual([]);
     expect(ambiguous.map((things) => things.map(({ id }) => id))).toEqual([["a", "b"]]);
@@ -359,16 +370,16 @@ describe("a resource that matches only by name", () => {
   const network = { id: "net", name: "demo", project_id: "ours", subnets: [] };
 
   test("a network with another owner's tags is not adopted, nor is its subnet", async () => {
-    const found = await find(STACK, undefined, cloudOf({ [NETWORKS]: [{ ...network, tags: ["team=payments"] }] }));
+    const found = await find(STACK, undefined, stubCloud({ [NETWORKS]: [{ ...network, tags: ["team=payments"] }] }));
     expect(found.theirs.map(({ id }) => id)).toEqual(["net"]);
-    expect(idsOf(found)).not.toHaveProperty(["openstack_networking_network_v2.net"]);
+    expect(getAdoptedIds(found)).not.toHaveProperty(["openstack_networking_network_v2.net"]);
     expect(found.absent.map(({ type }) => type)).toEqual(
       expect.arrayContaining(["openstack_networking_network_v2", "openstack_networking_subnet_v2"]),
     );
   });
 
   test("a network with another cluster's tag counts as another owner's", async () => {
-    const found = await find(STACK, undefined, cloudOf({ [NETWORKS]: [{ ...network, tags: ["cluster=demo2"] }] }));
+    const found = await find(STACK, undefined, stubCloud({ [NETWORKS]: [{ ...network, tags: ["cluster=demo2"] }] }));
     expect(found.theirs.map(({ id }) => id)).toEqual(["net"]);
   });
 
@@ -388,26 +399,33 @@ describe("a resource that matches only by name", () => {
       { id: "volume", name: "demo-node-0-data", status: "available", attachments: [] },
       "volume",
     ],
-  ] as const)("a resource that matches only by name is adopted only if its ID is given: %s", async (_, list, row, id) => {
-    const cloud = cloudOf({ [list]: [row], [INTERFACES]: [] });
-    const found = await find(STACK, undefined, cloud);
-    expect(found.unproven.map(({ cloudId }) => cloudId)).toContain(id);
-    expect(found.adopted.map(({ cloudId }) => cloudId)).not.toContain(id);
-    const after = await find(STACK, undefined, cloud, new Set([id]));
-    expect(after.unproven).toEqual([]);
-    expect(after.adopted.map(({ cloudId }) => cloudId)).toContain(id);
-  });
+  ] as const)(
+    "a resource that matches only by name is adopted only if its ID is given: %s",
+    async (_, list, row, id) => {
+      const cloud = stubCloud({ [list]: [row], [INTERFACES]: [] });
+      const found = await find(STACK, undefined, cloud);
+      expect(found.unproven.map(({ cloudId }) => cloudId)).toContain(id);
+      expect(found.adopted.map(({ cloudId }) => cloudId)).not.toContain(id);
+      const after = await find(STACK, undefined, cloud, new Set([id]));
+      expect(after.unproven).toEqual([]);
+      expect(after.adopted.map(({ cloudId }) => cloudId)).toContain(id);
+    },
+  );
 
   test("an untagged subnet is adopted if its network is in the state", async () => {
     const untagged = { [SUBNETS]: [{ id: "subnet", name: "demo", network_id: "net", project_id: "ours", tags: [] }] };
-    const found = await find(STACK, await stateWithout("openstack_networking_subnet_v2.subnet"), cloudOf(untagged));
-    expect(idsOf(found)).toEqual({ "openstack_networking_subnet_v2.subnet": "subnet" });
+    const found = await find(
+      STACK,
+      await buildStateWithout("openstack_networking_subnet_v2.subnet"),
+      stubCloud(untagged),
+    );
+    expect(getAdoptedIds(found)).toEqual({ "openstack_networking_subnet_v2.subnet": "subnet" });
   });
 
   test("an unattached volume with the name of the cluster's attached one is reported as superfluous", async () => {
     const both = { [VOLUMES]: [{ id: "copy", name: "demo-node-0-data", status: "available" }, VOLUME] };
-    const found = await find(STACK, undefined, cloudOf(both));
-    expect([idsOf(found), found.unproven]).toEqual([IDS, []]);
+    const found = await find(STACK, undefined, stubCloud(both));
+    expect([getAdoptedIds(found), found.unproven]).toEqual([IDS, []]);
     expect(found.superfluous.map(({ id }) => id)).toEqual(["copy"]);
   });
 });
@@ -416,8 +434,8 @@ describe("a resource that matches only by name", () => {
 test.each(["ACTIVE", "BUILD", "MIGRATING", "PAUSED", "SHELVED", "SHELVED_OFFLOADED", "SHUTOFF"])(
   "a server in %s is adopted",
   async (status) => {
-    const state = await stateWithout("openstack_compute_instance_v2.server");
-    const found = await find(STACK, state, cloudOf({ [SERVERS]: [{ ...SERVER, status }] }));
+    const state = await buildStateWithout("openstack_compute_instance_v2.server");
+    const found = await find(STACK, state, stubCloud({ [SERVERS]: [{ ...SERVER, status }] }));
     expect(found.adopted.map(({ id }) => id)).toEqual(["server"]);
   },
 );
@@ -428,7 +446,7 @@ describe("incomplete resources are not adopted", () => {
     ["a server in BUILD", "unfinished", "openstack_compute_instance_v2.server", { status: "BUILD", addresses: {} }],
   ] as const)("%s is not adopted, and is reported as %s", async (_, progress, address, changes) => {
     const lists = { [SERVERS]: [{ ...SERVER, ...changes }] };
-    const found = await find(STACK, await stateWithout(address), cloudOf(lists));
+    const found = await find(STACK, await buildStateWithout(address), stubCloud(lists));
     expect(found.adopted).toEqual([]);
     expect(found[progress].map(({ id }) => id)).toEqual(["server"]);
   });
@@ -440,8 +458,8 @@ describe("incomplete resources are not adopted", () => {
     const row = { id: "image", name: "demo-talos", status, owner: "ours" };
     const found = await find(
       STACK,
-      await stateWithout("openstack_images_image_v2.image"),
-      cloudOf({ [IMAGES]: [row] }),
+      await buildStateWithout("openstack_images_image_v2.image"),
+      stubCloud({ [IMAGES]: [row] }),
     );
     expect(found[progress].map(({ id }) => id)).toEqual(["image"]);
   });
@@ -451,8 +469,8 @@ describe("incomplete resources are not adopted", () => {
     ["error", "failed"],
   ] as const)("adopt reports a volume with the status %s as %s", async (status, progress) => {
     const row = { id: "volume", name: "demo-node-0-data", status };
-    const state = await stateWithout("openstack_blockstorage_volume_v3.volume");
-    const found = await find(STACK, state, cloudOf({ [VOLUMES]: [row] }));
+    const state = await buildStateWithout("openstack_blockstorage_volume_v3.volume");
+    const found = await find(STACK, state, stubCloud({ [VOLUMES]: [row] }));
     expect(found[progress].map(({ id }) => id)).toEqual(["volume"]);
   });
 });
@@ -461,9 +479,9 @@ describe("the new state", () => {
   let before: State;
   let after: State;
   beforeAll(async () => {
-    before = await stateWithout("openstack_compute_instance_v2.server");
-    const { adopted } = await find(STACK, before, cloudOf());
-    after = stateWith(before, adopted, STACK, "registry.opentofu.org/x/openstack");
+    before = await buildStateWithout("openstack_compute_instance_v2.server");
+    const { adopted } = await find(STACK, before, stubCloud());
+    after = addToState(before, adopted, STACK, "registry.opentofu.org/x/openstack");
   });
   const server = () => after.resources.find(({ type }) => type === "openstack_compute_instance_v2");
 

@@ -1,19 +1,19 @@
 import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import { KnownAttributes } from "../../../bin/lib/adopt/known-attributes";
-import { ipv4Of, ipv6Of } from "../../../constructs/openstack/port";
-import { nameOf, resolve, synth } from "../../support/synth";
+import { buildIpv4Expression, buildIpv6Expression } from "../../../constructs/openstack/port";
+import { getBlockName, resolve, synth } from "../../support/synth";
 
 /** The address of a port as the constructs write it, and the port's own address in the stack. */
-function portAddress(of = ipv4Of): { expression: string; address: string } {
+function synthPortAddress(of = buildIpv4Expression): { expression: string; address: string } {
   let expression = "";
   const json = synth((stack) => {
     expression = String(resolve(stack, of(new NetworkingPortV2(stack, "port", { networkId: "net" }))));
   });
-  return { expression, address: `openstack_networking_port_v2.${nameOf(json, "openstack_networking_port_v2")}` };
+  return { expression, address: `openstack_networking_port_v2.${getBlockName(json, "openstack_networking_port_v2")}` };
 }
 
 test("KnownAttributes resolves a port's IPv4 address wherever it is in the list", () => {
-  const { expression, address } = portAddress();
+  const { expression, address } = synthPortAddress();
   const known = new KnownAttributes(undefined);
   expect(known.resolve(expression)).toBeUndefined();
   known.add(address, "openstack_networking_port_v2", { id: "port", all_fixed_ips: ["2001:db8::9", "10.0.0.9"] });
@@ -21,7 +21,7 @@ test("KnownAttributes resolves a port's IPv4 address wherever it is in the list"
 });
 
 test("KnownAttributes resolves a port's IPv6 address, and prefers the global one", () => {
-  const { expression, address } = portAddress(ipv6Of);
+  const { expression, address } = synthPortAddress(buildIpv6Expression);
   const known = new KnownAttributes(undefined);
   known.add(address, "openstack_networking_port_v2", { id: "port", all_fixed_ips: ["10.0.0.9"] });
   expect(known.resolve(expression)).toBeUndefined();

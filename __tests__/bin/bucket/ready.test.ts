@@ -1,8 +1,8 @@
 import { getEncrypted, putEncrypted } from "../../../bin/lib/bucket/encrypted-files";
-import { readyBucket } from "../../../bin/lib/bucket/ready";
+import { prepareBucket } from "../../../bin/lib/bucket/ready";
 import type { S3State } from "../../../bin/lib/s3/bucket";
 import { StoreStub } from "../../support/store-stub";
-import { fileWith } from "../../support/synth";
+import { buildFile } from "../../support/synth";
 
 const before = process.env;
 let store: StoreStub;
@@ -16,75 +16,75 @@ afterEach(() => {
   process.env = before;
 });
 
-const ready = (state: { lockFile?: boolean } = {}) =>
-  readyBucket(
-    fileWith({ state: { kind: "s3", endpoint: store.url, bucket: "states", ...state } }).settings.state as S3State,
+const setUpBucket = (state: { lockFile?: boolean } = {}) =>
+  prepareBucket(
+    buildFile({ state: { kind: "s3", endpoint: store.url, bucket: "states", ...state } }).settings.state as S3State,
   );
-const names = () => [...store.buckets.keys()];
+const listBucketNames = () => [...store.buckets.keys()];
 
 test("a missing state bucket is created with versioning and a lifecycle rule, and its locking is tested", async () => {
-  expect(await ready()).toEqual({
+  expect(await setUpBucket()).toEqual({
     done: [
       "made bucket states",
       "turned versions on",
       "old versions of the state expire after 90 days, plans after 30",
       "s3://states: versioned, and locks",
     ],
-    troubles: [],
+    problems: [],
   });
   expect(store.buckets.get("states")?.lifecycle).toContain("<Prefix>demo/terraform.tfstate</Prefix>");
 });
 
 test("the bucket setup leaves no test buckets or objects behind", async () => {
-  await ready();
-  expect([names(), store.buckets.get("states")?.objects.size]).toEqual([["states"], 0]);
+  await setUpBucket();
+  expect([listBucketNames(), store.buckets.get("states")?.objects.size]).toEqual([["states"], 0]);
 });
 
 test("a second bucket setup changes nothing", async () => {
-  await ready();
+  await setUpBucket();
   const rules = store.buckets.get("states")?.lifecycle;
-  expect((await ready()).done).toEqual(["s3://states: versioned, and locks"]);
+  expect((await setUpBucket()).done).toEqual(["s3://states: versioned, and locks"]);
   expect(store.buckets.get("states")?.lifecycle).toBe(rules);
 });
 
 // Ceph RGW 16.2 behaves like this; locking matters more than versioning.
 test("versioning stays off if the store cannot lock in a versioned bucket", async () => {
-  store.manners.locksVersions = false;
-  expect(await ready()).toEqual({
+  store.behavior.locksVersions = false;
+  expect(await setUpBucket()).toEqual({
     done: [
       "made bucket states",
       "left versions off: this store cannot lock in a versioned bucket, or does not allow a test of it",
       "old versions of the state expire after 90 days, plans after 30",
       "s3://states: keeps no versions, and locks",
     ],
-    troubles: [],
+    problems: [],
   });
-  expect(names()).toEqual(["states"]);
+  expect(listBucketNames()).toEqual(["states"]);
 });
 
 test("with lockFile: false, versioning is turned on even if the store cannot lock with it", async () => {
-  store.manners.locksVersions = false;
-  expect((await ready({ lockFile: false })).done).toContain("turned versions on");
+  store.behavior.locksVersions = false;
+  expect((await setUpBucket({ lockFile: false })).done).toContain("turned versions on");
 });
 
 test("the bucket setup keeps existing lifecycle rules", async () => {
   const rule = "<Rule><ID>logs</ID><Status>Enabled</Status></Rule>";
   store.make("states").lifecycle = `<LifecycleConfiguration>${rule}</LifecycleConfiguration>`;
-  await ready();
+  await setUpBucket();
   expect(store.buckets.get("states")?.lifecycle).toMatch(new RegExp(`>${rule}<Rule><ID>versions-`));
 });
 
 test("the bucket setup reports the store's error if the credentials may not create buckets", async () => {
-  store.manners.makesBuckets = false;
-  expect(await ready()).toMatchObject({
+  store.behavior.makesBuckets = false;
+  expect(await setUpBucket()).toMatchObject({
     done: [],
-    troubles: [{ text: "bucket states cannot be created: 403 AccessDenied" }],
+    problems: [{ text: "bucket states cannot be created: 403 AccessDenied" }],
   });
 });
 
 describe("files beside the state", () => {
   const state = () =>
-    fileWith({ state: { kind: "s3", endpoint: store.url, bucket: "states" } }).settings.state as S3State;
+    buildFile({ state: { kind: "s3", endpoint: store.url, bucket: "states" } }).settings.state as S3State;
   const ENCRYPTED = "-----BEGIN AGE ENCRYPTED FILE-----\nYWdl\n-----END AGE ENCRYPTED FILE-----\n";
   beforeEach(() => {
     store.make("states");

@@ -1,19 +1,19 @@
-import { screen } from "../../../bin/lib/check/check";
-import { beforeSignals } from "../../../bin/lib/check/namespace";
-import { targetsOf } from "../../../bin/lib/check/targets";
+import { formatClusterCheck } from "../../../bin/lib/check/check";
+import { cleanUpOnSignal } from "../../../bin/lib/check/namespace";
+import { resolveTargets } from "../../../bin/lib/check/targets";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { send } from "../../../runtime/http";
 import { clock } from "../../../runtime/wait";
 import { good } from "../../config/good";
 import { refusal } from "../../support/operator";
 import { config } from "../../support/synth";
-import { namespaceAt, NOT_READY, podsWith, service, UsedCluster } from "./used-cluster";
+import { buildNamespace, formatPods, formatService, KubectlCluster, NOT_READY } from "./kubectl-cluster";
 
 jest.mock("../../../runtime/http", () => ({ send: jest.fn() }));
 
-let cluster: UsedCluster;
+let cluster: KubectlCluster;
 beforeEach(() => {
-  cluster = new UsedCluster();
+  cluster = new KubectlCluster();
   jest
     .mocked(send)
     .mockImplementation(() => Promise.resolve({ status: 200, headers: {}, text: `1\n${cluster.namespace}\n` }));
@@ -22,12 +22,12 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-const callsWith = (words: string) => cluster.operator.calls.filter((call) => call.includes(words));
+const findCalls = (words: string) => cluster.operator.calls.filter((call) => call.includes(words));
 
 test("check passes on a working cluster, and removes everything it created", async () => {
   const check = await cluster.check();
   expect(check).toMatchObject({ format: 1, cluster: "demo", status: "well" });
-  expect(screen(check)).toMatchInlineSnapshot(`
+  expect(formatClusterCheck(check)).toMatchInlineSnapshot(`
     "demo  works
 
     well  pods            run on 3 nodes
@@ -44,8 +44,13 @@ test("check passes on a working cluster, and removes everything it created", asy
   expect(cluster.isRemoved).toBe(true);
   const names = cluster.created.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
   expect(names.slice(1)).toEqual([
-    ...["ServiceAccount check", "DaemonSet check", "Service check", "Service public"],
-    ...["PersistentVolumeClaim check", "Pod write", "Pod read"],
+    "ServiceAccount check",
+    "DaemonSet check",
+    "Service check",
+    "Service public",
+    "PersistentVolumeClaim check",
+    "Pod write",
+    "Pod read",
   ]);
 });
 
@@ -89,7 +94,7 @@ test.each<[about: string, words: string, answer: string | ReturnType<typeof refu
   [
     "a registry that nodes do not reach",
     "get pods",
-    podsWith({
+    formatPods({
       containerStatuses: [{ state: { waiting: { message: 'Back-off pulling image "busybox": ErrImagePull' } } }],
     }),
     /no pod runs on w-0: Back-off pulling image "busybox": ErrImagePull\n +-> let the nodes reach the registry/,
@@ -97,7 +102,7 @@ test.each<[about: string, words: string, answer: string | ReturnType<typeof refu
   [
     "a node without room for a pod",
     "get pods",
-    podsWith({
+    formatPods({
       conditions: [{ type: "PodScheduled", status: "False", message: "0/3 nodes are available: 1 Too many pods." }],
     }),
     /no pod runs on w-0: 0\/3 nodes are available: 1 Too many pods/,
@@ -118,9 +123,9 @@ test.each<[about: string, words: string, answer: string | ReturnType<typeof refu
     ),
     /^attention +kubectl exec +pods on w-0 do not run commands: .*\/check": dial tcp .* refused[^]*^unknown +5 checks +only 2 of 3 pods/m,
   ],
-])("check reports %s, and removes everything it created", async (_about, words, answer, said) => {
-  cluster.answers.push([words, answer]);
-  expect(screen(await cluster.check())).toMatch(said);
+])("check reports %s, and removes everything it created", async (_about, words, result, output) => {
+  cluster.answers.push([words, result]);
+  expect(formatClusterCheck(await cluster.check())).toMatch(output);
   expect(cluster.isRemoved).toBe(cluster.created.length > 0);
 });
 
@@ -130,7 +135,7 @@ test.each(["get nodes", "apply --server-side", "get storageclasses"])(
     cluster.answers.push([words, refusal("error: unexpected error when reading response body. Please retry.")]);
     void clock.sleep(1).then(() => cluster.answers.pop());
     expect(await cluster.check()).toMatchObject({ status: "well" });
-    expect(callsWith(words).length).toBeGreaterThan(1);
+    expect(findCalls(words).length).toBeGreaterThan(1);
   },
 );
 
@@ -166,19 +171,19 @@ test.each([
     /outside DNS +pods on .* do not resolve demo.k8s.example.org: .*NXDOMAIN/,
   ],
   ["egress", "nc: timed out", /way out +pods on .* do not connect to ghcr.io:443: nc: timed out/],
-])("check reports a problem if a pod's %s probe returns %j", async (question, answer, said) => {
-  cluster.probe[question] = answer;
+])("check reports a problem if a pod's %s probe returns %j", async (question, result, output) => {
+  cluster.probe[question] = result;
   const check = await cluster.check();
   expect(check.status).toBe("attention");
-  expect(screen(check)).toMatch(said);
+  expect(formatClusterCheck(check)).toMatch(output);
 });
 
 test("check skips the pod network test in a single-node cluster", async () => {
-  const one = (answer: string) =>
-    JSON.stringify({ items: (JSON.parse(answer) as { items: unknown[] }).items.slice(0, 1) });
-  cluster.answers.push(["get nodes", one(NOT_READY)], ["get pods", one(podsWith({}))]);
+  const one = (result: string) =>
+    JSON.stringify({ items: (JSON.parse(result) as { items: unknown[] }).items.slice(0, 1) });
+  cluster.answers.push(["get nodes", one(NOT_READY)], ["get pods", one(formatPods({}))]);
   const check = await cluster.check();
-  expect([check.status, screen(check)]).toEqual([
+  expect([check.status, formatClusterCheck(check)]).toEqual([
     "well",
     expect.stringMatching(/^note +pod network +there is no other node/m),
   ]);
@@ -200,10 +205,10 @@ describe("volumes", () => {
       { items: [{ metadata: { name: "ssd" } }] },
       /^note +volumes +no StorageClass is the default one; .* ssd:/m,
     ],
-  ])("check passes with a note about volumes in a cluster %s", async (_about, classes, said) => {
+  ])("check passes with a note about volumes in a cluster %s", async (_about, classes, output) => {
     cluster.answers.push(["get storageclasses", JSON.stringify(classes)]);
     const check = await cluster.check();
-    expect([check.status, screen(check)]).toEqual(["well", expect.stringMatching(said)]);
+    expect([check.status, formatClusterCheck(check)]).toEqual(["well", expect.stringMatching(output)]);
   });
 
   test("check reports the claim's warning event if a volume is not created", async () => {
@@ -216,7 +221,7 @@ describe("volumes", () => {
       "events --for persistentvolumeclaim/check",
       "Normal waiting\nWarning VolumeSizeExceedsAvailableQuota\n",
     ]);
-    expect(screen(await cluster.check())).toMatch(
+    expect(formatClusterCheck(await cluster.check())).toMatch(
       /cinder: no pod can write to a new volume: VolumeSizeExceedsAvailableQuota/,
     );
   });
@@ -225,7 +230,7 @@ describe("volumes", () => {
     const pod = { metadata: { name: "read" }, spec: { nodeName: "w-1" }, status: { phase: "Pending" } };
     cluster.answers.push(["get pod read", JSON.stringify(pod)]);
     cluster.answers.push(["events --for pod/read", "Warning Multi-Attach error for volume\n"]);
-    expect(screen(await cluster.check())).toMatch(
+    expect(formatClusterCheck(await cluster.check())).toMatch(
       /what was written on w-0 cannot be read: Multi-Attach error for volume/,
     );
   });
@@ -241,7 +246,7 @@ describe("volumes", () => {
       if (call.includes("patch")) cluster.answers.length = 0;
     };
     expect((await cluster.check()).status).toBe("well");
-    expect(callsWith("patch")).toEqual([expect.stringMatching(/patch persistentvolume pv-1 .*"Delete"/)]);
+    expect(findCalls("patch")).toEqual([expect.stringMatching(/patch persistentvolume pv-1 .*"Delete"/)]);
   });
 });
 
@@ -249,9 +254,9 @@ describe("load balancers", () => {
   const open: Partial<ClusterFile> = { access: { ...good.access, nodePorts: ["10.0.0.0/24"] } };
 
   test("check passes with a note if nothing in the cluster provides load balancers", async () => {
-    cluster.answers.push(["get service public", service({ loadBalancer: {} })]);
+    cluster.answers.push(["get service public", formatService({ loadBalancer: {} })]);
     const check = await cluster.check();
-    expect([check.status, screen(check)]).toEqual([
+    expect([check.status, formatClusterCheck(check)]).toEqual([
       "well",
       expect.stringMatching(/^note +load balancers +nothing gives Services an address/m),
     ]);
@@ -264,24 +269,26 @@ describe("load balancers", () => {
       /^attention +load balancers +a Service gets no address: .*Quota exceeded/m,
     ],
     ["Normal Ensuring load balancer", /^unknown +load balancers +a Service has no address yet; --timeout/m],
-  ])("check reports a Service without an address according to its event %j", async (event, said) => {
-    cluster.answers.push(["get service public", service({ loadBalancer: {} })]);
+  ])("check reports a Service without an address according to its event %j", async (event, output) => {
+    cluster.answers.push(["get service public", formatService({ loadBalancer: {} })]);
     cluster.answers.push(["events --for service/public", `${event}\n`]);
-    expect(screen(await cluster.check())).toMatch(said);
+    expect(formatClusterCheck(await cluster.check())).toMatch(output);
   });
 
   test("an unreachable load balancer needs attention only if the cluster file admits clients", async () => {
     jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
-    expect(screen(await cluster.check())).toMatch(
+    expect(formatClusterCheck(await cluster.check())).toMatch(
       /^note +load balancers +192.0.2.20 .* the cluster file lets nobody in/m,
     );
-    expect(screen(await cluster.check(open))).toMatch(/^attention +load balancers +192.0.2.20 .*: connect ETIMEDOUT/m);
+    expect(formatClusterCheck(await cluster.check(open))).toMatch(
+      /^attention +load balancers +192.0.2.20 .*: connect ETIMEDOUT/m,
+    );
   });
 
   test("check only adds a note if other Services use up all load balancer addresses", async () => {
     const conditions = [{ type: "cilium.io/IPAMRequestSatisfied", status: "False", reason: "out_of_ips" }];
-    cluster.answers.push(["get service public", service({ loadBalancer: {}, conditions })]);
-    expect(screen(await cluster.check())).toMatch(/^note +load balancers +Services have every address/m);
+    cluster.answers.push(["get service public", formatService({ loadBalancer: {}, conditions })]);
+    expect(formatClusterCheck(await cluster.check())).toMatch(/^note +load balancers +Services have every address/m);
     expect(cluster.operator.seconds).toBeLessThan(60);
   });
 
@@ -293,14 +300,18 @@ describe("load balancers", () => {
       access: { ...good.access, ingress: ["0.0.0.0/0"] },
       cloudProvider: { loadBalancers: { kind: "cilium" } },
     };
-    expect(screen(await cluster.check(file))).toMatch(/^well +load balancers +203.0.113.5 answers this machine/m);
+    expect(formatClusterCheck(await cluster.check(file))).toMatch(
+      /^well +load balancers +203.0.113.5 answers this machine/m,
+    );
     jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
-    expect(screen(await cluster.check(file))).toMatch(/^attention +load balancers +203.0.113.5 .*access.ingress/ms);
+    expect(formatClusterCheck(await cluster.check(file))).toMatch(
+      /^attention +load balancers +203.0.113.5 .*access.ingress/ms,
+    );
   });
 
   test("check reports if another server responds at the load balancer's address", async () => {
     jest.mocked(send).mockResolvedValue({ status: 404, headers: {}, text: "not found" });
-    expect(screen(await cluster.check(open))).toMatch(/another server answers, with HTTP 404/);
+    expect(formatClusterCheck(await cluster.check(open))).toMatch(/another server answers, with HTTP 404/);
   });
 });
 
@@ -328,15 +339,20 @@ describe("outside the cluster", () => {
       [],
       ["demo.k8s.example.org", "proxy.example.org", "80"],
     ],
-    ["the hosts given by --outside and --egress", {}, ["x.example.org", "10.0.0.9:53"], ["x.example.org", "10.0.0.9", "53"]],
+    [
+      "the hosts given by --outside and --egress",
+      {},
+      ["x.example.org", "10.0.0.9:53"],
+      ["x.example.org", "10.0.0.9", "53"],
+    ],
     ["nothing if both options are none", {}, ["none", "none"], ["", "", ""]],
   ])("check's external DNS and egress probes target %s", (_about, changes, [outside, egress], [name, host, port]) => {
-    expect(targetsOf(config(changes), outside, egress)).toEqual({ name, host, port });
+    expect(resolveTargets(config(changes), outside, egress)).toEqual({ name, host, port });
   });
 
   test("check skips external DNS and egress, and passes, if both options are none", async () => {
     const check = await cluster.check({}, "none", "none");
-    expect([check.status, screen(check)]).toEqual([
+    expect([check.status, formatClusterCheck(check)]).toEqual([
       "well",
       expect.stringMatching(/^note +outside DNS +not checked\nnote +way out +not checked/m),
     ]);
@@ -345,11 +361,15 @@ describe("outside the cluster", () => {
 
 describe("removal", () => {
   test("check removes the namespace of a killed check, but not that of a concurrent one", async () => {
-    const items = [namespaceAt("killed", "11:00"), namespaceAt("other", "11:59"), namespaceAt("NAMESPACE", "12:00")];
+    const items = [
+      buildNamespace("killed", "11:00"),
+      buildNamespace("other", "11:59"),
+      buildNamespace("NAMESPACE", "12:00"),
+    ];
     cluster.answers.push(["get namespaces", JSON.stringify({ items })]);
     await cluster.check();
-    expect(callsWith("delete namespace killed")).toHaveLength(1);
-    expect(callsWith("delete namespace other")).toEqual([]);
+    expect(findCalls("delete namespace killed")).toHaveLength(1);
+    expect(findCalls("delete namespace other")).toEqual([]);
   });
 
   test("check reports a namespace stuck in deletion, with the reason from Kubernetes", async () => {
@@ -357,7 +377,7 @@ describe("removal", () => {
       { type: "NamespaceDeletionDiscoveryFailure", status: "True", message: "stale GroupVersion discovery" },
     ];
     cluster.answers.push(["get namespace talos", JSON.stringify({ metadata: { name: "x" }, status: { conditions } })]);
-    expect(screen(await cluster.check())).toMatch(
+    expect(formatClusterCheck(await cluster.check())).toMatch(
       /^attention +removal +namespace talos-.* stays: stale GroupVersion discovery/m,
     );
   });
@@ -365,7 +385,7 @@ describe("removal", () => {
   test("check cleans up once on repeated SIGINT, then exits with 130", async () => {
     const exit = jest.spyOn(process, "exit").mockImplementation(() => undefined as never);
     const remove = jest.fn(() => Promise.resolve());
-    const ignoreSignals = beforeSignals(remove);
+    const ignoreSignals = cleanUpOnSignal(remove);
     process.emit("SIGINT", "SIGINT");
     process.emit("SIGINT", "SIGINT");
     ignoreSignals();

@@ -1,6 +1,6 @@
 import { symlinkSync } from "node:fs";
 import { stringify } from "yaml";
-import { edited, replaceFile } from "../../../bin/lib/cluster/edited-file";
+import { editClusterText, replaceFile } from "../../../bin/lib/cluster/edited-file";
 import { good } from "../../config/good";
 import { Shell } from "../../support/shell";
 
@@ -8,7 +8,7 @@ const TEXT = stringify(good);
 const provider = { path: ["providers", "openstack"], value: "~> 3.4" };
 
 test("an edit of the cluster file lists the removed and added lines", () => {
-  const { text, difference, refused } = edited(TEXT, "cluster.yaml", [
+  const { text, difference, refused } = editClusterText(TEXT, "cluster.yaml", [
     { path: ["controlPlane", "flavor"], value: "m1.huge" },
     provider,
   ]);
@@ -25,7 +25,10 @@ test("an edit of the cluster file lists the removed and added lines", () => {
 });
 
 test("an edit skips a change that would make the cluster file invalid, and applies the rest", () => {
-  const { text, refused } = edited(TEXT, "cluster.yaml", [{ path: ["controlPlane", "count"], value: 2 }, provider]);
+  const { text, refused } = editClusterText(TEXT, "cluster.yaml", [
+    { path: ["controlPlane", "count"], value: 2 },
+    provider,
+  ]);
   expect(refused).toEqual([expect.stringMatching(/^controlPlane\.count: .*odd/)]);
   expect(text).toBe(`${TEXT}providers:\n  openstack: ~> 3.4\n`);
 });
@@ -33,7 +36,7 @@ test("an edit skips a change that would make the cluster file invalid, and appli
 test("an edit skips a change that would also alter another key through a YAML alias", () => {
   const text = TEXT.replace("flavor: m1.small", "flavor: &flavor m1.small").replace("m1.large", "*flavor");
   const change = { path: ["loadBalancer", "flavor"], value: "m1.tiny" };
-  expect(edited(text, "cluster.yaml", [change])).toMatchObject({
+  expect(editClusterText(text, "cluster.yaml", [change])).toMatchObject({
     text,
     refused: ["loadBalancer.flavor: is written in a way that cannot be changed automatically; change it by hand"],
   });

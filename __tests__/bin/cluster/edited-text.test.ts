@@ -1,8 +1,8 @@
 import { parse } from "yaml";
-import { type Change, dataWith } from "../../../bin/lib/cluster/change";
-import { textWith } from "../../../bin/lib/cluster/edited-text";
+import { type Change, applyChange } from "../../../bin/lib/cluster/change";
+import { applyChangeToText } from "../../../bin/lib/cluster/edited-text";
 
-const tags = (value: Change["value"]): Change => ({ path: ["openstack", "tags"], value });
+const buildTagsChange = (value: Change["value"]): Change => ({ path: ["openstack", "tags"], value });
 
 /** A text before and after a change; everything else is preserved, including comments and spaces. */
 test.each<readonly [what: string, before: string, change: Change, after: string]>([
@@ -13,7 +13,7 @@ test.each<readonly [what: string, before: string, change: Change, after: string]
   [
     "a multi-line list",
     "openstack:\n  tags: # ours\n    - a\n    - b\n  region: north\n",
-    tags(false),
+    buildTagsChange(false),
     "openstack:\n  tags: false # ours\n  region: north\n",
   ],
   [
@@ -25,19 +25,19 @@ test.each<readonly [what: string, before: string, change: Change, after: string]
   [
     "a new key at the end of its mapping",
     "openstack:\n  region: north # or south\n\n# next\na: 1\n",
-    tags(false),
+    buildTagsChange(false),
     "openstack:\n  region: north # or south\n  tags: false\n\n# next\na: 1\n",
   ],
   [
     "a new key after nested lines",
     "openstack:\n    a:\n        - b\n\na: 1\n",
-    tags(false),
+    buildTagsChange(false),
     "openstack:\n    a:\n        - b\n    tags: false\n\na: 1\n",
   ],
   [
     "a new key after a block scalar",
     "openstack:\n  a: |\n    b\n    c\nd: 1\n",
-    tags(false),
+    buildTagsChange(false),
     "openstack:\n  a: |\n    b\n    c\n  tags: false\nd: 1\n",
   ],
   [
@@ -49,18 +49,23 @@ test.each<readonly [what: string, before: string, change: Change, after: string]
   [
     "a new key in a flow mapping",
     "openstack: { region: north }\n",
-    tags(false),
+    buildTagsChange(false),
     "openstack: { region: north, tags: false }\n",
   ],
-  ["the first key below a key without a value", "openstack: # later\na: 1\n", tags(false), "openstack: # later\n  tags: false\na: 1\n"],
-  ["the first key of an empty mapping", "openstack: {}\n", tags(false), "openstack: { tags: false }\n"],
+  [
+    "the first key below a key without a value",
+    "openstack: # later\na: 1\n",
+    buildTagsChange(false),
+    "openstack: # later\n  tags: false\na: 1\n",
+  ],
+  ["the first key of an empty mapping", "openstack: {}\n", buildTagsChange(false), "openstack: { tags: false }\n"],
   [
     "a new mapping in a file without a final newline",
     "a: 1",
-    tags(false),
+    buildTagsChange(false),
     "a: 1\nopenstack:\n  tags: false",
   ],
-  ["CRLF line endings", "a: 1\r\nb: 2\r\n", tags(false), "a: 1\r\nb: 2\r\nopenstack:\r\n  tags: false\r\n"],
+  ["CRLF line endings", "a: 1\r\nb: 2\r\n", buildTagsChange(false), "a: 1\r\nb: 2\r\nopenstack:\r\n  tags: false\r\n"],
   [
     "a string that needs quotes in a flow mapping",
     "openstack: { region: north }\n",
@@ -68,14 +73,14 @@ test.each<readonly [what: string, before: string, change: Change, after: string]
     'openstack: { region: "a, b: }" }\n',
   ],
 ])("a YAML edit preserves the rest of the text: %s", (_, before, change, after) => {
-  expect(textWith(before, change)).toBe(after);
-  expect(parse(after)).toEqual(dataWith(parse(before), change));
+  expect(applyChangeToText(before, change)).toBe(after);
+  expect(parse(after)).toEqual(applyChange(parse(before), change));
 });
 
 test.each([
-  ["behind an alias", "x: &x { region: north }\nopenstack: *x\n", tags(false)],
+  ["behind an alias", "x: &x { region: north }\nopenstack: *x\n", buildTagsChange(false)],
   ["in a list item that does not exist", "a: [1]\n", { path: ["a", 3, "b"], value: 1 }],
-  ["below a scalar", "openstack: 1\n", tags(false)],
+  ["below a scalar", "openstack: 1\n", buildTagsChange(false)],
 ])("a YAML edit is not made if its key is %s", (_, text, change) => {
-  expect(textWith(text, change)).toBeUndefined();
+  expect(applyChangeToText(text, change)).toBeUndefined();
 });

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fetchSnapshot, type Store, takeSnapshot } from "../../../bin/lib/cluster/snapshots";
-import { type Call, programs } from "../../../runtime/exec";
-import { FakeCluster, ILL } from "../../support/fake-cluster";
+import { type Command, programs } from "../../../runtime/exec";
+import { FakeCluster, UNHEALTHY_SERVICE } from "../../support/fake-cluster";
 import { Operator, refusal } from "../../support/operator";
-import { snapshotOf } from "../../support/snapshot";
+import { createSnapshot } from "../../support/snapshot";
 
 /** The last lines of rclone with a password that is not the one of the snapshot, and if a byte of the snapshot has changed. */
 const BAD_PASSWORD = `2026/12/23 09:00:40 ERROR : Attempt 2/2 failed with 1 errors and: failed to authenticate decrypted block - bad password?
@@ -15,7 +15,7 @@ describe("npm run backup", () => {
   let content: Buffer;
   beforeEach(() => {
     cluster = new FakeCluster();
-    content = snapshotOf();
+    content = createSnapshot();
     cluster.answers.push([
       "etcd snapshot",
       (args) => {
@@ -30,9 +30,9 @@ describe("npm run backup", () => {
   const run = (file?: string, seconds = 60) => cluster.operator.run(() => takeSnapshot(cluster.input, file, seconds));
 
   test("backup writes a snapshot from the first healthy control plane, with mode 600", async () => {
-    cluster.node("cp-0").services.etcd = ILL;
-    const { said, failure } = await run(FILE);
-    expect([failure, said]).toEqual([
+    cluster.node("cp-0").services.etcd = UNHEALTHY_SERVICE;
+    const { output, failure } = await run(FILE);
+    expect([failure, output]).toEqual([
       undefined,
       expect.stringContaining("cp-1: snapshot info: revision 7, total keys 9\nsnapshot of etcd: safe/today.snapshot\n"),
     ]);
@@ -45,7 +45,7 @@ describe("npm run backup", () => {
   ])("a snapshot's timeout is timeouts.nodesReady (%ds), but at least ten minutes", async (seconds, limit) => {
     await run(FILE, seconds);
     const calls = jest.mocked(programs.run).mock.calls.map(([call]) => call);
-    expect(calls.find(({ args }) => args.includes("snapshot"))?.seconds).toBe(limit);
+    expect(calls.find(({ args }) => args.includes("snapshot"))?.timeoutSeconds).toBe(limit);
   });
 
   test("backup fails on an incomplete snapshot, and does not keep it", async () => {
@@ -65,26 +65,30 @@ describe("npm run backup", () => {
 
 describe("a snapshot from the store", () => {
   const STORE: Store = {
-    ...{ endpoint: "", region: "site-1", bucket: "backups", prefix: "demo/etcd" },
-    ...{ credentials: "backup.ini", encryptionKey: "" },
+    endpoint: "",
+    region: "site-1",
+    bucket: "backups",
+    prefix: "demo/etcd",
+    credentials: "backup.ini",
+    encryptionKey: "",
   };
   let operator: Operator;
-  let calls: Call[];
+  let calls: Command[];
   let content: string | Buffer;
   let list: string | ReturnType<typeof refusal>;
-  let complaint: string;
+  let rcloneError: string;
   let fetched: string;
   beforeEach(() => {
     operator = new Operator();
     operator.write("backup.ini", "[default]\n");
     operator.write("backup.key", "correct horse");
-    [calls, content, complaint] = [[], snapshotOf(), ""];
+    [calls, content, rcloneError] = [[], createSnapshot(), ""];
     list = "etcd-1.snapshot\netcd-3.snapshot\netcd-2.snapshot.encrypted\nreadme\n";
     operator.install("rclone", (args, call) => {
       calls.push(call);
       if (args[0] === "lsf") return list;
       if (args[0] === "obscure") return `obscured ${call.input ?? ""}\n`;
-      if (complaint !== "") return refusal(complaint);
+      if (rcloneError !== "") return refusal(rcloneError);
       writeFileSync(args[2] ?? "", content);
       return "";
     });
@@ -98,7 +102,7 @@ describe("a snapshot from the store", () => {
     });
 
   test("the snapshot name latest fetches the newest snapshot from the store", async () => {
-    expect((await run("latest")).said).toBe("fetching etcd-3.snapshot\nfetched and checked etcd-3.snapshot\n");
+    expect((await run("latest")).output).toBe("fetching etcd-3.snapshot\nfetched and checked etcd-3.snapshot\n");
     expect(readFileSync(fetched).equals(Buffer.from(content))).toBe(true);
   });
 
@@ -123,7 +127,7 @@ describe("a snapshot from the store", () => {
   });
 
   test("a snapshot that cannot be decrypted fails with the advice to use another key or snapshot", async () => {
-    complaint = BAD_PASSWORD;
+    rcloneError = BAD_PASSWORD;
     const { failure } = await run("etcd-2.snapshot.encrypted", { encryptionKey: "backup.key" });
     expect(failure).toBe(
       "etcd-2.snapshot.encrypted was encrypted with another key than that in backup.key, or is damaged. Name the file with its key in backup.etcd.encryptionKeyFile, and run this again; or try another snapshot: etcd-3.snapshot,etcd-1.snapshot",

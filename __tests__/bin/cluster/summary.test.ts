@@ -1,9 +1,9 @@
-import { summary } from "../../../bin/lib/cluster/summary";
+import { formatSummary } from "../../../bin/lib/cluster/summary";
 import { parseFile } from "../../../constructs/load";
 import { good } from "../../config/good";
 
 test("the cluster summary has one line for each main property of the cluster", () => {
-  expect(summary(parseFile(good))).toMatchInlineSnapshot(`
+  expect(formatSummary(parseFile(good))).toMatchInlineSnapshot(`
     "  cluster        demo
       API            https://demo.k8s.example.org:6443
       versions       Talos v1.13.9, Kubernetes v1.36.3, CNI cilium
@@ -19,7 +19,7 @@ test("the cluster summary has one line for each main property of the cluster", (
 });
 
 test("the cluster summary shows root volumes, zones, the CIDR and an S3 state if they are set", () => {
-  const text = summary(
+  const text = formatSummary(
     parseFile({
       ...good,
       controlPlane: { ...good.controlPlane, rootVolume: { sizeGiB: 20 }, zones: ["a", "b", "c"] },

@@ -1,39 +1,37 @@
-import { type Diagram, diagramOf } from "../../../bin/lib/diagram/diagram";
-import { difference } from "../../../bin/lib/diagram/difference";
-import type { Fact } from "../../../bin/lib/diagram/fact";
-import { picture } from "../../../bin/lib/diagram/picture";
+import { buildDiagram, type Diagram, diffDiagrams, type Fact } from "../../../bin/lib/diagram/diagram";
+import { renderDiagram } from "../../../bin/lib/diagram/svg";
 import { good } from "../../config/good";
 import { pool } from "../../support/clusters";
-import { fileWith } from "../../support/synth";
+import { buildFile } from "../../support/synth";
 
 const access = { ...good.access, kubernetesApi: ["192.0.2.0/24"], talosApi: ["192.0.2.7/32"] };
-const texts = (facts: readonly Fact[]) => facts.map(({ text }) => text).join(", ");
+const joinTexts = (facts: readonly Fact[]) => facts.map(({ text }) => text).join(", ");
 
 /** Who reaches what from outside. */
-const outside = ({ traffic }: Diagram) =>
-  traffic.filter(({ from }) => from === "outside").map(({ key, ports }) => `${key}: ${texts(ports)}`);
+const listOutsideTraffic = ({ traffic }: Diagram) =>
+  traffic.filter(({ from }) => from === "outside").map(({ key, ports }) => `${key}: ${joinTexts(ports)}`);
 
 /** What is marked in a diagram, wherever it stands. */
-function marksIn(value: unknown): readonly string[] {
+function listMarks(value: unknown): readonly string[] {
   if (typeof value !== "object" || value === null) return [];
   const { key, change, was } = value as Fact;
   const mark = `${change ?? ""} ${key}${was === undefined ? "" : `, was ${was}`}`;
-  return [...(change === undefined ? [] : [mark]), ...Object.values(value).flatMap(marksIn)];
+  return [...(change === undefined ? [] : [mark]), ...Object.values(value).flatMap(listMarks)];
 }
 
 test("the diagram shows outside networks reaching the load balancer on its security group's ports", () => {
-  expect(outside(diagramOf(fileWith({ access })))).toEqual([
+  expect(listOutsideTraffic(buildDiagram(buildFile({ access })))).toEqual([
     "192.0.2.7/32 → load-balancer: 22 ssh, 50000 talos-api",
     "192.0.2.0/24 → load-balancer: 6443 kubernetes-api",
   ]);
 });
 
 test("the diagram shows clients reaching both an external load balancer and the control planes", () => {
-  const file = fileWith({
+  const file = buildFile({
     access,
     loadBalancer: { kind: "external", addresses: ["192.0.2.20"], sources: ["10.9.0.0/24"] },
   });
-  expect(outside(diagramOf(file))).toEqual([
+  expect(listOutsideTraffic(buildDiagram(file))).toEqual([
     "192.0.2.0/24 → load-balancer: 6443 kubernetes-api",
     "192.0.2.7/32 → load-balancer: 50000 talos-api",
     "192.0.2.0/24 → control-plane: 6443 kubernetes-api",
@@ -43,13 +41,13 @@ test("the diagram shows clients reaching both an external load balancer and the 
 
 test("a diagram diff marks only what was added, removed or changed", () => {
   const network = { create: { externalNetwork: "public" } };
-  const old = fileWith({ access, network, workers: { general: pool({ count: 2 }), old: pool() } });
-  const now = fileWith({
+  const old = buildFile({ access, network, workers: { general: pool({ count: 2 }), old: pool() } });
+  const now = buildFile({
     network,
     access: { ...access, kubernetesApi: ["198.51.100.0/24"] },
     workers: { general: pool({ count: 1, addresses: { "demo-general-0": "10.0.0.9" } }), young: pool() },
   });
-  expect(marksIn(difference(diagramOf(old), diagramOf(now)))).toEqual([
+  expect(listMarks(diffDiagrams(buildDiagram(old), buildDiagram(now)))).toEqual([
     "changed nodes, was 2 × m1.large",
     "changed demo-general-0, was not fixed",
     "removed demo-general-1",
@@ -62,7 +60,7 @@ test("a diagram diff marks only what was added, removed or changed", () => {
 
 test("text from the cluster file is escaped in the SVG", () => {
   const flavor = `</text><script href="x">&'`;
-  const svg = picture(diagramOf(fileWith({ workers: { general: pool({ flavor }) } })));
+  const svg = renderDiagram(buildDiagram(buildFile({ workers: { general: pool({ flavor }) } })));
   expect(svg).toContain(`&#60;/text&#62;&#60;script href="x"&#62;&#38;'`);
   expect(svg.match(/<(?!\/?(svg|title|style|marker|path|rect|text|tspan)\b)/g)).toBeNull();
 });

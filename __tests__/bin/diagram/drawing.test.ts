@@ -1,10 +1,9 @@
-import { type Diagram, diagramOf } from "../../../bin/lib/diagram/diagram";
-import { difference } from "../../../bin/lib/diagram/difference";
-import { type Drawing, drawingOf } from "../../../bin/lib/diagram/drawing";
-import { textWidth } from "../../../bin/lib/diagram/text";
+import { buildDiagram, type Diagram, diffDiagrams } from "../../../bin/lib/diagram/diagram";
+import { type Drawing, layOutDiagram } from "../../../bin/lib/diagram/drawing";
+import { measureText } from "../../../bin/lib/diagram/text";
 import { good } from "../../config/good";
 import { CLUSTERS, loadBalancer, pool } from "../../support/clusters";
-import { fileWith } from "../../support/synth";
+import { buildFile } from "../../support/synth";
 
 interface Area {
   readonly x: number;
@@ -13,19 +12,19 @@ interface Area {
   readonly height: number;
 }
 
-const shipped = () => diagramOf(fileWith({}));
+const buildDefaultDiagram = () => buildDiagram(buildFile({}));
 const LONG = "W".repeat(255);
 
 const DIAGRAMS: readonly (readonly [string, () => Diagram])[] = [
-  ...CLUSTERS.map(([name, file]) => [name, () => diagramOf(file())] as const),
+  ...CLUSTERS.map(([name, file]) => [name, () => buildDiagram(file())] as const),
   ...CLUSTERS.map(
-    ([name, file]) => [`the diff of ${name}`, () => difference(shipped(), diagramOf(file()))] as const,
+    ([name, file]) => [`the diff of ${name}`, () => diffDiagrams(buildDefaultDiagram(), buildDiagram(file()))] as const,
   ),
   [
     "a cluster with the longest names, in many zones",
     () =>
-      diagramOf(
-        fileWith({
+      buildDiagram(
+        buildFile({
           loadBalancer: loadBalancer({ flavor: LONG, network: LONG, zone: LONG }),
           controlPlane: { ...good.controlPlane, flavor: "大".repeat(255), zones: [LONG, "b", "c", "d", "e"] },
           workers: { ["w".repeat(40)]: pool({ count: 200, zones: ["b"] }) },
@@ -34,23 +33,26 @@ const DIAGRAMS: readonly (readonly [string, () => Diagram])[] = [
   ],
 ];
 
-const right = ({ x, width }: Area) => x + width;
-const bottom = ({ y, height }: Area) => y + height;
+const getRight = ({ x, width }: Area) => x + width;
+const getBottom = ({ y, height }: Area) => y + height;
 const isWithin = (inner: Area, outer: Area) =>
-  inner.x >= outer.x && inner.y >= outer.y && right(inner) <= right(outer) && bottom(inner) <= bottom(outer);
+  inner.x >= outer.x &&
+  inner.y >= outer.y &&
+  getRight(inner) <= getRight(outer) &&
+  getBottom(inner) <= getBottom(outer);
 const isApart = (one: Area, other: Area) =>
-  right(one) <= other.x || right(other) <= one.x || bottom(one) <= other.y || bottom(other) <= one.y;
+  getRight(one) <= other.x || getRight(other) <= one.x || getBottom(one) <= other.y || getBottom(other) <= one.y;
 
-const textsOf = ({ lines }: Drawing): readonly Area[] =>
+const listTextAreas = ({ lines }: Drawing): readonly Area[] =>
   lines.map(({ x, y, size, spans }) => ({
     x,
     y: y - size * 0.8,
-    width: spans.reduce((sum, span) => sum + textWidth(span, size), 0),
+    width: spans.reduce((sum, span) => sum + measureText(span, size), 0),
     height: size,
   }));
 
 /** The straight pieces of arrows, as areas without a width. */
-const strokesOf = ({ arrows }: Drawing): readonly Area[] =>
+const listStrokes = ({ arrows }: Drawing): readonly Area[] =>
   arrows.flatMap((points) =>
     points.slice(1).map(([x, y], i) => {
       const [fromX, fromY] = points[i] ?? [x, y];
@@ -59,8 +61,8 @@ const strokesOf = ({ arrows }: Drawing): readonly Area[] =>
   );
 
 describe.each(DIAGRAMS)("%s", (_, diagram) => {
-  const drawing = drawingOf(diagram());
-  const texts = textsOf(drawing);
+  const drawing = layOutDiagram(diagram());
+  const texts = listTextAreas(drawing);
 
   test("a diagram's boxes are nested or disjoint, and lie inside the picture", () => {
     const { boxes } = drawing;
@@ -77,14 +79,14 @@ describe.each(DIAGRAMS)("%s", (_, diagram) => {
     expect(texts.filter((text) => !isWithin(text, { ...drawing, x: 0, y: 0 }))).toEqual([]);
     expect(texts.filter((text) => boxes.some((box) => !isApart(text, box) && !isWithin(text, box)))).toEqual([]);
     expect(texts.filter((text, i) => texts.slice(i + 1).some((other) => !isApart(text, other)))).toEqual([]);
-    expect(texts.filter((text) => strokesOf(drawing).some((stroke) => !isApart(text, stroke)))).toEqual([]);
+    expect(texts.filter((text) => listStrokes(drawing).some((stroke) => !isApart(text, stroke)))).toEqual([]);
   });
 });
 
 test("the diagram does not truncate an IPv6 network", () => {
   const network = "2001:db8:1234:5678:9abc:def0:1234:5678/128";
   const access = { kubernetesApi: [network], talosApi: [network] };
-  const drawing = drawingOf(diagramOf(fileWith({ loadBalancer: loadBalancer({ ipv6: true }), access })));
+  const drawing = layOutDiagram(buildDiagram(buildFile({ loadBalancer: loadBalancer({ ipv6: true }), access })));
   expect(drawing.lines.flatMap(({ spans }) => spans.map(({ text }) => text))).toEqual(
     expect.arrayContaining([network, "6443 kubernetes-api"].map((text) => expect.stringContaining(text) as string)),
   );

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
-import { clusterText } from "../../../bin/lib/init/cluster-text";
+import { renderClusterFile } from "../../../bin/lib/init/cluster-text";
 import type { Offer } from "../../../bin/lib/init/offer";
 import { type Answers, complete } from "../../../bin/lib/init/questions";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../../constructs/config/releases";
 import { loadText, parseFile } from "../../../constructs/load";
-import { changed, type KeyPath } from "../../../runtime/common/json";
+import { updateAt, type KeyPath } from "../../../runtime/common/json";
 
 const flavor = (name: string, ram: number, disk = 40) => ({ id: name, name, vcpus: 4, ram, disk });
 const network = (name: string, isExternal: boolean, isOwn: boolean) => ({
@@ -28,12 +28,12 @@ const cloud: Offer = {
   address: "198.18.0.7/32",
 };
 
-const textOf = (given: Partial<Answers> = {}, offer = cloud) =>
-  clusterText(complete(given, offer), offer, { root: "..", cloud: undefined });
-const fileOf = (given?: Partial<Answers>, offer?: Offer) => parse(textOf(given, offer)) as ClusterFile;
+const renderText = (given: Partial<Answers> = {}, offer = cloud) =>
+  renderClusterFile(complete(given, offer), offer, { root: "..", cloud: undefined });
+const buildFile = (given?: Partial<Answers>, offer?: Offer) => parse(renderText(given, offer)) as ClusterFile;
 
 test("init defaults to what the cloud offers, the smallest sufficient flavor and the newest Debian", () => {
-  expect(fileOf()).toEqual({
+  expect(buildFile()).toEqual({
     name: "demo",
     domain: "example.org",
     talos: { version: NEW_CLUSTERS.talos },
@@ -48,7 +48,7 @@ test("init defaults to what the cloud offers, the smallest sufficient flavor and
 });
 
 test("init turns single addresses into /32 networks", () => {
-  expect(fileOf({ access: "203.0.113.7, 198.18.0.0/15 198.51.100.9" }).access.talosApi).toEqual([
+  expect(buildFile({ access: "203.0.113.7, 198.18.0.0/15 198.51.100.9" }).access.talosApi).toEqual([
     "203.0.113.7/32",
     "198.18.0.0/15",
     "198.51.100.9/32",
@@ -57,25 +57,25 @@ test("init turns single addresses into /32 networks", () => {
 
 test("init adds root volumes for diskless flavors, and omits zones that Cinder lacks", () => {
   const diskless = { ...cloud, flavors: [flavor("large", 8192, 0)] };
-  expect(fileOf({}, diskless)).toMatchObject({
+  expect(buildFile({}, diskless)).toMatchObject({
     loadBalancer: { rootVolume: { sizeGiB: 20 } },
     controlPlane: { flavor: "large", rootVolume: { sizeGiB: 20 } },
   });
-  expect(textOf({}, diskless)).not.toContain("zones");
+  expect(renderText({}, diskless)).not.toContain("zones");
 });
 
 test("init adds a floating IP for the project's own network, but not for a shared one", () => {
-  expect(fileOf({ network: "nodes" })).toMatchObject({
+  expect(buildFile({ network: "nodes" })).toMatchObject({
     network: { name: "nodes", cidr: "10.0.7.0/24" },
     loadBalancer: { floatingIpPool: "public" },
   });
-  expect(fileOf({ network: "shared" }).loadBalancer).not.toHaveProperty("floatingIpPool");
+  expect(buildFile({ network: "shared" }).loadBalancer).not.toHaveProperty("floatingIpPool");
 });
 
 test("init chooses Designate if the cloud has the domain's zone, and external DNS otherwise", () => {
-  expect(fileOf({ domain: "prod.k8s.example.org" }).dns).toEqual({ kind: "designate", zone: "k8s.example.org" });
-  expect(fileOf({ domain: "example.com" }).dns).toEqual({ kind: "external" });
-  expect(fileOf({ domain: "none" })).not.toHaveProperty("domain");
+  expect(buildFile({ domain: "prod.k8s.example.org" }).dns).toEqual({ kind: "designate", zone: "k8s.example.org" });
+  expect(buildFile({ domain: "example.com" }).dns).toEqual({ kind: "external" });
+  expect(buildFile({ domain: "none" })).not.toHaveProperty("domain");
 });
 
 const VARIANTS: readonly Partial<Answers>[] = [
@@ -87,32 +87,32 @@ const VARIANTS: readonly Partial<Answers>[] = [
 ];
 
 test.each(VARIANTS)("the file that init writes for %p is valid, and repeats no default", (given) => {
-  const resolved = loadText(textOf(given), "cluster.yaml");
-  const isNeedless = (path: KeyPath) => {
+  const resolved = loadText(renderText(given), "cluster.yaml");
+  const isRedundant = (path: KeyPath) => {
     try {
-      return isDeepStrictEqual(parseFile(changed(fileOf(given), path, () => undefined) as ClusterFile), resolved);
+      return isDeepStrictEqual(parseFile(updateAt(buildFile(given), path, () => undefined) as ClusterFile), resolved);
     } catch {
       return false;
     }
   };
-  expect(pathsIn(fileOf(given)).filter(isNeedless)).toEqual([]);
+  expect(listPaths(buildFile(given)).filter(isRedundant)).toEqual([]);
 });
 
 /** The paths of all keys. */
-const pathsIn = (value: unknown): KeyPath[] =>
+const listPaths = (value: unknown): KeyPath[] =>
   typeof value === "object" && value !== null && !Array.isArray(value)
-    ? Object.entries(value).flatMap(([key, inner]) => [[key], ...pathsIn(inner).map((path) => [key, ...path])])
+    ? Object.entries(value).flatMap(([key, inner]) => [[key], ...listPaths(inner).map((path) => [key, ...path])])
     : [];
 
 test("init quotes names from the cloud, so they cannot inject YAML", () => {
   const name = "a\nprotect: false # ${b}";
   const keyPairs = [name];
-  expect(fileOf({}, { ...cloud, keyPairs }).loadBalancer).toMatchObject({ keyPair: name });
+  expect(buildFile({}, { ...cloud, keyPairs }).loadBalancer).toMatchObject({ keyPair: name });
 });
 
 test("init enables IPv6 on HAProxy if an access network is IPv6", () => {
-  const { access, loadBalancer } = fileOf({ network: "shared", access: "198.18.0.7, 2001:db8::7, 2001:db8:1::/48" });
+  const { access, loadBalancer } = buildFile({ network: "shared", access: "198.18.0.7, 2001:db8::7, 2001:db8:1::/48" });
   expect(access.talosApi).toEqual(["198.18.0.7/32", "2001:db8::7/128", "2001:db8:1::/48"]);
   expect(loadBalancer).toMatchObject({ ipv6: true });
-  expect(() => loadText(textOf({ network: "shared", access: "2001:db8::7" }), "cluster.yaml")).not.toThrow();
+  expect(() => loadText(renderText({ network: "shared", access: "2001:db8::7" }), "cluster.yaml")).not.toThrow();
 });

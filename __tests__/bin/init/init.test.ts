@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { ignoreSecrets, writePackage } from "../../../bin/lib/init/project";
-import { preflight } from "../../../bin/lib/preflight/preflight";
+import { runPreflight } from "../../../bin/lib/preflight/preflight";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { loadConfig, parseFile } from "../../../constructs/load";
 import { CloudStub } from "../../support/cloud-stub";
@@ -23,18 +23,18 @@ afterEach(() => {
 });
 
 /** The environment of init. The cloud is on loopback, so this machine's public address is unknown. */
-const surroundings = (environment: Readonly<Record<string, string>>) => {
+const buildEnvironment = (environment: Readonly<Record<string, string>>) => {
   // The developer may have a clouds.yaml in their home directory, which is found regardless of HOME.
   shell.write("none.yaml", "clouds: {}");
   const file = shell.exists("clouds.yaml") ? "" : shell.path("none.yaml");
   return { HOME: shell.directory, OS_CLIENT_CONFIG_FILE: file, ...environment };
 };
 const init = (environment: Readonly<Record<string, string>>, ...args: readonly string[]) =>
-  runCommand(shell.directory, "bin/init.ts", args, surroundings(environment));
+  runCommand(shell.directory, "bin/init.ts", args, buildEnvironment(environment));
 
 /** The same in a process of its own, with no input. */
 const start = (environment: Readonly<Record<string, string>>, ...args: readonly string[]) =>
-  runProgram(shell, "bin/talos-openstack.ts", ["init", ...args], surroundings(environment));
+  runProgram(shell, "bin/talos-openstack.ts", ["init", ...args], buildEnvironment(environment));
 
 test("the cluster file that init writes for a cloud passes the preflight's lookups in that cloud", async () => {
   const { status, stdout, stderr } = await start(cloud.environment, "blue", "--yes", "--access", "10.0.0.0/8");
@@ -45,7 +45,7 @@ test("the cluster file that init writes for a cloud passes the preflight's looku
   try {
     const file = parse(shell.read("blue/cluster.yaml")) as ClusterFile;
     const image = { factoryUrl: `${cloud.url}/factory`, allowHttp: true };
-    const { checks } = await preflight(parseFile({ ...file, image }));
+    const { checks } = await runPreflight(parseFile({ ...file, image }));
     const named = ["credentials", "flavors", "networks", "floating IP", "images", "key pair", "DNS"];
     expect(checks.filter(({ name }) => named.includes(name)).map(({ name, status }) => [name, status])).toEqual(
       named.map((name) => [name, "well"]),
@@ -78,11 +78,11 @@ test("init writes the cloud's name from clouds.yaml, and requires a choice if th
 });
 
 test("init requires --region if the cloud has several regions, and writes it to the file", async () => {
-  const several = (type: string) => ({
+  const buildService = (type: string) => ({
     type,
     endpoints: ["north", "south"].map((region_id) => ({ interface: "public", region_id, url: `${cloud.url}/${type}` })),
   });
-  cloud.catalogue = ["compute", "network", "image", "identity"].map(several);
+  cloud.catalogue = ["compute", "network", "image", "identity"].map(buildService);
   const environment = { ...cloud.environment, OS_REGION_NAME: "" };
   expect(await init(environment, "blue", "--yes")).toMatchObject({
     status: 1,
@@ -147,8 +147,8 @@ test("init writes nothing if answers are invalid or missing", async () => {
 test("init writes nothing if Ctrl-C is pressed at a prompt", async () => {
   const program = [join(ROOT, "bin", "run.mjs"), "bin/init.ts", "blue"];
   const child = spawn(process.execPath, program, { cwd: shell.directory, env: { HOME: shell.directory } });
-  child.stderr.on("data", (said: Buffer) => {
-    if (said.toString().includes("]: ")) child.kill("SIGINT");
+  child.stderr.on("data", (output: Buffer) => {
+    if (output.toString().includes("]: ")) child.kill("SIGINT");
   });
   expect(await new Promise((resolve) => child.on("close", resolve))).toBe(130);
   expect(shell.exists("blue")).toBe(false);

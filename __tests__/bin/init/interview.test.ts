@@ -1,5 +1,5 @@
-import { type Offer } from "../../../bin/lib/init/offer";
 import { interview } from "../../../bin/lib/init/interview";
+import type { Offer } from "../../../bin/lib/init/offer";
 import type { Answers } from "../../../bin/lib/init/questions";
 
 const offer: Offer = {
@@ -19,25 +19,25 @@ const offer: Offer = {
 };
 
 /** A user who types these lines and then only Enter. Records the prompts. */
-function somebody(...lines: readonly string[]) {
+function createUser(...lines: readonly string[]) {
   const left = [...lines];
   const heard: string[] = [];
   return {
     heard,
-    say: (text: string) => heard.push(text),
-    ask: (question: string) => {
+    print: (text: string) => heard.push(text),
+    prompt: (question: string) => {
       heard.push(question);
       return Promise.resolve(left.shift() ?? "");
     },
   };
 }
 
-const never = () => [];
-const questions = (heard: readonly string[]) => heard.filter((text) => text.endsWith("]:"));
+const findNoProblems = () => [];
+const filterQuestions = (heard: readonly string[]) => heard.filter((text) => text.endsWith("]:"));
 
 test("init's interview accepts Enter for every default, and skips questions with one choice", async () => {
-  const person = somebody();
-  expect(await interview(person, offer, {}, never)).toMatchObject({
+  const user = createUser();
+  expect(await interview(user, offer, {}, findNoProblems)).toMatchObject({
     name: "demo",
     network: "public",
     "load-balancer": "haproxy",
@@ -47,41 +47,41 @@ test("init's interview accepts Enter for every default, and skips questions with
     domain: "none",
   });
   // Name, network, load balancer, control planes, workers, domain, access.
-  expect(questions(person.heard)).toHaveLength(7);
+  expect(filterQuestions(user.heard)).toHaveLength(7);
 });
 
 test("init's interview accepts a choice by its number or its name", async () => {
-  expect((await interview(somebody("", "2"), offer, {}, never)).network).toBe("nodes");
-  expect((await interview(somebody("", "nodes"), offer, {}, never)).network).toBe("nodes");
+  expect((await interview(createUser("", "2"), offer, {}, findNoProblems)).network).toBe("nodes");
+  expect((await interview(createUser("", "nodes"), offer, {}, findNoProblems)).network).toBe("nodes");
 });
 
 test("without a cloud, init's interview accepts any name, and Enter selects the example", async () => {
-  const { network, flavor } = await interview(somebody("", "mine"), {}, {}, never);
+  const { network, flavor } = await interview(createUser("", "mine"), {}, {}, findNoProblems);
   expect([network, flavor]).toEqual(["mine", "m1.large"]);
 });
 
 test("init's interview reads a count as a number, not as the index of a choice", async () => {
-  const answers = await interview(somebody("", "", "", "1", "1"), offer, {}, never);
+  const answers = await interview(createUser("", "", "", "1", "1"), offer, {}, findNoProblems);
   expect([answers["control-planes"], answers.workers]).toEqual(["1", "1"]);
 });
 
 test("init's interview asks again after a name that the cloud lacks, and suggests a match", async () => {
-  const person = somebody("", "nods", "nodes");
-  expect((await interview(person, offer, {}, never)).network).toBe("nodes");
-  expect(person.heard).toContain('there is no nods; did you mean "nodes"?');
+  const user = createUser("", "nods", "nodes");
+  expect((await interview(user, offer, {}, findNoProblems)).network).toBe("nodes");
+  expect(user.heard).toContain('there is no nods; did you mean "nodes"?');
 });
 
 test("init's interview asks again at once if an answer would make the cluster file invalid", async () => {
-  const person = somebody("Blue", "blue");
+  const user = createUser("Blue", "blue");
   const objections = ({ name }: Answers) =>
     name === "Blue" ? ["name: must be in small letters"] : ["an older trouble"];
-  expect((await interview(person, offer, {}, objections)).name).toBe("blue");
-  expect(person.heard.filter((text) => /must be|older/.test(text))).toEqual(["name: must be in small letters"]);
+  expect((await interview(user, offer, {}, objections)).name).toBe("blue");
+  expect(user.heard.filter((text) => /must be|older/.test(text))).toEqual(["name: must be in small letters"]);
 });
 
 test("init's interview skips questions that options already answer", async () => {
-  const person = somebody();
+  const user = createUser();
   const given = { name: "blue", access: "10.0.0.0/8" };
-  expect(await interview(person, offer, given, never)).toMatchObject(given);
-  expect(questions(person.heard)).toHaveLength(5);
+  expect(await interview(user, offer, given, findNoProblems)).toMatchObject(given);
+  expect(filterQuestions(user.heard)).toHaveLength(5);
 });

@@ -1,19 +1,19 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { synthesized } from "../../../bin/lib/tofu/synthesized";
-import { fileWith } from "../../support/synth";
-import { attention, useGround, well } from "./support";
+import { synthesizeStack } from "../../../bin/lib/tofu/synthesized";
+import { buildFile } from "../../support/synth";
+import { matchAttention, useTestbed, matchPassed } from "./support";
 
-const ground = useGround();
-const credentials = (openstack: object = {}) => ground.check("credentials", { openstack });
+const testbed = useTestbed();
+const checkCredentials = (openstack: object = {}) => testbed.check("credentials", { openstack });
 
 /** Logs in by an entry of clouds.yaml, with these variables beside it. */
-const byEntry = (
+const useCloudsEntry = (
   entry: { readonly auth: object; readonly region_name?: string; readonly interface?: string },
   variables: Readonly<Record<string, string>> = {},
 ) => {
-  const { OS_AUTH_URL, OS_PASSWORD, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = ground.cloud.environment;
+  const { OS_AUTH_URL, OS_PASSWORD, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = testbed.cloud.environment;
   const auth = { auth_url: OS_AUTH_URL, username: "ops", password: OS_PASSWORD, domain_name: "Default", ...entry.auth };
   const file = join(directory, "clouds.yaml");
   writeFileSync(file, JSON.stringify({ clouds: { mine: { region_name: "north", ...entry, auth } } }));
@@ -35,69 +35,75 @@ afterEach(() => {
 });
 
 /** A catalogue with these endpoints: service, region and path. */
-const haveEndpoints = (
+const stubEndpoints = (
   ...endpoints: readonly (readonly [type: string, region: string, path: string, by?: string])[]
 ) => {
-  ground.cloud.catalogue = endpoints.map(([type, region_id, path, by = "public"]) => ({
+  testbed.cloud.catalogue = endpoints.map(([type, region_id, path, by = "public"]) => ({
     type,
-    endpoints: [{ interface: by, region_id, url: path.startsWith("http") ? path : `${ground.cloud.url}/${path}` }],
+    endpoints: [{ interface: by, region_id, url: path.startsWith("http") ? path : `${testbed.cloud.url}/${path}` }],
   }));
 };
 const NORTH = ["identity", "compute", "network", "image", "dns"].map((type) => [type, "north", type] as const);
-const others = (...types: readonly string[]) => NORTH.filter(([type]) => !types.includes(type));
+const listEndpointsExcept = (...types: readonly string[]) => NORTH.filter(([type]) => !types.includes(type));
 
 /** A state that has something of the cluster. */
-const haveState = () => {
+const stubState = () => {
   const [type = "", named = {}] =
-    Object.entries(synthesized(fileWith(ground.file())).resource ?? {}).find(([one]) => one.startsWith("openstack_")) ??
-    [];
+    Object.entries(synthesizeStack(buildFile(testbed.file())).resource ?? {}).find(([one]) =>
+      one.startsWith("openstack_"),
+    ) ?? [];
   const resources = [{ mode: "managed", type, name: Object.keys(named)[0], instances: [{ attributes: {} }] }];
-  ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
+  testbed.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
 };
 
 describe("a variable that overrides clouds.yaml", () => {
   test("preflight reports an OS_PROJECT_ID that overrides clouds.yaml before the first apply", async () => {
-    byEntry({ auth: { project_name: "mine" } }, { OS_PROJECT_ID: "p1" });
-    expect(await credentials()).toEqual(
-      attention(
+    useCloudsEntry({ auth: { project_name: "mine" } }, { OS_PROJECT_ID: "p1" });
+    expect(await checkCredentials()).toEqual(
+      matchAttention(
         "an apply would use project prod (p1), by OS_PROJECT_ID, but the entry mine of clouds.yaml has mine",
         "unset OS_PROJECT_ID; if this is intended, set openstack.project to prod",
       ),
     );
-    expect(await credentials({ project: "prod" })).toEqual(well("project prod, user ops, region north"));
-    haveState();
-    expect(await credentials()).toMatchObject({ status: "well" });
+    expect(await checkCredentials({ project: "prod" })).toEqual(matchPassed("project prod, user ops, region north"));
+    stubState();
+    expect(await checkCredentials()).toMatchObject({ status: "well" });
   });
 
   test("preflight accepts an OS_PROJECT_ID that names the same project as clouds.yaml", async () => {
-    byEntry({ auth: { project_name: "prod" } }, { OS_PROJECT_ID: "p1" });
-    expect(await credentials()).toMatchObject({ status: "well" });
+    useCloudsEntry({ auth: { project_name: "prod" } }, { OS_PROJECT_ID: "p1" });
+    expect(await checkCredentials()).toMatchObject({ status: "well" });
   });
 
   test("preflight reports an OS_REGION_NAME that overrides clouds.yaml before the first apply", async () => {
-    byEntry({ auth: { project_name: "prod" }, region_name: "south" }, { OS_REGION_NAME: "north" });
-    expect(await credentials()).toEqual(
-      attention("an apply would use region north, by OS_REGION_NAME", "unset OS_REGION_NAME; if this is intended, set"),
+    useCloudsEntry({ auth: { project_name: "prod" }, region_name: "south" }, { OS_REGION_NAME: "north" });
+    expect(await checkCredentials()).toEqual(
+      matchAttention(
+        "an apply would use region north, by OS_REGION_NAME",
+        "unset OS_REGION_NAME; if this is intended, set",
+      ),
     );
-    expect(await credentials({ region: "north" })).toMatchObject({ status: "well" });
+    expect(await checkCredentials({ region: "north" })).toMatchObject({ status: "well" });
   });
 
   test("preflight names the variable that overrides clouds.yaml if the login fails", async () => {
-    byEntry({ auth: { project_name: "prod" } }, { OS_TOKEN: "of an earlier login" });
-    ground.cloud.answers.set("/identity/v3/auth/tokens", 401);
-    expect(await credentials()).toEqual(attention("401 as the test wants it", "unset OS_TOKEN, which overrides"));
+    useCloudsEntry({ auth: { project_name: "prod" } }, { OS_TOKEN: "of an earlier login" });
+    testbed.cloud.answers.set("/identity/v3/auth/tokens", 401);
+    expect(await checkCredentials()).toEqual(
+      matchAttention("401 as the test wants it", "unset OS_TOKEN, which overrides"),
+    );
   });
 });
 
 test("preflight reports OS_FLAVOR_ID, which would override the cluster file's flavors", async () => {
   process.env["OS_FLAVOR_ID"] = "f1";
-  expect(await credentials()).toEqual(attention("OS_FLAVOR_ID is set, and would give", "unset OS_FLAVOR_ID"));
+  expect(await checkCredentials()).toEqual(matchAttention("OS_FLAVOR_ID is set, and would give", "unset OS_FLAVOR_ID"));
 });
 
 test("preflight proposes the region that has all services if none of several is selected", async () => {
   process.env["OS_REGION_NAME"] = "";
-  haveEndpoints(...NORTH, ["compute", "south", "south"]);
-  expect(await credentials()).toMatchObject({
+  stubEndpoints(...NORTH, ["compute", "south", "south"]);
+  expect(await checkCredentials()).toMatchObject({
     troubles: [
       {
         text: "the cloud has the regions north, south, and none is selected: an apply would use several",
@@ -106,21 +112,24 @@ test("preflight proposes the region that has all services if none of several is 
       },
     ],
   });
-  haveState();
-  expect(await credentials()).toMatchObject({ status: "well" });
+  stubState();
+  expect(await checkCredentials()).toMatchObject({ status: "well" });
 });
 
 test("preflight reports a catalogue URL with a version that OpenTofu would append again", async () => {
-  haveEndpoints(...others("network"), ["network", "north", "network/v2.0"]);
-  expect(await credentials()).toEqual(
-    attention("has a version in the URL of network", `openstack.provider.endpoints.network to ${ground.cloud.url}`),
+  stubEndpoints(...listEndpointsExcept("network"), ["network", "north", "network/v2.0"]);
+  expect(await checkCredentials()).toEqual(
+    matchAttention(
+      "has a version in the URL of network",
+      `openstack.provider.endpoints.network to ${testbed.cloud.url}`,
+    ),
   );
 });
 
 test("preflight suggests keystoneRegion if Keystone is in a different region than other services", async () => {
-  haveEndpoints(...others("identity"), ["identity", "central", "identity"]);
-  expect(await credentials()).toEqual(
-    attention(
+  stubEndpoints(...listEndpointsExcept("identity"), ["identity", "central", "identity"]);
+  expect(await checkCredentials()).toEqual(
+    matchAttention(
       "the catalogue has Keystone in region central, but every plan",
       "set openstack.keystoneRegion to central",
     ),
@@ -128,8 +137,10 @@ test("preflight suggests keystoneRegion if Keystone is in a different region tha
 });
 
 test("preflight suggests OS_ENDPOINT_TYPE for clouds.yaml's interface if a public endpoint is unreachable", async () => {
-  byEntry({ auth: { project_name: "prod" }, interface: "internal" });
-  expect(await credentials()).toMatchObject({ status: "well" });
-  haveEndpoints(...others("network"), ["network", "north", "http://127.0.0.1:1"]);
-  expect(await credentials()).toEqual(attention("ECONNREFUSED 127.0.0.1:1", "export OS_ENDPOINT_TYPE=internal"));
+  useCloudsEntry({ auth: { project_name: "prod" }, interface: "internal" });
+  expect(await checkCredentials()).toMatchObject({ status: "well" });
+  stubEndpoints(...listEndpointsExcept("network"), ["network", "north", "http://127.0.0.1:1"]);
+  expect(await checkCredentials()).toEqual(
+    matchAttention("ECONNREFUSED 127.0.0.1:1", "export OS_ENDPOINT_TYPE=internal"),
+  );
 });

@@ -1,9 +1,9 @@
 import { Resolver } from "node:dns/promises";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { loadBalancer } from "../../support/clusters";
-import { attention, useGround, well } from "./support";
+import { matchAttention, useTestbed, matchPassed } from "./support";
 
-const ground = useGround();
+const testbed = useTestbed();
 
 const BOTH = ["198.51.100.0/24", "2001:db8:1::/48"];
 const IPV6: Partial<ClusterFile> = {
@@ -11,34 +11,36 @@ const IPV6: Partial<ClusterFile> = {
   loadBalancer: loadBalancer({ ipv6: true }),
   access: { kubernetesApi: BOTH, talosApi: BOTH },
 };
-const check = (name: string, changes: Partial<ClusterFile> = {}) => ground.check(name, { ...IPV6, ...changes });
+const check = (name: string, changes: Partial<ClusterFile> = {}) => testbed.check(name, { ...IPV6, ...changes });
 
 /** Gives the network an IPv4 subnet, and IPv6 ones of these modes. */
-function have(...modes: readonly string[]): void {
+function stubSubnets(...modes: readonly string[]): void {
   const subnets = [
     { id: "s4", name: "lan", network_id: "n2", ip_version: 4 },
     ...modes.map((mode) => ({ id: mode, network_id: "n2", ip_version: 6, ipv6_address_mode: mode })),
   ];
-  ground.cloud.answers.set("/network/v2.0/subnets", { subnets });
+  testbed.cloud.answers.set("/network/v2.0/subnets", { subnets });
 }
 
 test("a load balancer with IPv6 needs an IPv6 subnet in its network", async () => {
-  have();
-  expect(await check("networks")).toEqual(attention("network nodes has no IPv6 subnet", "remove loadBalancer.ipv6"));
-  have("dhcpv6-stateful");
-  expect(await check("networks")).toEqual(well("nodes"));
+  stubSubnets();
+  expect(await check("networks")).toEqual(
+    matchAttention("network nodes has no IPv6 subnet", "remove loadBalancer.ipv6"),
+  );
+  stubSubnets("dhcpv6-stateful");
+  expect(await check("networks")).toEqual(matchPassed("nodes"));
 });
 
 test("with network.subnet set, an IPv6 load balancer needs SLAAC or loadBalancer.network", async () => {
   const network = { name: "nodes", subnet: "lan" };
-  have("dhcpv6-stateful");
+  stubSubnets("dhcpv6-stateful");
   expect(await check("networks", { network })).toEqual(
-    attention("no subnet with SLAAC", "set loadBalancer.network to nodes"),
+    matchAttention("no subnet with SLAAC", "set loadBalancer.network to nodes"),
   );
   const advised = loadBalancer({ ipv6: true, network: "nodes" });
-  expect(await check("networks", { network, loadBalancer: advised })).toEqual(well("nodes"));
-  have("slaac");
-  expect(await check("networks", { network })).toEqual(well("nodes"));
+  expect(await check("networks", { network, loadBalancer: advised })).toEqual(matchPassed("nodes"));
+  stubSubnets("slaac");
+  expect(await check("networks", { network })).toEqual(matchPassed("nodes"));
 });
 
 test("an existing Designate record conflicts only with a new record of the same type", async () => {
@@ -50,11 +52,11 @@ test("an existing Designate record conflicts only with a new record of the same 
   });
   const access = { kubernetesApi: ["2001:db8:1::/48"], talosApi: ["2001:db8:1::/48"] };
   const path = "/dns/v2/zones/z1/recordsets";
-  ground.cloud.answers.set(path, { recordsets: [record("A", "192.0.2.9")] });
-  expect(await check("DNS", { access })).toEqual(well("zone k8s.example.org"));
-  ground.cloud.answers.set(path, { recordsets: [record("A", "192.0.2.9"), record("AAAA", "2001:db8::9")] });
+  testbed.cloud.answers.set(path, { recordsets: [record("A", "192.0.2.9")] });
+  expect(await check("DNS", { access })).toEqual(matchPassed("zone k8s.example.org"));
+  testbed.cloud.answers.set(path, { recordsets: [record("A", "192.0.2.9"), record("AAAA", "2001:db8::9")] });
   expect(await check("DNS", { access })).toEqual(
-    attention("is taken: AAAA 2001:db8::9", "delete k8s.example.org. id-AAAA"),
+    matchAttention("is taken: AAAA 2001:db8::9", "delete k8s.example.org. id-AAAA"),
   );
 });
 
@@ -64,6 +66,6 @@ test("an existing AAAA record on an RFC 2136 server conflicts with a new IPv6 cl
   jest.spyOn(Resolver.prototype, "resolve4").mockResolvedValue([]);
   jest.spyOn(Resolver.prototype, "resolve6").mockResolvedValue(["2001:db8::9"]);
   expect(await check("DNS", { dns: { kind: "rfc2136", server: "127.0.0.1" } })).toEqual(
-    attention("is taken: AAAA 2001:db8::9"),
+    matchAttention("is taken: AAAA 2001:db8::9"),
   );
 });

@@ -7,49 +7,49 @@ import { DEFAULT_VERSIONS } from "../../../constructs/config/releases";
 import { programs } from "../../../runtime/exec";
 import { ROOT } from "../../support/root";
 import { Shell } from "../../support/shell";
-import { attention, useGround, well } from "./support";
+import { matchAttention, matchPassed, useTestbed } from "./support";
 
-const ground = useGround();
-const { check } = ground;
+const testbed = useTestbed();
+const { check } = testbed;
 
 describe("a state in S3", () => {
-  const left = () => [...ground.cloud.objects.keys()];
+  const listObjects = () => [...testbed.cloud.objects.keys()];
 
   test("preflight accepts a state store that locks, and removes its test object", async () => {
-    expect(await check("state")).toEqual(well("s3://states: versioned, and locks"));
-    expect(left()).toEqual([]);
-    expect(ground.cloud.requests.filter((request) => request.startsWith("DELETE"))).toEqual([
+    expect(await check("state")).toEqual(matchPassed("s3://states: versioned, and locks"));
+    expect(listObjects()).toEqual([]);
+    expect(testbed.cloud.requests.filter((request) => request.startsWith("DELETE"))).toEqual([
       expect.stringMatching(/^DELETE \/s3\/states\/demo\/terraform\.tfstate\.preflight-[\w-]+\?versionId=v\d+$/),
     ]);
   });
 
   test("preflight reports a state store that ignores conditional writes", async () => {
-    ground.cloud.store.locks = false;
+    testbed.cloud.store.locks = false;
     expect(await check("state")).toEqual(
-      attention(
+      matchAttention(
         "the store does not lock in a bucket that keeps versions: of two conditional writes, it accepts the second one too",
         "try a bucket that was never versioned; use a store that locks; or set state.lockFile: false",
       ),
     );
-    expect(left()).toEqual([]);
+    expect(listObjects()).toEqual([]);
   });
 
   // Some stores lock only there.
   test("preflight accepts an unversioned state bucket outside AWS", async () => {
-    ground.cloud.store.versions = false;
-    expect(await check("state")).toEqual(well("s3://states: keeps no versions, and locks"));
-    expect(left()).toEqual([]);
+    testbed.cloud.store.versions = false;
+    expect(await check("state")).toEqual(matchPassed("s3://states: keeps no versions, and locks"));
+    expect(listObjects()).toEqual([]);
   });
 
   test("an unversioned state bucket on AWS needs attention", async () => {
     // A file that names no endpoint means AWS; the variables lead it to the stub.
-    process.env["AWS_ENDPOINT_URL_S3"] = `${ground.cloud.url}/s3`;
-    process.env["AWS_ENDPOINT_URL_STS"] = `${ground.cloud.url}/sts`;
+    process.env["AWS_ENDPOINT_URL_S3"] = `${testbed.cloud.url}/s3`;
+    process.env["AWS_ENDPOINT_URL_STS"] = `${testbed.cloud.url}/sts`;
     const state = { kind: "s3" as const, bucket: "states", pathStyle: true };
-    expect(await check("state", { state })).toEqual(well("s3://states: versioned, and locks"));
-    ground.cloud.store.versions = false;
+    expect(await check("state", { state })).toEqual(matchPassed("s3://states: versioned, and locks"));
+    testbed.cloud.store.versions = false;
     expect(await check("state", { state })).toEqual(
-      attention(
+      matchAttention(
         "bucket states keeps no versions, so a damaged or deleted state is lost",
         "run npm run bucket, which turns versioning on",
       ),
@@ -59,7 +59,7 @@ describe("a state in S3", () => {
   const STATE = "/s3/states/demo/terraform.tfstate";
   const LOCK = `${STATE}.tflock`;
   /** What OpenTofu 1.12.6 writes, made at another time. */
-  const lockOf = (minutes: number) =>
+  const formatLock = (minutes: number) =>
     JSON.stringify({
       ID: "5f1c2d3e-0000-4000-8000-0123456789ab",
       Operation: "OperationTypeApply",
@@ -69,97 +69,101 @@ describe("a state in S3", () => {
       Created: new Date(Date.now() - minutes * 60_000).toISOString(),
       Path: "states/demo/terraform.tfstate",
     });
-  const written = () => ground.cloud.requests.filter((request) => !/^(GET|HEAD|POST) /.test(request));
+  const listWrites = () => testbed.cloud.requests.filter((request) => !/^(GET|HEAD|POST) /.test(request));
 
   test("preflight accepts a recent state lock, and does not touch it", async () => {
-    ground.cloud.objects.set(LOCK, lockOf(5));
+    testbed.cloud.objects.set(LOCK, formatLock(5));
     expect(await check("state")).toMatchObject({
       status: "well",
       text: expect.stringMatching(
         /^s3:\/\/states: versioned, and locked at this moment by ops@runner since .* \(apply\)/,
       ) as unknown,
     });
-    expect(ground.cloud.objects.get(LOCK)).toMatch(/OperationTypeApply/);
-    expect(written().filter((request) => request.includes(".tflock"))).toEqual([]);
+    expect(testbed.cloud.objects.get(LOCK)).toMatch(/OperationTypeApply/);
+    expect(listWrites().filter((request) => request.includes(".tflock"))).toEqual([]);
   });
 
   test("preflight reports a stale state lock, and suggests force-unlock", async () => {
-    ground.cloud.objects.set(LOCK, lockOf(90));
+    testbed.cloud.objects.set(LOCK, formatLock(90));
     expect(await check("state")).toEqual(
-      attention("it is locked by ops@runner since", "tofu force-unlock 5f1c2d3e-0000-4000-8000-0123456789ab"),
+      matchAttention("it is locked by ops@runner since", "tofu force-unlock 5f1c2d3e-0000-4000-8000-0123456789ab"),
     );
   });
 
   describe("credentials that may write only the state and its lock", () => {
     beforeEach(() => {
-      ground.cloud.store.refuses = ({ path }) => path !== "/s3/states" && path !== STATE && path !== LOCK;
+      testbed.cloud.store.refuses = ({ path }) => path !== "/s3/states" && path !== STATE && path !== LOCK;
     });
 
     test("with narrow S3 credentials, preflight tests the real state lock and releases it", async () => {
-      expect(await check("state")).toEqual(well("s3://states: versioned, and locks"));
-      expect(written().filter((request) => request.includes(".tflock"))).toEqual([
+      expect(await check("state")).toEqual(matchPassed("s3://states: versioned, and locks"));
+      expect(listWrites().filter((request) => request.includes(".tflock"))).toEqual([
         `PUT ${LOCK}`,
         `PUT ${LOCK}`,
         expect.stringMatching(/^DELETE .*\.tflock\?versionId=v\d+$/),
       ]);
-      expect(left()).toEqual([]);
+      expect(listObjects()).toEqual([]);
     });
 
     test("preflight leaves a state lock that is acquired between its read and its write", async () => {
-      ground.cloud.answers.set(LOCK, () => {
-        ground.cloud.answers.delete(LOCK);
-        setImmediate(() => ground.cloud.objects.set(LOCK, lockOf(0)));
+      testbed.cloud.answers.set(LOCK, () => {
+        testbed.cloud.answers.delete(LOCK);
+        setImmediate(() => testbed.cloud.objects.set(LOCK, formatLock(0)));
         return 404;
       });
       expect(await check("state")).toMatchObject({ status: "well" });
-      expect(ground.cloud.objects.get(LOCK)).toMatch(/OperationTypeApply/);
+      expect(testbed.cloud.objects.get(LOCK)).toMatch(/OperationTypeApply/);
     });
 
     test("with narrow S3 credentials, preflight does not write a state lock that is held", async () => {
-      ground.cloud.objects.set(LOCK, lockOf(5));
+      testbed.cloud.objects.set(LOCK, formatLock(5));
       expect(await check("state")).toMatchObject({ status: "well" });
-      expect(written().filter((request) => request.includes(".tflock"))).toEqual([]);
+      expect(listWrites().filter((request) => request.includes(".tflock"))).toEqual([]);
     });
 
     test("with narrow S3 credentials and lockFile: false, the state check is unknown", async () => {
-      const state = { ...ground.file().state, kind: "s3" as const, bucket: "states", lockFile: false };
+      const state = { ...testbed.file().state, kind: "s3" as const, bucket: "states", lockFile: false };
       expect(await check("state", { state })).toMatchObject({ status: "unknown" });
-      expect(written()).toHaveLength(1);
+      expect(listWrites()).toHaveLength(1);
     });
 
     test("preflight reports S3 credentials that have no access to the state", async () => {
-      ground.cloud.store.refuses = ({ path }) => path !== "/s3/states";
+      testbed.cloud.store.refuses = ({ path }) => path !== "/s3/states";
       expect(await check("state")).toEqual(
-        attention("s3://states cannot be written: 403", "demo/terraform.tfstate and demo/terraform.tfstate.tflock"),
+        matchAttention(
+          "s3://states cannot be written: 403",
+          "demo/terraform.tfstate and demo/terraform.tfstate.tflock",
+        ),
       );
     });
   });
 
   test("preflight sends the same encryption and checksum headers to S3 as OpenTofu", async () => {
-    process.env["AWS_ENDPOINT_URL_S3"] = `${ground.cloud.url}/s3`;
-    process.env["AWS_ENDPOINT_URL_STS"] = `${ground.cloud.url}/sts`;
-    ground.cloud.store.refuses = ({ method, headers }) =>
+    process.env["AWS_ENDPOINT_URL_S3"] = `${testbed.cloud.url}/s3`;
+    process.env["AWS_ENDPOINT_URL_STS"] = `${testbed.cloud.url}/sts`;
+    testbed.cloud.store.refuses = ({ method, headers }) =>
       method === "PUT" &&
       (headers["x-amz-server-side-encryption"] !== "aws:kms" ||
         headers["x-amz-server-side-encryption-aws-kms-key-id"] !== "alias/states" ||
         headers["x-amz-checksum-sha256"] === undefined);
     const state = { kind: "s3" as const, bucket: "states", pathStyle: true, encrypt: true, kmsKeyId: "alias/states" };
-    expect(await check("state", { state })).toEqual(well("s3://states: versioned, and locks"));
+    expect(await check("state", { state })).toEqual(matchPassed("s3://states: versioned, and locks"));
   });
 
   test.each(["AWS_ENDPOINT_URL_S3", "AWS_S3_ENDPOINT", "AWS_ENDPOINT_URL"])(
     "preflight proposes state.endpoint if the S3 endpoint is set only by %s",
     async (name) => {
-      process.env[name] = `${ground.cloud.url}/s3`;
+      process.env[name] = `${testbed.cloud.url}/s3`;
       const state = { kind: "s3" as const, bucket: "states", pathStyle: true };
       const found = await check("state", { state });
-      expect(found).toEqual(attention(`${name} sets the endpoint ${ground.cloud.url}/s3`, `and unset ${name}`));
-      expect(found?.troubles[0]?.changes).toEqual([{ path: ["state", "endpoint"], value: `${ground.cloud.url}/s3` }]);
+      expect(found).toEqual(matchAttention(`${name} sets the endpoint ${testbed.cloud.url}/s3`, `and unset ${name}`));
+      expect(found?.troubles[0]?.changes).toEqual([{ path: ["state", "endpoint"], value: `${testbed.cloud.url}/s3` }]);
     },
   );
 
   test("the state check is unknown if the state is encrypted and cannot be read", async () => {
-    ground.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ encrypted_data: "…" }));
+    jest.mocked(programs).run.mockResolvedValue({ status: 1, stdout: "", stderr: "Error: no key" });
+    testbed.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ encrypted_data: "…" }));
     expect(await check("state")).toMatchObject({
       status: "unknown",
       text: expect.stringMatching(
@@ -169,22 +173,22 @@ describe("a state in S3", () => {
   });
 
   test("preflight reports a missing TF_ENCRYPTION if state encryption is required", async () => {
-    const state = { ...ground.file().state, kind: "s3" as const, bucket: "states", encryption: "required" as const };
-    expect(await check("state", { state })).toEqual(attention("TF_ENCRYPTION has no key"));
+    const state = { ...testbed.file().state, kind: "s3" as const, bucket: "states", encryption: "required" as const };
+    expect(await check("state", { state })).toEqual(matchAttention("TF_ENCRYPTION has no key"));
     process.env["TF_ENCRYPTION"] = "a key";
-    expect(await check("state", { state })).toEqual(well("s3://states: versioned, and locks"));
+    expect(await check("state", { state })).toEqual(matchPassed("s3://states: versioned, and locks"));
   });
 
   test("preflight reports S3 credentials that cannot delete, and so could never release a lock", async () => {
-    ground.cloud.store.deletes = false;
+    testbed.cloud.store.deletes = false;
     expect(await check("state")).toEqual(
-      attention("cannot be removed, and neither could a lock: 403", "remove this one"),
+      matchAttention("cannot be removed, and neither could a lock: 403", "remove this one"),
     );
   });
 
   test("preflight reports credentials that the state store refuses", async () => {
     process.env["AWS_ACCESS_KEY_ID"] = "nobody";
-    expect(await check("state")).toEqual(attention("s3://states cannot be written: 403"));
+    expect(await check("state")).toEqual(matchAttention("s3://states cannot be written: 403"));
   });
 
   test("the state check is unknown without S3 credentials", async () => {
@@ -208,64 +212,70 @@ describe("the store of etcd's snapshots", () => {
   afterEach(() => {
     shell.remove();
   });
-  const backup = (keys: object = {}) => ({
-    backup: { etcd: { s3: { endpoint: `${ground.cloud.url}/s3`, bucket: "backups", credentialsFile }, ...keys } },
+  const withBackup = (keys: object = {}) => ({
+    backup: { etcd: { s3: { endpoint: `${testbed.cloud.url}/s3`, bucket: "backups", credentialsFile }, ...keys } },
   });
 
   test("preflight lists, writes, reads and deletes in the backup bucket, and leaves nothing behind", async () => {
-    expect(await check("backup", backup())).toEqual(well("s3://backups/demo/etcd"));
-    const asked = ground.cloud.requests.filter((request) => request.includes("/s3/backups"));
-    expect(asked.map((request) => request.replace(/preflight-[\w-]+|v\d+$/g, "X"))).toEqual([
+    expect(await check("backup", withBackup())).toEqual(matchPassed("s3://backups/demo/etcd"));
+    const backupRequests = testbed.cloud.requests.filter((request) => request.includes("/s3/backups"));
+    expect(backupRequests.map((request) => request.replace(/preflight-[\w-]+|v\d+$/g, "X"))).toEqual([
       "GET /s3/backups?max-keys=1&prefix=demo%2Fetcd",
       "PUT /s3/backups/demo/etcd/X",
       "GET /s3/backups/demo/etcd/X",
       "DELETE /s3/backups/demo/etcd/X?versionId=X",
     ]);
-    expect([...ground.cloud.objects.keys()]).toEqual([]);
+    expect([...testbed.cloud.objects.keys()]).toEqual([]);
   });
 
   test("preflight reports a missing backup bucket", async () => {
-    ground.cloud.answers.set("/s3/backups", 404);
-    expect(await check("backup", backup())).toEqual(attention("there is no bucket backups", "create it, or correct"));
+    testbed.cloud.answers.set("/s3/backups", 404);
+    expect(await check("backup", withBackup())).toEqual(
+      matchAttention("there is no bucket backups", "create it, or correct"),
+    );
   });
 
   test("preflight reports backup credentials that are refused or cannot delete", async () => {
-    ground.cloud.store.deletes = false;
-    expect(await check("backup", backup())).toEqual(attention("cannot be removed, and neither could old snapshots"));
+    testbed.cloud.store.deletes = false;
+    expect(await check("backup", withBackup())).toEqual(
+      matchAttention("cannot be removed, and neither could old snapshots"),
+    );
     shell.write("keys.ini", "[default]\naws_access_key_id = other\naws_secret_access_key = s\n");
-    expect(await check("backup", backup())).toEqual(attention("s3://backups cannot be written: 403"));
+    expect(await check("backup", withBackup())).toEqual(matchAttention("s3://backups cannot be written: 403"));
   });
 
   test("preflight reports a missing backup key file, and a credentials file without keys", async () => {
-    expect(await check("backup", backup({ encryptionKeyFile: "no-such.key" }))).toEqual(
-      attention("no-such.key is not on this machine", "correct backup.etcd.encryptionKeyFile"),
+    expect(await check("backup", withBackup({ encryptionKeyFile: "no-such.key" }))).toEqual(
+      matchAttention("no-such.key is not on this machine", "correct backup.etcd.encryptionKeyFile"),
     );
     shell.write("keys.ini", "[other]\n");
-    expect(await check("backup", backup())).toEqual(attention('keys.ini has no keys of the profile "default"'));
+    expect(await check("backup", withBackup())).toEqual(
+      matchAttention('keys.ini has no keys of the profile "default"'),
+    );
   });
 });
 
 describe("Image Factory", () => {
   const image = (changes: object) => ({
-    image: { factoryUrl: `${ground.cloud.url}/factory`, allowHttp: true, ...changes },
+    image: { factoryUrl: `${testbed.cloud.url}/factory`, allowHttp: true, ...changes },
   });
 
   test("preflight reports a Talos version that the Image Factory lacks", async () => {
-    ground.cloud.answers.set("/factory/versions", ["v1.13.0"]);
-    expect(await check("Image Factory")).toEqual(attention(`it has no Talos ${DEFAULT_VERSIONS.talos}`));
+    testbed.cloud.answers.set("/factory/versions", ["v1.13.0"]);
+    expect(await check("Image Factory")).toEqual(matchAttention(`it has no Talos ${DEFAULT_VERSIONS.talos}`));
   });
 
   test("preflight reports an extension that the Image Factory lacks", async () => {
     const schematic = { extensions: ["siderolabs/gvisor", "siderolabs/gvizor"] };
     expect(await check("Image Factory", image({ schematic }))).toEqual(
-      attention(`it has no extension siderolabs/gvizor for Talos ${DEFAULT_VERSIONS.talos}`),
+      matchAttention(`it has no extension siderolabs/gvizor for Talos ${DEFAULT_VERSIONS.talos}`),
     );
   });
 
   test("preflight reports an extension in a pool's image that the Image Factory lacks", async () => {
     const pool = { count: 1, flavor: "m1.large", image: { schematic: { extensions: ["siderolabs/gvizor"] } } };
     expect(await check("Image Factory", { workers: { gpu: pool } })).toEqual(
-      attention(
+      matchAttention(
         `it has no extension siderolabs/gvizor for Talos ${DEFAULT_VERSIONS.talos}`,
         "correct workers.gpu.image.schematic.extensions",
       ),
@@ -273,26 +283,26 @@ describe("Image Factory", () => {
   });
 
   test("preflight reports a factoryUrl that returns a proxy's login page", async () => {
-    ground.cloud.answers.set("/factory/versions", "please log in");
-    expect(await check("Image Factory")).toEqual(attention("it is not an Image Factory"));
+    testbed.cloud.answers.set("/factory/versions", "please log in");
+    expect(await check("Image Factory")).toEqual(matchAttention("it is not an Image Factory"));
   });
 
   test("preflight reports an Image Factory mirror that lacks the image", async () => {
     expect(await check("Image Factory", image({ registerSchematic: false }))).toEqual(
-      attention("openstack-amd64.raw.xz returns HTTP 404", "put the image there"),
+      matchAttention("openstack-amd64.raw.xz returns HTTP 404", "put the image there"),
     );
   });
 });
 
 describe("a factory with its own CA", () => {
-  const pem = (name: string) => readFileSync(join(ROOT, "__tests__", "fixtures", "cloud", `${name}.pem`), "utf8");
+  const readPem = (name: string) => readFileSync(join(ROOT, "__tests__", "fixtures", "cloud", `${name}.pem`), "utf8");
   /** Any other authority. */
   const [cloud = ""] = rootCertificates;
   let shell: Shell;
   let factory: Server;
   beforeEach(async () => {
     shell = new Shell();
-    factory = createServer({ cert: pem("certificate"), key: pem("key") }, (_, response) => {
+    factory = createServer({ cert: readPem("certificate"), key: readPem("key") }, (_, response) => {
       response.end(JSON.stringify([DEFAULT_VERSIONS.talos]));
     });
     await new Promise<void>((resolve) => factory.listen(0, "127.0.0.1", resolve));
@@ -309,14 +319,14 @@ describe("a factory with its own CA", () => {
   test("preflight reports an Image Factory whose CA is missing from OS_CACERT", async () => {
     process.env["OS_CACERT"] = shell.write("cloud.pem", cloud);
     expect(await check("Image Factory", image())).toEqual(
-      attention("the apply could not download the image", "cat cloud-ca.pem /etc/ssl/certs/ca-certificates.crt"),
+      matchAttention("the apply could not download the image", "cat cloud-ca.pem /etc/ssl/certs/ca-certificates.crt"),
     );
-    process.env["OS_CACERT"] = shell.write("all.pem", `${cloud}\n${pem("authority")}`);
+    process.env["OS_CACERT"] = shell.write("all.pem", `${cloud}\n${readPem("authority")}`);
     expect(await check("Image Factory", image())).toMatchObject({ status: "well" });
   });
 
   test("preflight requires image.sha256 if clouds.yaml has verify: false", async () => {
-    const auth = { auth_url: ground.cloud.environment["OS_AUTH_URL"], username: "ops", password: "a secret" };
+    const auth = { auth_url: testbed.cloud.environment["OS_AUTH_URL"], username: "ops", password: "a secret" };
     const entry = {
       auth: { ...auth, project_name: "prod", user_domain_name: "Default", project_domain_name: "Default" },
     };
@@ -325,7 +335,9 @@ describe("a factory with its own CA", () => {
       JSON.stringify({ clouds: { prod: { ...entry, verify: false } } }),
     );
     process.env["OS_CLOUD"] = "prod";
-    expect(await check("Image Factory", image())).toEqual(attention("the certificate of https://", "set image.sha256"));
+    expect(await check("Image Factory", image())).toEqual(
+      matchAttention("the certificate of https://", "set image.sha256"),
+    );
     expect(await check("Image Factory", image({ sha256: "a".repeat(64) }))).toMatchObject({ status: "well" });
   });
 });
@@ -350,38 +362,42 @@ describe("tools", () => {
   });
 
   test("the tools check passes if all tools are installed", async () => {
-    expect(await check("tools")).toEqual(well("tofu, talosctl, kubectl, node, ssh"));
+    expect(await check("tools")).toEqual(matchPassed("tofu, talosctl, kubectl, node, ssh"));
   });
 
   test("preflight reports a tofu, talosctl or node that is too old", async () => {
     shell.stub("tofu", "echo OpenTofu v1.11.3");
     expect(await check("tools")).toEqual(
-      attention("tofu has version 1.11.3, but must be >= 1.12.0", "https://opentofu.org"),
+      matchAttention("tofu has version 1.11.3, but must be >= 1.12.0", "https://opentofu.org"),
     );
     shell.stub("tofu", "echo OpenTofu v1.12.3");
     shell.stub("talosctl", "echo Tag: v1.12.1");
-    expect(await check("tools")).toEqual(attention("talosctl has version 1.12.1, but must be >=1.13.0"));
+    expect(await check("tools")).toEqual(matchAttention("talosctl has version 1.12.1, but must be >=1.13.0"));
     shell.stub("talosctl", `echo Tag: ${DEFAULT_VERSIONS.talos}`);
     shell.stub("node", "echo v18.20.8");
     expect(await check("tools")).toEqual(
-      attention("node has version 18.20.8, but must be >=20.9.0", "https://nodejs.org"),
+      matchAttention("node has version 18.20.8, but must be >=20.9.0", "https://nodejs.org"),
     );
   });
 
   test("preflight reports a tool that fails to run or is not installed", async () => {
     shell.stub("ssh", "echo No user exists for uid 1234 >&2; exit 255");
-    expect(await check("tools")).toEqual(attention("ssh does not run: No user exists for uid 1234", "correct that"));
+    expect(await check("tools")).toEqual(
+      matchAttention("ssh does not run: No user exists for uid 1234", "correct that"),
+    );
     shell.stub("ssh", "");
     shell.runText("rm bin/kubectl", {});
-    expect(await check("tools")).toEqual(attention("kubectl is not installed on this machine", "install it: https://"));
+    expect(await check("tools")).toEqual(
+      matchAttention("kubectl is not installed on this machine", "install it: https://"),
+    );
   });
 });
 
 test("preflight reports missing files that only an apply would read", async () => {
   const registries = { "registry.example.org": { credentialsFile: "keys/registry" } };
   expect(await check("files")).toBeUndefined();
-  const { troubles } = (await check("files", { registries, patches: { secret: ["keys/patch.yaml"] } })) ?? {};
-  expect(troubles?.map(({ text, remedy }) => `${text}: ${remedy}`)).toEqual([
+  const { troubles: problems } = (await check("files", { registries, patches: { secret: ["keys/patch.yaml"] } })) ?? {};
+  expect(problems?.map(({ text, remedy }) => `${text}: ${remedy}`)).toEqual([
     expect.stringMatching(/keys\/patch\.yaml is not on this machine: put it there, or correct patches\.secret\[0\]$/),
     expect.stringMatching(
       /keys\/registry is not on this machine: .* registries\["registry\.example\.org"\]\.credentialsFile$/,
@@ -391,8 +407,8 @@ test("preflight reports missing files that only an apply would read", async () =
 
 test("preflight reports an unreachable name server and a missing key file", async () => {
   const dns = { kind: "rfc2136" as const, server: "127.0.0.1:1", keyFile: "no-such.key" };
-  const { troubles } = (await check("DNS", { dns })) ?? {};
-  expect(troubles?.map(({ text }) => text)).toEqual([
+  const { troubles: problems } = (await check("DNS", { dns })) ?? {};
+  expect(problems?.map(({ text }) => text)).toEqual([
     expect.stringMatching(/no-such\.key is not on this machine$/),
     expect.stringMatching(/^127\.0\.0\.1:1 does not answer for zone k8s\.example\.org: /),
   ]);

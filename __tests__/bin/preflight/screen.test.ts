@@ -4,75 +4,80 @@ import { stringify } from "yaml";
 import type { Change } from "../../../bin/lib/cluster/change";
 import type { CheckResult } from "../../../bin/lib/cluster/checks";
 import type { Preflight } from "../../../bin/lib/preflight/preflight";
-import { screen } from "../../../bin/lib/preflight/screen";
+import { formatPreflight } from "../../../bin/lib/preflight/screen";
 import { programs } from "../../../runtime/exec";
 import { runCommand, runProgram } from "../../support/program";
 import { ROOT } from "../../support/root";
 import { Shell } from "../../support/shell";
-import { useGround } from "./support";
+import { useTestbed } from "./support";
 
-const check = (name: string, status: CheckResult["status"], text: string): CheckResult => ({
+const buildCheck = (name: string, status: CheckResult["status"], text: string): CheckResult => ({
   name,
   status,
   text,
   troubles: [],
 });
-const wrong = (name: string, text: string, remedy: string, changes: readonly Change[] = []): CheckResult => ({
-  ...check(name, "attention", ""),
+const buildFailedCheck = (
+  name: string,
+  text: string,
+  remedy: string,
+  changes: readonly Change[] = [],
+): CheckResult => ({
+  ...buildCheck(name, "attention", ""),
   troubles: [{ text, remedy, changes }],
 });
 
 test("preflight prints problems first, each with its remedy, as shown in docs/commands.md", () => {
-  const shown = screen({
+  const shown = formatPreflight({
     format: 1,
     cluster: "demo",
     status: "attention",
     checks: [
-      check("credentials", "well", "project prod, user ops, region north"),
-      wrong(
+      buildCheck("credentials", "well", "project prod, user ops, region north"),
+      buildFailedCheck(
         "compute quota",
         "cores: 21 more needed, 16 of 20 free",
         "ask the cloud's operator for 25, free some, or make the cluster smaller",
       ),
-      check("volume quota", "unknown", "GET volumev3/os-quota-sets/p1: 503 Service Unavailable"),
-      wrong(
+      buildCheck("volume quota", "unknown", "GET volumev3/os-quota-sets/p1: 503 Service Unavailable"),
+      buildFailedCheck(
         "flavors",
         "controlPlane: flavor m1.diskless has no disk",
         "add controlPlane.rootVolume, for example { sizeGiB: 20 }",
         [{ path: ["controlPlane", "rootVolume"], value: { sizeGiB: 20 } }],
       ),
-      check("state", "well", "s3://states: versioned, and locks"),
+      buildCheck("state", "well", "s3://states: versioned, and locks"),
     ],
   });
   expect(readFileSync(join(ROOT, "docs", "commands.md"), "utf8")).toContain(`\`\`\`\n${shown}\n\`\`\`\n`);
 });
 
 test("preflight prints checks that are unknown for the same reason on one line", () => {
-  const unknown = ["flavors", "images"].map((name) => check(name, "unknown", "need a login"));
-  expect(screen({ format: 1, cluster: "demo", status: "unknown", checks: unknown })).toMatch(
+  const unknown = ["flavors", "images"].map((name) => buildCheck(name, "unknown", "need a login"));
+  expect(formatPreflight({ format: 1, cluster: "demo", status: "unknown", checks: unknown })).toMatch(
     /\n\nunknown {2}2 checks {2}need a login: flavors, images$/,
   );
 });
 
 describe("the command", () => {
-  const ground = useGround();
+  const testbed = useTestbed();
   let shell: Shell;
   beforeEach(() => {
     shell = new Shell();
     for (const tool of ["talosctl", "kubectl", "node", "ssh"]) shell.stub(tool, "");
     shell.stub("tofu", "echo OpenTofu v1.12.0");
-    shell.write("cluster.yaml", stringify(ground.file({ image: { name: "talos" } })));
+    shell.write("cluster.yaml", stringify(testbed.file({ image: { name: "talos" } })));
   });
   afterEach(() => {
     shell.remove();
   });
 
-  const run = (...args: string[]) => runProgram(shell, "bin/preflight.ts", args, ground.cloud.environment);
+  const run = (...args: string[]) => runProgram(shell, "bin/preflight.ts", args, testbed.cloud.environment);
 
   test("preflight exits with 0 on success and 2 on problems, supports --json, and leaves no files", async () => {
     const { status, stdout } = await run();
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^demo {2}an apply can work\n\nwell /)]);
-    ground.cloud.answers.set("/compute/os-keypairs/demo", 404);
+    testbed.cloud.answers.set("/compute/os-keypairs/demo", 404);
     const second = await run("--json");
     expect(second.status).toBe(2);
     expect(JSON.parse(second.stdout) as Preflight).toMatchObject({ format: 1, cluster: "demo", status: "attention" });
@@ -83,7 +88,7 @@ describe("the command", () => {
     const write = (...args: string[]) =>
       runCommand(shell.directory, "bin/preflight.ts", ["--write", ...args], {
         PATH: shell.path("bin"),
-        ...ground.cloud.environment,
+        ...testbed.cloud.environment,
       });
     beforeEach(() => {
       jest.mocked(programs.run).mockRestore();
@@ -107,7 +112,7 @@ image: { name: talos }
 
     test("preflight --write changes only the proposed lines, and a second run changes nothing", async () => {
       shell.write("cluster.yaml", FILE);
-      ground.cloud.answers.set("/network/v2.0/extensions", { extensions: [] });
+      testbed.cloud.answers.set("/network/v2.0/extensions", { extensions: [] });
       const shown = await write("--dry-run");
       expect(shown).toMatchObject({ status: 2, stdout: expect.stringContaining("has no disk") as unknown });
       expect(shell.read("cluster.yaml")).toBe(FILE);

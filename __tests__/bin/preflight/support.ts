@@ -1,15 +1,15 @@
 import type { CheckResult } from "../../../bin/lib/cluster/checks";
-import { type Preflight, preflight } from "../../../bin/lib/preflight/preflight";
+import { type Preflight, runPreflight } from "../../../bin/lib/preflight/preflight";
 import type { Stack } from "../../../bin/lib/tofu/stack";
-import { synthesized } from "../../../bin/lib/tofu/synthesized";
+import { synthesizeStack } from "../../../bin/lib/tofu/synthesized";
 import type { ClusterFile, ResolvedFile } from "../../../constructs/config/cluster";
 import { programs } from "../../../runtime/exec";
 import { good } from "../../config/good";
 import { CloudStub } from "../../support/cloud-stub";
-import { fileWith } from "../../support/synth";
+import { buildFile } from "../../support/synth";
 
 /** A cluster file, and the cloud that fits it. */
-export interface Ground {
+export interface Testbed {
   readonly cloud: CloudStub;
   /** The file, with these keys changed. */
   readonly file: (changes?: Partial<ClusterFile>) => ClusterFile;
@@ -23,56 +23,56 @@ const stacks = new Map<string, string>();
 const ADDRESS = "<cloud>";
 
 /** The stack of a file. Most tests have the same one, and a synth takes longer than everything else in them. */
-function stackOf(file: ResolvedFile, url: string): Stack {
+function getCachedStack(file: ResolvedFile, url: string): Stack {
   const key = JSON.stringify(file).replaceAll(url, ADDRESS);
-  const stack = stacks.get(key) ?? JSON.stringify(synthesized(file)).replaceAll(url, ADDRESS);
+  const stack = stacks.get(key) ?? JSON.stringify(synthesizeStack(file)).replaceAll(url, ADDRESS);
   stacks.set(key, stack);
   return JSON.parse(stack.replaceAll(ADDRESS, url)) as Stack;
 }
 
 /** Starts a cloud stub before each test, and stops it afterwards. */
-export function useGround(): Ground {
+export function useTestbed(): Testbed {
   const before = process.env;
-  const ground = {
+  const testbed = {
     cloud: new CloudStub(),
     file: (changes: Partial<ClusterFile> = {}): ClusterFile => ({
       ...good,
-      image: { factoryUrl: `${ground.cloud.url}/factory`, allowHttp: true },
+      image: { factoryUrl: `${testbed.cloud.url}/factory`, allowHttp: true },
       network: { create: { externalNetwork: "public" } },
       dns: { kind: "designate" },
       controlPlane: { ...good.controlPlane, count: 3 },
-      state: { kind: "s3", endpoint: `${ground.cloud.url}/s3`, bucket: "states" },
+      state: { kind: "s3", endpoint: `${testbed.cloud.url}/s3`, bucket: "states" },
       ...changes,
     }),
     ask: (changes?: Partial<ClusterFile>) => {
-      const file = fileWith(ground.file(changes));
-      return preflight(file, stackOf(file, ground.cloud.url));
+      const file = buildFile(testbed.file(changes));
+      return runPreflight(file, getCachedStack(file, testbed.cloud.url));
     },
     check: async (name: string, changes?: Partial<ClusterFile>) => {
-      const { checks } = await ground.ask(changes);
+      const { checks } = await testbed.ask(changes);
       return checks.find((check) => check.name === name);
     },
   };
   beforeEach(async () => {
-    ground.cloud = await new CloudStub().start();
+    testbed.cloud = await new CloudStub().start();
     // Only tests of the tools need them.
     jest.spyOn(programs, "run").mockResolvedValue({ status: 0, stdout: "", stderr: "" });
     process.env = {
       PATH: before["PATH"],
       AWS_SHARED_CREDENTIALS_FILE: "/nonexistent/credentials",
-      ...ground.cloud.environment,
+      ...testbed.cloud.environment,
     };
   });
   afterEach(() => {
     jest.restoreAllMocks();
-    ground.cloud.close();
+    testbed.cloud.close();
     process.env = before;
   });
-  return ground;
+  return testbed;
 }
 
 /** A check that needs attention, with these in its text and its remedy. */
-export const attention = (text: string, remedy = ""): unknown =>
+export const matchAttention = (text: string, remedy = ""): unknown =>
   expect.objectContaining({
     status: "attention",
     troubles: [
@@ -84,4 +84,4 @@ export const attention = (text: string, remedy = ""): unknown =>
   });
 
 /** Matches a check that passed with this text. */
-export const well = (text: string): unknown => expect.objectContaining({ status: "well", text });
+export const matchPassed = (text: string): unknown => expect.objectContaining({ status: "well", text });

@@ -1,28 +1,33 @@
 import type { CheckContext } from "../../../bin/lib/preflight/check";
-import { toolsCheck } from "../../../bin/lib/preflight/machine";
-import { upgradeCheck } from "../../../bin/lib/preflight/upgrade";
+import { toolsCheck, upgradeCheck } from "../../../bin/lib/preflight/machine";
 import { programs } from "../../../runtime/exec";
-import { fileWith } from "../../support/synth";
+import { buildFile } from "../../support/synth";
 
 const NEW = { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.37.3" } };
 const SERVER = { type: "openstack_compute_instance_v2", mode: "managed", name: "one", instances: [] };
 
 /** The notes of a preflight, when the last apply has left this output; undefined if the check does not run. */
-async function said(file: Parameters<typeof fileWith>[0], rollout?: Record<string, string>, resources = [SERVER]) {
+async function readOutput(
+  file: Parameters<typeof buildFile>[0],
+  rollout?: Record<string, string>,
+  resources = [SERVER],
+) {
   const state = { version: 4, serial: 1, lineage: "", resources, outputs: rollout && { rollout: { value: rollout } } };
-  const context = { ...fileWith(file), state } as unknown as CheckContext;
-  return upgradeCheck.needed?.(context) === true ? await upgradeCheck.ask(context) : undefined;
+  const context = { ...buildFile(file), state } as unknown as CheckContext;
+  return upgradeCheck.isNeeded?.(context) === true ? await upgradeCheck.run(context) : undefined;
 }
 
 test("preflight prints notes for a minor upgrade, even if the file named no version before", async () => {
-  expect(await said(NEW)).toMatch(/^Talos 1\.14: etcd .*; Kubernetes 1\.37: /);
-  expect(await said(NEW, { "demo-general-0": "Talos v1.14.0, Kubernetes v1.36.4" })).toMatch(/^Kubernetes 1\.37: /);
+  expect(await readOutput(NEW)).toMatch(/^Talos 1\.14: etcd .*; Kubernetes 1\.37: /);
+  expect(await readOutput(NEW, { "demo-general-0": "Talos v1.14.0, Kubernetes v1.36.4" })).toMatch(
+    /^Kubernetes 1\.37: /,
+  );
 });
 
 test("preflight prints no upgrade notes for a new cluster or one that keeps its minor versions", async () => {
-  expect(await said(NEW, undefined, [])).toBeUndefined();
-  expect(await said(NEW, { "demo-general-0": "Talos v1.14.1, Kubernetes v1.37.0" })).toBeUndefined();
-  expect(await said({})).toBeUndefined();
+  expect(await readOutput(NEW, undefined, [])).toBeUndefined();
+  expect(await readOutput(NEW, { "demo-general-0": "Talos v1.14.1, Kubernetes v1.37.0" })).toBeUndefined();
+  expect(await readOutput({})).toBeUndefined();
 });
 
 test("talosctl before 1.13.7 needs attention only if running nodes get another Talos version", async () => {
@@ -31,12 +36,12 @@ test("talosctl before 1.13.7 needs attention only if running nodes get another T
     .mockImplementation(({ program }) =>
       Promise.resolve({ status: 0, stdout: program === "talosctl" ? "Tag: v1.13.6" : "", stderr: "" }),
     );
-  const ask = (version: string, resources = [SERVER]) => {
+  const checkTools = (version: string, resources = [SERVER]) => {
     const state = { resources, outputs: { rollout: { value: { "demo-general-0": "Talos v1.13.5" } } } };
-    return toolsCheck.ask({ ...fileWith({ talos: { version } }), state, stack: {} } as unknown as CheckContext);
+    return toolsCheck.run({ ...buildFile({ talos: { version } }), state, stack: {} } as unknown as CheckContext);
   };
-  expect(await ask("v1.13.6")).toMatchObject([{ text: "talosctl has version 1.13.6, but must be >=1.13.7" }]);
-  expect([await ask("v1.13.5"), await ask("v1.13.6", [])]).toEqual(
+  expect(await checkTools("v1.13.6")).toMatchObject([{ text: "talosctl has version 1.13.6, but must be >=1.13.7" }]);
+  expect([await checkTools("v1.13.5"), await checkTools("v1.13.6", [])]).toEqual(
     Array(2).fill(expect.stringMatching(/^tofu, talosctl/)),
   );
   run.mockRestore();

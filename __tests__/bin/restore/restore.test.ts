@@ -31,7 +31,7 @@ const restore = (snapshot: string, environment: Readonly<Record<string, string>>
   runProgram(shell, "bin/restore.ts", [snapshot, ...options], environment);
 
 /** Snapshots below the directory of the cluster's secrets. */
-const left = () =>
+const listSnapshots = () =>
   readdirSync(shell.path("talosconfig"), { recursive: true, encoding: "utf8" }).filter((name) =>
     name.includes("snapshot"),
   );
@@ -50,9 +50,9 @@ test.each([
   ["fails", "exit 4", 4],
   ["is interrupted and OpenTofu exits gracefully", "kill -INT $PPID; sleep 1; exit 1", 1],
 ])("restore leaves no snapshot behind if the apply %s", async (_name, meanwhile, expected) => {
-  const look = `ls "\${RESTORE_FROM%/*}" >"${shell.path("meanwhile")}"`;
-  const { status } = await restore("latest", { MEANWHILE: `${look}; ${meanwhile}` });
-  expect([status, left()]).toEqual([expected, []]);
+  const listCommand = `ls "\${RESTORE_FROM%/*}" >"${shell.path("meanwhile")}"`;
+  const { status } = await restore("latest", { MEANWHILE: `${listCommand}; ${meanwhile}` });
+  expect([status, listSnapshots()]).toEqual([expected, []]);
   // The fetched one is not needed any more.
   expect(shell.read("meanwhile")).toBe("raised.snapshot\n");
 });
@@ -60,7 +60,7 @@ test.each([
 test("restore fails on an invalid snapshot, and leaves no copy behind", async () => {
   shell.write("etcd.snapshot", "nothing");
   expect((await restore("latest")).stderr).toMatch(/^error: \S+ is not a complete snapshot: /);
-  expect(left()).toEqual([]);
+  expect(listSnapshots()).toEqual([]);
 });
 
 test("restore says how to resume after a failed apply", async () => {

@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { screen } from "../../../bin/lib/review/screen";
+import { formatReview } from "../../../bin/lib/review/screen";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { reviewMarkdown } from "../../../constructs/review/markdown";
 import { type PlanReview, reviewPlan } from "../../../constructs/review/review";
 import { good } from "../../config/good";
 import { pool } from "../../support/clusters";
-import { planOf } from "../../support/plan";
+import { buildPlan } from "../../support/plan";
 import { runProgram } from "../../support/program";
 import { ROOT } from "../../support/root";
 import { Shell } from "../../support/shell";
-import { fileWith } from "../../support/synth";
+import { buildFile } from "../../support/synth";
 
 const BEFORE: Partial<ClusterFile> = { workers: { general: pool() } };
 const AFTER: Partial<ClusterFile> = {
@@ -20,8 +20,8 @@ const AFTER: Partial<ClusterFile> = {
 };
 
 test("docs/pipelines.md shows the exact output of review", () => {
-  const file = fileWith(AFTER);
-  const printed = screen(reviewPlan(planOf(fileWith(BEFORE), file), file));
+  const file = buildFile(AFTER);
+  const printed = formatReview(reviewPlan(buildPlan(buildFile(BEFORE), file), file));
   expect(readFileSync(join(ROOT, "docs", "pipelines.md"), "utf8")).toContain(`\`\`\`\n${printed}\n\`\`\``);
 });
 
@@ -37,7 +37,7 @@ describe("npm run review", () => {
   /** The file as it is after the edit, a plan for it, and what the command says of both. */
   function review(changes: Partial<ClusterFile>, ...options: string[]) {
     shell.write("cluster.yaml", stringify({ ...good, ...changes }));
-    shell.write("plan.json", JSON.stringify(planOf(fileWith(BEFORE), fileWith(changes))));
+    shell.write("plan.json", JSON.stringify(buildPlan(buildFile(BEFORE), buildFile(changes))));
     return runProgram(shell, "bin/review.ts", ["plan.json", ...options]);
   }
 
@@ -51,9 +51,9 @@ describe("npm run review", () => {
   test("review --json exits with 0 and prints the result if nothing is refused", async () => {
     const { status, stdout, stderr } = await review(BEFORE, "--json");
     expect([status, stderr]).toEqual([0, ""]);
-    const said = JSON.parse(stdout) as PlanReview;
-    expect([said.format, said.cluster, said.status, said.refused]).toEqual([1, "demo", "well", []]);
-    expect(reviewMarkdown(said)).toMatch(/^### Plan of demo: nothing is refused/);
+    const output = JSON.parse(stdout) as PlanReview;
+    expect([output.format, output.cluster, output.status, output.refused]).toEqual([1, "demo", "well", []]);
+    expect(reviewMarkdown(output)).toMatch(/^### Plan of demo: nothing is refused/);
   });
 
   test("review exits with 1 if the plan is not JSON, and says how to convert it", async () => {

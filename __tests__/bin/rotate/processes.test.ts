@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lockRotation } from "../../../bin/lib/rotate/processes";
-import { startOf } from "../../../runtime/process";
+import { getStartTime } from "../../../runtime/process";
 import { ROOT } from "../../support/root";
 
 // Notes each rotation, and goes on until it is ended; nodes answer meanwhile, as they do until the CAs are swapped.
@@ -21,9 +21,9 @@ jest.setTimeout(120_000);
 
 let directory: string;
 let commands: ChildProcess[];
-let said: string;
+let printed: string;
 beforeEach(() => {
-  [directory, commands, said] = [mkdtempSync(join(tmpdir(), "rotate-")), [], ""];
+  [directory, commands, printed] = [mkdtempSync(join(tmpdir(), "rotate-")), [], ""];
   mkdirSync(join(directory, "bin"));
   writeFileSync(join(directory, "bin/talosctl"), TALOSCTL, { mode: 0o755 });
   // A cluster without a Lease, which takes one.
@@ -32,49 +32,56 @@ beforeEach(() => {
 });
 afterEach(async () => {
   for (const command of commands) if (command.kill("SIGKILL")) await once(command, "exit");
-  for (const pid of started()) if (startOf(pid) !== "") process.kill(pid);
+  for (const pid of listStartedPids()) if (getStartTime(pid) !== "") process.kill(pid);
   rmSync(directory, { recursive: true });
 });
 
-function started(): readonly number[] {
+function listStartedPids(): readonly number[] {
   const notes = join(directory, "notes");
   return existsSync(notes) ? readFileSync(notes, "utf8").split("\n").filter(Boolean).map(Number) : [];
 }
 
 function rotate(): ChildProcess {
   const secrets = join(directory, "secrets.yaml");
-  const input = { cluster: "demo", endpoint: "127.0.0.1", secrets, nodes: "cp-0 controlplane cp 127.0.0.1" };
-  const script = `require("./bin/lib/rotate/rotate").rotateAuthorities(${JSON.stringify(input)})`;
+  const nodes = [{ name: "cp-0", machineType: "controlplane", pool: "cp", address: "127.0.0.1" }];
+  const input = { cluster: "demo", endpoint: "127.0.0.1", secrets, nodes };
+  const script = `require("./bin/lib/rotate/rotate").rotateCas(${JSON.stringify(input)})`;
   const PATH = `${join(directory, "bin")}:${process.env["PATH"] ?? ""}`;
   const env = { ...process.env, NOTES: join(directory, "notes"), PATH };
   const command = spawn(process.execPath, ["--import", "tsx", "-e", script], { cwd: ROOT, env });
-  for (const output of [command.stdout, command.stderr]) output.on("data", (part) => (said += String(part)));
+  for (const output of [command.stdout, command.stderr]) output.on("data", (part) => (printed += String(part)));
   commands.push(command);
   return command;
 }
 
-async function until(isSo: () => boolean): Promise<void> {
-  for (let i = 0; i < 600 && !isSo(); i++) await sleep(50);
+async function pollUntil(isDone: () => boolean): Promise<void> {
+  for (let i = 0; i < 600 && !isDone(); i++) await sleep(50);
 }
 
 test("rotate waits for the talosctl of a rotation whose terminal was closed, then resumes", async () => {
   const first = rotate();
-  await until(() => started().length === 1 && existsSync(join(directory, "rotate-ca.pid")));
+  await pollUntil(() => listStartedPids().length === 1 && existsSync(join(directory, "rotate-ca.pid")));
   first.kill("SIGHUP");
   await once(first, "exit");
   rotate();
-  await until(() => said.includes("waiting for the talosctl") || started().length > 1);
-  expect([started().length, said]).toEqual([1, expect.stringContaining(`process ${started().join()} is still`)]);
-  for (const pid of started()) process.kill(pid);
-  await until(() => started().length > 1);
-  expect(started()).toHaveLength(2);
+  await pollUntil(() => printed.includes("waiting for the talosctl") || listStartedPids().length > 1);
+  expect([listStartedPids().length, printed]).toEqual([
+    1,
+    expect.stringContaining(`process ${listStartedPids().join()} is still`),
+  ]);
+  for (const pid of listStartedPids()) process.kill(pid);
+  await pollUntil(() => listStartedPids().length > 1);
+  expect(listStartedPids()).toHaveLength(2);
 });
 
 test("if two rotations start at once, one runs and the other is refused", async () => {
   rotate();
   rotate();
-  await until(() => started().length + Number(said.includes("another rotation")) === 2);
-  expect([started().length, said]).toEqual([1, expect.stringContaining("another rotation is running, as process")]);
+  await pollUntil(() => listStartedPids().length + Number(printed.includes("another rotation")) === 2);
+  expect([listStartedPids().length, printed]).toEqual([
+    1,
+    expect.stringContaining("another rotation is running, as process"),
+  ]);
 });
 
 test("a rotation lock from another machine counts as held until its file is deleted", () => {
@@ -94,6 +101,6 @@ test("a zombie process does not count as running", async () => {
   const parent = spawn("sh", ["-c", "sleep 1 & echo $!; exec sleep 60"]);
   commands.push(parent);
   const pid = Number(String((await once(parent.stdout, "data"))[0]));
-  await until(() => startOf(pid) === "");
-  expect([startOf(pid), parent.exitCode]).toEqual(["", null]);
+  await pollUntil(() => getStartTime(pid) === "");
+  expect([getStartTime(pid), parent.exitCode]).toEqual(["", null]);
 });

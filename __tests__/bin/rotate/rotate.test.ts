@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
 import type { Addon } from "../../../bin/lib/rotate/restart";
-import { rotateAuthorities } from "../../../bin/lib/rotate/rotate";
+import { rotateCas } from "../../../bin/lib/rotate/rotate";
 import { programs } from "../../../runtime/exec";
 import { FakeCluster } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
@@ -10,9 +10,9 @@ const KEY = "8rqsnr.i6vqzvx9kuww2dnc";
 const FILE = "talos/secrets.yaml";
 const [OLD, NEW] = ["b2xk", "bmV3"] as const;
 
-const secretsOf = (ca: string) =>
+const formatSecrets = (ca: string) =>
   stringify({ certs: { os: { crt: ca, key: "a2V5" }, k8s: { crt: `azhz${ca}`, key: "a2V5" } } });
-const caIn = (talosconfig: string) =>
+const readCa = (talosconfig: string) =>
   (parse(readFileSync(talosconfig, "utf8")) as { contexts: { demo: { ca: string } } }).contexts.demo.ca;
 
 // What talosctl prints if a node refuses its certificate, and if it refuses that of the node.
@@ -31,17 +31,17 @@ let printed: string;
 beforeEach(() => {
   cluster = new FakeCluster();
   [ca, fails, printed] = [OLD, "", NEW];
-  cluster.operator.write(FILE, secretsOf(OLD));
+  cluster.operator.write(FILE, formatSecrets(OLD));
   cluster.operator.write("talos/nodes/cp-0.yaml", "config of old\n");
   cluster.answers.push(
     [
       "talosctl --talosconfig",
       (args) => {
         if (args[1]?.endsWith("/before") === true) return refusal(`${UNREACHED}"error reading server preface: ${BAD}"`);
-        return caIn(args[1] ?? "") === ca ? rotated(args) : refusal(`${UNREACHED}"${HANDSHAKE}"`);
+        return readCa(args[1] ?? "") === ca ? fakeRotateCa(args) : refusal(`${UNREACHED}"${HANDSHAKE}"`);
       },
     ],
-    ["gen secrets", (args) => writeTo(args.at(-1), secretsOf(readFileSync(args[4] ?? "", "utf8")))],
+    ["gen secrets", (args) => writeTo(args.at(-1), formatSecrets(readFileSync(args[4] ?? "", "utf8")))],
   );
 });
 afterEach(() => {
@@ -53,7 +53,7 @@ const writeTo = (path = "", text = "") => {
   return "";
 };
 
-function rotated(args: readonly string[]) {
+function fakeRotateCa(args: readonly string[]) {
   if (!args.includes("rotate-ca")) return undefined;
   const isTalos = args.includes("--kubernetes=false");
   if (fails === (isTalos ? "talos" : "kubernetes")) return refusal("a node is gone");
@@ -64,37 +64,37 @@ function rotated(args: readonly string[]) {
   ca = NEW;
   for (const node of cluster.nodes) node.config = NEW;
   const talosconfig = stringify({ context: "demo", contexts: { demo: { ca } } });
-  const said = `> New Talos CA:\n  key: ${KEY}\n> Generating new talosconfig:\n${talosconfig}\n  - 10.0.0.10: OK\n`;
-  if (fails === "last round") return { ...refusal("error patching node 10.0.0.22"), stdout: said };
+  const output = `> New Talos CA:\n  key: ${KEY}\n> Generating new talosconfig:\n${talosconfig}\n  - 10.0.0.10: OK\n`;
+  if (fails === "last round") return { ...refusal("error patching node 10.0.0.22"), stdout: output };
   writeTo(args[args.indexOf("--output") + 1], talosconfig);
-  return said;
+  return output;
 }
 
 const run = (without: readonly Addon[] = []) =>
   cluster.operator.run(() =>
-    rotateAuthorities({
+    rotateCas({
       ...cluster.input,
       talosconfig: "talos/talosconfig",
       kubeconfig: "kube/kubeconfig-demo",
       without,
     }),
   );
-const rotations = () => cluster.operator.calls.flatMap((call) => / rotate-ca (--\w+=false) /.exec(call)?.[1] ?? []);
+const listRotations = () => cluster.operator.calls.flatMap((call) => / rotate-ca (--\w+=false) /.exec(call)?.[1] ?? []);
 
 test("rotate replaces both CAs on every node, and rewrites secrets.yaml from a control plane's config", async () => {
-  const { said, failure } = await run();
-  expect([failure, said]).toEqual([
+  const { output, failure } = await run();
+  expect([failure, output]).toEqual([
     undefined,
     expect.stringContaining("done: what the old CAs have signed is refused"),
   ]);
-  expect(rotations()).toEqual(["--kubernetes=false", "--talos=false"]);
+  expect(listRotations()).toEqual(["--kubernetes=false", "--talos=false"]);
   expect(cluster.operator.calls.find((call) => call.includes("rotate-ca"))).toContain(
     "--control-plane-nodes 10.0.0.10,10.0.0.11,10.0.0.12 --worker-nodes 10.0.0.20,10.0.0.21,10.0.0.22 ",
   );
   const { operator } = cluster;
-  expect([operator.read(FILE), operator.mode(FILE)]).toEqual([secretsOf(NEW), "600"]);
-  expect(operator.read(`${FILE}.before-rotation`)).toBe(secretsOf(OLD));
-  expect([caIn("talos/talosconfig"), operator.exists("kube/kubeconfig-demo")]).toEqual([NEW, true]);
+  expect([operator.read(FILE), operator.mode(FILE)]).toEqual([formatSecrets(NEW), "600"]);
+  expect(operator.read(`${FILE}.before-rotation`)).toBe(formatSecrets(OLD));
+  expect([readCa("talos/talosconfig"), operator.exists("kube/kubeconfig-demo")]).toEqual([NEW, true]);
 });
 
 test("rotate removes machine configs with the old CAs, and temporary files with new keys", async () => {
@@ -104,33 +104,36 @@ test("rotate removes machine configs with the old CAs, and temporary files with 
 });
 
 test("rotate shows talosctl's progress, but not the keys that it prints", async () => {
-  const { said } = await run();
-  expect(said).toContain("  - 10.0.0.10: OK\n");
-  expect(said).not.toContain(KEY);
+  const { output } = await run();
+  expect(output).toContain("  - 10.0.0.10: OK\n");
+  expect(output).not.toContain(KEY);
 });
 
 test("rotate changes nothing while a node is unreachable", async () => {
   cluster.node("w-0").isDown = true;
   expect((await run()).failure).toMatch(/^nothing is rotated: 10\.0\.0\.20 does not answer/);
-  expect(rotations()).toEqual([]);
+  expect(listRotations()).toEqual([]);
 });
 
 test("a resumed rotation does not rotate the Talos CA a second time", async () => {
   fails = "kubernetes";
   expect((await run()).failure).toBe("the rotation has failed: a node is gone. Run this again to continue");
-  expect(cluster.operator.read(FILE)).toBe(secretsOf(OLD));
+  expect(cluster.operator.read(FILE)).toBe(formatSecrets(OLD));
   fails = "";
   expect(await run()).toMatchObject({ failure: undefined });
-  expect(rotations()).toEqual(["--kubernetes=false", "--talos=false", "--talos=false"]);
-  expect(cluster.operator.read(FILE)).toBe(secretsOf(NEW));
+  expect(listRotations()).toEqual(["--kubernetes=false", "--talos=false", "--talos=false"]);
+  expect(cluster.operator.read(FILE)).toBe(formatSecrets(NEW));
 });
 
 test("a rotation resumes after secrets.yaml has already been rewritten", async () => {
-  let isSilent = true;
-  cluster.answers.unshift([" kubeconfig ", () => (isSilent && ca === NEW ? refusal("connection refused") : undefined)]);
+  let isUnreachable = true;
+  cluster.answers.unshift([
+    " kubeconfig ",
+    () => (isUnreachable && ca === NEW ? refusal("connection refused") : undefined),
+  ]);
   expect((await run()).failure).toBe("talosctl cannot get the kubeconfig: connection refused");
-  expect(cluster.operator.read(FILE)).toBe(secretsOf(NEW));
-  isSilent = false;
+  expect(cluster.operator.read(FILE)).toBe(formatSecrets(NEW));
+  isUnreachable = false;
   expect(await run()).toMatchObject({ failure: undefined });
 });
 
@@ -141,7 +144,7 @@ test("a rotation that failed after all nodes got the new CA resumes with the pri
   );
   fails = "";
   expect(await run()).toMatchObject({ failure: undefined });
-  expect(rotations()).toEqual(["--kubernetes=false", "--talos=false"]);
+  expect(listRotations()).toEqual(["--kubernetes=false", "--talos=false"]);
 });
 
 test.each([
@@ -152,7 +155,7 @@ test.each([
   expect((await run()).failure).toMatch(/^the rotation has failed/);
   fails = "";
   expect(await run()).toMatchObject({ failure: undefined });
-  expect(rotations().filter((one) => one === "--talos=false")).toHaveLength(count);
+  expect(listRotations().filter((one) => one === "--talos=false")).toHaveLength(count);
 });
 
 describe("restarting add-ons", () => {
@@ -165,8 +168,8 @@ describe("restarting add-ons", () => {
   const change = (kind: string, name: string, fields: object) =>
     Object.assign(cluster.object(kind, name) ?? {}, fields);
   const trust = (text: string) => change("configmap", "kube-root-ca.crt", { data: { "ca.crt": text } });
-  const patches = () => cluster.changes.filter((one) => one.startsWith("patch "));
-  const restarted = () => patches().map((one) => one.split(" ")[2]);
+  const listPatches = () => cluster.changes.filter((one) => one.startsWith("patch "));
+  const listRestarted = () => listPatches().map((one) => one.split(" ")[2]);
   beforeEach(() => {
     cluster.objects.push({ kind: "ConfigMap", metadata: { name: "kube-root-ca.crt" } });
     trust("k8snew\n");
@@ -180,19 +183,22 @@ describe("restarting add-ons", () => {
 
   test("rotate restarts the shipped add-ons, networking first, and no user workloads", async () => {
     expect((await run(["metrics-server"])).failure).toBeUndefined();
-    expect(restarted()).toEqual(["kube-proxy", "kube-flannel", "coredns", "cloud-controller", "node"]);
+    expect(listRestarted()).toEqual(["kube-proxy", "kube-flannel", "coredns", "cloud-controller", "node"]);
   });
 
-  test.each(["k8sold", "k8sold\nk8snew", ""])("rotate restarts no add-on while kube-root-ca.crt contains %j", async (text) => {
-    trust(text);
-    expect((await run()).failure).toMatch(/^the CAs are rotated, .* has not updated the ConfigMap kube-root-ca\.crt/);
-    expect(restarted()).toEqual([]);
-  });
+  test.each(["k8sold", "k8sold\nk8snew", ""])(
+    "rotate restarts no add-on while kube-root-ca.crt contains %j",
+    async (text) => {
+      trust(text);
+      expect((await run()).failure).toMatch(/^the CAs are rotated, .* has not updated the ConfigMap kube-root-ca\.crt/);
+      expect(listRestarted()).toEqual([]);
+    },
+  );
 
   test("rotate restarts no further add-ons while networking is not ready", async () => {
     change("daemonset", "kube-proxy", { status: { ...ON_NODES, numberAvailable: 5 } });
     expect((await run()).failure).toContain("daemonset kube-system/kube-proxy: 5 of 6 pods are ready; see kubectl");
-    expect(restarted()).toEqual(["kube-proxy", "kube-flannel"]);
+    expect(listRestarted()).toEqual(["kube-proxy", "kube-flannel"]);
   });
 
   test.each([
@@ -202,18 +208,18 @@ describe("restarting add-ons", () => {
     ["has no ready pod", { availableReplicas: 0 }],
   ])("rotate does not finish while CoreDNS %s", async (_, status) => {
     change("deployment", "coredns", { status: { ...READY, ...status } });
-    const { said, failure } = await run();
+    const { output, failure } = await run();
     expect(failure).toMatch(/deployment kube-system\/coredns: .* get pods -l app=coredns\. Resolve that/);
-    expect(said).not.toContain("done: ");
+    expect(output).not.toContain("done: ");
   });
 
   test("rotate skips an add-on whose pods are unschedulable, with a warning", async () => {
     change("deployment", "metrics-server", { status: { ...READY, availableReplicas: 0 } });
     const conditions = [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }];
     cluster.answers.push(["app=metrics-server", JSON.stringify({ items: [{ status: { conditions } }] })]);
-    const { said, failure } = await run();
-    expect([failure, restarted().includes("metrics-server")]).toEqual([undefined, false]);
-    expect(said).toContain("warning: no node takes the pods of deployment kube-system/metrics-server");
+    const { output, failure } = await run();
+    expect([failure, listRestarted().includes("metrics-server")]).toEqual([undefined, false]);
+    expect(output).toContain("warning: no node takes the pods of deployment kube-system/metrics-server");
   });
 
   test.each(["tier=control-plane", "get deployment coredns", "get configmap", "patch deployment", "get nodes"])(
@@ -242,9 +248,9 @@ describe("restarting add-ons", () => {
     };
     expect((await run()).failure).toBe("killed");
     cluster.operator.before = () => undefined;
-    expect((await run()).said).toContain("done: ");
-    expect(rotations()).toEqual(["--kubernetes=false", "--talos=false"]);
-    expect([patches().length, new Set(patches()).size]).toEqual([9, 6]);
+    expect((await run()).output).toContain("done: ");
+    expect(listRotations()).toEqual(["--kubernetes=false", "--talos=false"]);
+    expect([listPatches().length, new Set(listPatches()).size]).toEqual([9, 6]);
   });
 });
 
@@ -271,9 +277,9 @@ test.each([
       return undefined;
     },
   ]);
-  const { said, failure } = await run();
+  const { output, failure } = await run();
   expect(failure).toMatch(/^w-1 still accepts an old CA, .* -replace=null_resource\.rollout\. Then run this again$/);
-  expect(said).not.toContain("done: ");
+  expect(output).not.toContain("done: ");
   cluster.answers.shift();
   node.config = NEW;
   expect(await run()).toMatchObject({ failure: undefined });
@@ -283,7 +289,7 @@ test("the timeout of talosctl rotate-ca is one hour plus three minutes per node"
   await run();
   const limits = jest
     .mocked(programs.run)
-    .mock.calls.flatMap(([{ args, seconds }]) => (args.includes("rotate-ca") ? seconds : []));
+    .mock.calls.flatMap(([{ args, timeoutSeconds }]) => (args.includes("rotate-ca") ? timeoutSeconds : []));
   expect(limits).toEqual([3600 + 6 * 180, 3600 + 6 * 180]);
 });
 
@@ -293,7 +299,12 @@ test("a program with a log file runs in its own process group, out of reach of C
   cluster = new FakeCluster();
   jest.mocked(programs.run).mockRestore();
   const text = "process.kill(-process.pid, 0); console.log('leads a group'); console.error('and complains')";
-  const ended = await programs.run({ program: process.execPath, args: ["-e", text], seconds: 60, log: "its.log" });
+  const ended = await programs.run({
+    program: process.execPath,
+    args: ["-e", text],
+    timeoutSeconds: 60,
+    logFile: "its.log",
+  });
   expect(ended).toEqual({ status: 0, stdout: "", stderr: "" });
   expect([cluster.operator.read("its.log"), cluster.operator.mode("its.log")]).toEqual([
     "leads a group\nand complains\n",

@@ -1,27 +1,27 @@
-import { clusterFindings } from "../../../bin/lib/status/cluster-findings";
-import type { ClusterAnswers } from "../../../bin/lib/status/query";
+import { collectClusterFindings } from "../../../bin/lib/status/cluster-findings";
+import type { ObservedCluster } from "../../../bin/lib/status/query";
 import { StoredCluster } from "../../../bin/lib/status/stored-cluster";
-import { fileAt } from "../../support/synth";
+import { loadFileAt } from "../../support/synth";
 
 // It has backup.etcd.
-const { config } = fileAt("__tests__/fixtures/full.yaml");
+const { config } = loadFileAt("__tests__/fixtures/full.yaml");
 
 /** Findings for this status of the CronJob; undefined means that Kubernetes was not queried. */
-const findings = (backup: ClusterAnswers["backup"]) => findingsOf({ backup });
+const listBackupFindings = (backup: ObservedCluster["backup"]) => listFindings({ backup });
 
-function findingsOf(answers: Partial<ClusterAnswers>) {
-  const found = clusterFindings({
+function listFindings(answers: Partial<ObservedCluster>) {
+  const found = collectClusterFindings({
     config,
     directory: "stacks/full",
     stored: new StoredCluster(config, { version: 4, serial: 1, lineage: "line", resources: [] }),
     answers: { changed: [], nodes: new Map(), ...answers },
     servers: undefined,
     next: undefined,
-    stateTrouble: undefined,
-    isMade: true,
+    stateError: undefined,
+    isCreated: true,
     api: undefined,
     turn: null,
-    unasked: undefined,
+    queryError: undefined,
     certificates: [],
   });
   return found.map(({ level, text }) => `${level}: ${text}`);
@@ -33,36 +33,36 @@ test.each([
   ["was never due", {}],
   ["is not known", undefined],
 ])("status reports nothing about a backup that %s", (_name, backup) => {
-  expect(findings(backup)).toEqual([]);
+  expect(listBackupFindings(backup)).toEqual([]);
 });
 
 test("status reports an overdue backup, with the time of the last successful one", () => {
-  expect(findings({ due: "2026-12-01T18:00:00Z", succeeded: "2026-12-01T06:01:00Z" })).toEqual([
+  expect(listBackupFindings({ due: "2026-12-01T18:00:00Z", succeeded: "2026-12-01T06:01:00Z" })).toEqual([
     "attention: the backup of etcd that was due at 2026-12-01T18:00:00Z has not succeeded, the last successful one is of 2026-12-01T06:01:00Z; see kubectl -n etcd-backup get jobs",
   ]);
 });
 
 test("status reports a cluster without backups if its file configures them", () => {
-  expect(findings(null)).toEqual([expect.stringMatching(/^attention: it takes no backups of etcd/)]);
+  expect(listBackupFindings(null)).toEqual([expect.stringMatching(/^attention: it takes no backups of etcd/)]);
 });
 
 test("status reports etcd's NOSPACE alarm, and suggests defragment", () => {
-  expect(findingsOf({ alarm: "NOSPACE" })).toEqual([
+  expect(listFindings({ alarm: "NOSPACE" })).toEqual([
     'attention: etcd has the alarm NOSPACE and refuses every change; run npm run defragment; if that does not help, see "etcd is full" in docs/backup.md',
   ]);
-  expect(findingsOf({ alarm: "" })).toEqual([]);
+  expect(listFindings({ alarm: "" })).toEqual([]);
 });
 
 test("status reports a rotation that holds the lock, with the command that finishes it", () => {
   const changed = [{ node: "all nodes", apply: "killed", hasFailed: false, isRotation: true }];
-  expect(findingsOf({ changed })).toContainEqual(expect.stringMatching(/^attention: a rotation .*: npm run rotate$/));
+  expect(listFindings({ changed })).toContainEqual(expect.stringMatching(/^attention: a rotation .*: npm run rotate$/));
 });
 
 test("status reports a manifest that Talos cannot load, and a failed query for manifests", () => {
-  expect(findingsOf({ manifests: { known: true, value: ["shop is not loaded"] } })).toEqual([
+  expect(listFindings({ manifests: { ok: true, value: ["shop is not loaded"] } })).toEqual([
     "attention: shop is not loaded",
   ]);
-  expect(findingsOf({ manifests: { known: false, reason: "timeout" } })).toEqual([
+  expect(listFindings({ manifests: { ok: false, reason: "timeout" } })).toEqual([
     "unknown: its manifests are not checked: timeout",
   ]);
 });

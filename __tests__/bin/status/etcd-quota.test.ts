@@ -1,10 +1,10 @@
-import { etcdInWords, etcdQuotaWarning, etcdStatus } from "../../../bin/lib/status/etcd-quota";
-import type { NodeAnswers } from "../../../bin/lib/status/query";
-import { quotaIn } from "../../../runtime/cluster/etcd-database";
+import { describeEtcd, formatQuotaWarning, buildEtcdStatus } from "../../../bin/lib/status/etcd-quota";
+import type { ObservedNode } from "../../../bin/lib/status/query";
+import { parseEtcdQuota } from "../../../runtime/cluster/etcd-database";
 
 const GIB = 1024 ** 3;
 const database = (size: number, inUse: number, quota = 2 * GIB) => ({ size, inUse, quota, isLeader: false });
-const nodes = (...databases: readonly NodeAnswers["database"][]) =>
+const nodes = (...databases: readonly ObservedNode["database"][]) =>
   new Map(databases.map((one, i) => [`cp-${i}`, { database: one }]));
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
     'its etcd database has 8.1 GB, 8.0 GB of it in use, and at 8.6 GB etcd refuses every change; see "etcd is full" in docs/backup.md',
   ],
 ])("the etcd quota warning %s", (_name, given, expected) => {
-  expect(etcdQuotaWarning(given)).toBe(expected);
+  expect(formatQuotaWarning(given)).toBe(expected);
 });
 
 test.each([
@@ -32,14 +32,14 @@ test.each([
     8 * GIB,
   ],
 ])("the etcd quota read from a machine config is %s", (_name, running, expected) => {
-  expect(quotaIn(running)).toBe(expected);
+  expect(parseEtcdQuota(running)).toBe(expected);
 });
 
 test("status shows the database size of the fullest etcd member", () => {
   const answers = { changed: [], nodes: nodes(database(20e6, 9e6), database(62e6, 9e6), undefined), alarm: "" };
-  const status = etcdStatus(answers);
+  const status = buildEtcdStatus(answers);
   expect(status).toEqual({ sizeBytes: 62e6, inUseBytes: 9e6, quotaBytes: 2 * GIB, alarms: [] });
-  expect(etcdStatus({ ...answers, nodes: nodes(undefined) })).toBeNull();
+  expect(buildEtcdStatus({ ...answers, nodes: nodes(undefined) })).toBeNull();
 });
 
 test.each([
@@ -47,6 +47,6 @@ test.each([
   ["", "no alarm"],
   ["NOSPACE CORRUPT", "alarm NOSPACE, CORRUPT"],
 ])("the etcd line of status ends with the alarms: %j", (alarm, expected) => {
-  const status = etcdStatus({ changed: [], nodes: nodes(database(2.1e9, 2e9)), alarm });
-  expect(status && etcdInWords(status)).toBe(`2.1 GB, 2.0 GB in use, quota 2.1 GB, ${expected}`);
+  const status = buildEtcdStatus({ changed: [], nodes: nodes(database(2.1e9, 2e9)), alarm });
+  expect(status && describeEtcd(status)).toBe(`2.1 GB, 2.0 GB in use, quota 2.1 GB, ${expected}`);
 });

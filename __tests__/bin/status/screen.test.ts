@@ -1,10 +1,10 @@
 import type { NodeStatus } from "../../../bin/lib/status/node";
-import { screen } from "../../../bin/lib/status/screen";
+import { formatStatus } from "../../../bin/lib/status/screen";
 import type { ClusterStatus } from "../../../bin/lib/status/status";
 
-const inDays = (days: number) => new Date(Date.now() + (days + 0.5) * 86_400_000).toISOString();
+const formatDateInDays = (days: number) => new Date(Date.now() + (days + 0.5) * 86_400_000).toISOString();
 
-const node = (name: string, changes: Partial<NodeStatus> = {}): NodeStatus => ({
+const buildNode = (name: string, changes: Partial<NodeStatus> = {}): NodeStatus => ({
   name,
   pool: "general",
   machineType: "worker",
@@ -15,7 +15,7 @@ const node = (name: string, changes: Partial<NodeStatus> = {}): NodeStatus => ({
   kubernetes: "v1.36.3",
   etcd: null,
   configDiffers: [],
-  certificateEnds: inDays(300),
+  certificateEnds: formatDateInDays(300),
   server: { id: "id", flavor: "m1.large", flavorId: "3", zone: "az1", image: "talos", status: "ACTIVE" },
   ...changes,
 });
@@ -24,18 +24,18 @@ const STATUS: ClusterStatus = {
   format: 1,
   cluster: "demo",
   status: "attention",
-  api: { host: "demo.example.org", answers: true, certificateEnds: inDays(200) },
+  api: { host: "demo.example.org", answers: true, certificateEnds: formatDateInDays(200) },
   turn: null,
   nextApply: { add: 0, change: 0, destroy: 0 },
   etcd: { sizeBytes: 62e6, inUseBytes: 20e6, quotaBytes: 2 * 1024 ** 3, alarms: [] },
   certificates: [
-    { name: "talosconfig", ends: inDays(80) },
-    { name: "CA of Talos API", ends: inDays(3000) },
+    { name: "talosconfig", ends: formatDateInDays(80) },
+    { name: "CA of Talos API", ends: formatDateInDays(3000) },
   ],
   nodes: [
-    node("demo-control-plane-0", { machineType: "controlplane", etcd: "voter" }),
-    node("demo-general-0", { configDiffers: ["machine.sysctls"] }),
-    node("demo-general-1", {
+    buildNode("demo-control-plane-0", { machineType: "controlplane", etcd: "voter" }),
+    buildNode("demo-general-0", { configDiffers: ["machine.sysctls"] }),
+    buildNode("demo-general-1", {
       healthy: false,
       talos: null,
       schematic: null,
@@ -54,7 +54,7 @@ const STATUS: ClusterStatus = {
 };
 
 test("status prints the cluster, one line per node, and each finding once for all its nodes", () => {
-  expect(screen(STATUS)).toMatchInlineSnapshot(`
+  expect(formatStatus(STATUS)).toMatchInlineSnapshot(`
     "demo          needs attention
     API           https://demo.example.org:6443 answers, certificate 200 days
     changing      no node
@@ -74,7 +74,7 @@ test("status prints the cluster, one line per node, and each finding once for al
 
 describe("cloud resources created by Kubernetes", () => {
   const volume = { id: "v1", name: "pvc-1", status: "in-use", sizeGiB: 10, claim: "default/data" };
-  const made = {
+  const created = {
     loadBalancers: [{ id: "l1", name: "kube_service_demo_default_web", status: "ACTIVE", address: "10.0.0.9" }],
     floatingIps: [{ id: "f1", address: "198.51.100.7" }],
     volumes: [volume],
@@ -82,7 +82,7 @@ describe("cloud resources created by Kubernetes", () => {
   };
 
   test("status prints one line for each cloud resource that Kubernetes created", () => {
-    expect(screen({ ...STATUS, nodes: [], findings: [], madeByKubernetes: made }).split("\n\n")[1])
+    expect(formatStatus({ ...STATUS, nodes: [], findings: [], madeByKubernetes: created }).split("\n\n")[1])
       .toMatchInlineSnapshot(`
       "MADE BY KUBERNETES                                               STATUS
       load balancer       kube_service_demo_default_web  10.0.0.9      ACTIVE
@@ -94,7 +94,7 @@ describe("cloud resources created by Kubernetes", () => {
 
   test("status truncates a long list of cloud resources that Kubernetes created", () => {
     const volumes = Array.from({ length: 100 }, () => volume);
-    const text = screen({ ...STATUS, nodes: [], findings: [], madeByKubernetes: { ...made, volumes } });
+    const text = formatStatus({ ...STATUS, nodes: [], findings: [], madeByKubernetes: { ...created, volumes } });
     expect(text.split("\n\n")[1]?.split("\n")).toHaveLength(22);
     expect(text).toMatch(/^and 83 more, see --json$/m);
   });

@@ -1,8 +1,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLocalState } from "../../../bin/lib/synth/local-state";
-import { fileWith } from "../../support/synth";
+import { createLocalState } from "../../../bin/lib/synth/write-stack";
+import { buildFile } from "../../support/synth";
 
 let directory: string;
 beforeEach(() => {
@@ -12,13 +12,13 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-const begin = (changes: object) => {
-  const { state } = fileWith({ state: { kind: "local" } }).settings;
+const createState = (changes: object) => {
+  const { state } = buildFile({ state: { kind: "local" } }).settings;
   createLocalState({ ...state, path: join(directory, "demo.tfstate"), ...changes } as typeof state);
 };
 
 test("synth creates an empty local state in OpenTofu's format", () => {
-  begin({});
+  createState({});
   expect(JSON.parse(readFileSync(join(directory, "demo.tfstate"), "utf8"))).toEqual({
     version: 4,
     serial: 0,
@@ -30,7 +30,7 @@ test("synth creates an empty local state in OpenTofu's format", () => {
 
 test("synth does not overwrite an existing local state", () => {
   writeFileSync(join(directory, "demo.tfstate"), "a cluster");
-  begin({});
+  createState({});
   expect(readFileSync(join(directory, "demo.tfstate"), "utf8")).toBe("a cluster");
 });
 
@@ -38,12 +38,12 @@ test.each([
   ["is in S3", { kind: "s3" }],
   ["must be encrypted", { encryption: "required" }],
 ])("synth creates no local state file if the state %s", (_, changes) => {
-  begin(changes);
+  createState(changes);
   expect(readdirSync(directory)).toEqual([]);
 });
 
 test("synth does not fail if the local state cannot be written", () => {
   expect(() => {
-    begin({ path: join(directory, "none", "demo.tfstate") });
+    createState({ path: join(directory, "none", "demo.tfstate") });
   }).not.toThrow();
 });

@@ -19,7 +19,7 @@ afterEach(() => {
 });
 
 /** A synth that breaks when half of its files are written. */
-const broken = (name: string) => (): void => {
+const createFailingSynth = (name: string) => (): void => {
   mkdirSync(join(out, "stacks", name), { recursive: true });
   writeFileSync(join(out, "stacks", name, "cdk.tf.json"), "{");
   throw new TypeError("broken");
@@ -27,7 +27,7 @@ const broken = (name: string) => (): void => {
 
 test("a failed first synth leaves no cdktf.out", () => {
   expect(() => {
-    writeStack("demo", broken("demo"));
+    writeStack("demo", createFailingSynth("demo"));
   }).toThrow(new TypeError("broken"));
   expect(existsSync(out)).toBe(false);
 });
@@ -35,7 +35,7 @@ test("a failed first synth leaves no cdktf.out", () => {
 test("a failed synth keeps the stacks of other clusters", () => {
   mkdirSync(join(out, "stacks", "other"), { recursive: true });
   expect(() => {
-    writeStack("demo", broken("demo"));
+    writeStack("demo", createFailingSynth("demo"));
   }).toThrow("broken");
   expect(readdirSync(join(out, "stacks"))).toEqual(["other"]);
 });
@@ -45,7 +45,7 @@ test("a failed synth keeps the stack's existing files, such as a saved plan", ()
   mkdirSync(stack, { recursive: true });
   writeFileSync(join(stack, "saved.tfplan"), "plan");
   expect(() => {
-    writeStack("demo", broken("demo"));
+    writeStack("demo", createFailingSynth("demo"));
   }).toThrow("broken");
   expect(existsSync(join(stack, "saved.tfplan"))).toBe(true);
 });

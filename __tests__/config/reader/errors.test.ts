@@ -1,10 +1,16 @@
-import { ConfigError, problem } from "../../../constructs/config/reader/errors";
+import { ConfigError, createProblem } from "../../../constructs/config/reader/errors";
 import { formatPath } from "../../../runtime/common/json";
 
-const at = (source: string, line: number, column = 1) => problem(source, { line, column }, ["a", 0, "b.c"], "is wrong");
+const buildProblem = (source: string, line: number, column = 1) =>
+  createProblem(source, { line, column }, ["a", 0, "b.c"], "is wrong");
 
 test("a ConfigError sorts problems by position, with those of other files last", () => {
-  const error = new ConfigError("b.yaml", [at("a.yaml", 1), at("b.yaml", 10), at("b.yaml", 9, 3), at("b.yaml", 9, 2)]);
+  const error = new ConfigError("b.yaml", [
+    buildProblem("a.yaml", 1),
+    buildProblem("b.yaml", 10),
+    buildProblem("b.yaml", 9, 3),
+    buildProblem("b.yaml", 9, 2),
+  ]);
   expect(error.problems.map(({ source, line, column }) => [source, line, column])).toEqual([
     ["b.yaml", 9, 2],
     ["b.yaml", 9, 3],
@@ -14,7 +20,7 @@ test("a ConfigError sorts problems by position, with those of other files last",
 });
 
 test("a problem that was found twice is reported once", () => {
-  expect(new ConfigError("a.yaml", [at("a.yaml", 1), at("a.yaml", 1)]).message).toBe(
+  expect(new ConfigError("a.yaml", [buildProblem("a.yaml", 1), buildProblem("a.yaml", 1)]).message).toBe(
     'a.yaml: 1 problem\na.yaml:1:1  a[0]["b.c"]: is wrong',
   );
 });

@@ -23,38 +23,44 @@ ${more}`,
     join(directory, "cluster.yaml"),
   );
 
-const label = (value: string) => `{ machine: { nodeAnnotations: { a: ${value} } } }`;
-const file = (mode: string) =>
+const buildAnnotationPatch = (value: string) => `{ machine: { nodeAnnotations: { a: ${value} } } }`;
+const buildFilePatch = (mode: string) =>
   `{ machine: { files: [{ op: create, path: /var/a, content: a, permissions: ${mode} }] } }`;
-const kubelet = (key: string) => (value: string) => `{ machine: { kubelet: { ${key}: { maxPods: ${value} } } } }`;
-const sysctl = (value: string) => `{ machine: { sysctls: { kernel.shmmax: ${value} } } }`;
-const service = (value: string) =>
+const buildKubeletPatch = (key: string) => (value: string) =>
+  `{ machine: { kubelet: { ${key}: { maxPods: ${value} } } } }`;
+const buildSysctlPatch = (value: string) => `{ machine: { sysctls: { kernel.shmmax: ${value} } } }`;
+const buildServicePatch = (value: string) =>
   `{ apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: a, configFiles: [{ mountPath: /a, content: ${value} }] }`;
 
 /** The meanings are those of talosctl 1.14.1. */
 describe.each<[string, (value: string) => string, string, unknown]>([
   ...["1.10", "0x1F", "1e3", "0644", "08", "+1", "1.", "-0", ".inf", "True", "1_000", "off"].map(
-    (text): [string, typeof label, string, string] => ["an annotation", label, text, text],
+    (text): [string, typeof buildAnnotationPatch, string, string] => [
+      "an annotation",
+      buildAnnotationPatch,
+      text,
+      text,
+    ],
   ),
-  ["an annotation", label, "1.5", 1.5],
-  ["an annotation", label, "true", true],
-  ["a sysctl", sysctl, "18446744073692774399", "18446744073692774399"],
-  ["an argument", kubelet("extraArgs"), "0110", "0110"],
-  ["a list of arguments", kubelet("extraArgs"), "[1.10]", ["1.10"]],
-  ["a string in another document", service, "1.10", "1.10"],
-  ["a mode", file, "0644", 420],
-  ["a mode", file, "0o644", 420],
-  ["a mode", file, "0b110_100_100", 420],
-  ["a mode", file, "420", 420],
-  ["the kubelet's config", kubelet("extraConfig"), "0110", 72],
-  ["the kubelet's config", kubelet("extraConfig"), "1e2", 100],
-  ["the kubelet's config", kubelet("extraConfig"), '"0110"', "0110"],
-])("%s", (_, patch, written, meant) => {
+  ["an annotation", buildAnnotationPatch, "1.5", 1.5],
+  ["an annotation", buildAnnotationPatch, "true", true],
+  ["a sysctl", buildSysctlPatch, "18446744073692774399", "18446744073692774399"],
+  ["an argument", buildKubeletPatch("extraArgs"), "0110", "0110"],
+  ["a list of arguments", buildKubeletPatch("extraArgs"), "[1.10]", ["1.10"]],
+  ["a string in another document", buildServicePatch, "1.10", "1.10"],
+  ["a mode", buildFilePatch, "0644", 420],
+  ["a mode", buildFilePatch, "0o644", 420],
+  ["a mode", buildFilePatch, "0b110_100_100", 420],
+  ["a mode", buildFilePatch, "420", 420],
+  ["the kubelet's config", buildKubeletPatch("extraConfig"), "0110", 72],
+  ["the kubelet's config", buildKubeletPatch("extraConfig"), "1e2", 100],
+  ["the kubelet's config", buildKubeletPatch("extraConfig"), '"0110"', "0110"],
+])("%s", (_, patch, written, parsed) => {
   const expected = [
-    JSON.parse(patch("0").replace(/[\w./]+/g, (word) => (word === "0" ? JSON.stringify(meant) : `"${word}"`))),
+    JSON.parse(patch("0").replace(/[\w./]+/g, (word) => (word === "0" ? JSON.stringify(parsed) : `"${word}"`))),
   ];
 
-  test(`the literal ${written} is read as ${JSON.stringify(meant)}, in a patch file and inline`, () => {
+  test(`the literal ${written} is read as ${JSON.stringify(parsed)}, in a patch file and inline`, () => {
     writeFileSync(join(directory, "patch.yaml"), patch(written));
     const { worker } = load(`patches: { worker: [patch.yaml, ${patch(written)}, [${patch(written)}]] }`).config.patches;
     expect(worker.map(({ documents }) => documents)).toEqual([expected, expected, expected]);
@@ -62,19 +68,20 @@ describe.each<[string, (value: string) => string, string, unknown]>([
 });
 
 test("the annotation 1.10 keeps its trailing zero in the patches of pools and nodes", () => {
-  const list = `[${label("1.10")}]`;
+  const list = `[${buildAnnotationPatch("1.10")}]`;
   const { config } = load(`patches: { nodes: { demo-patches-0: ${list} } }`, `patches: ${list}`);
   const lists = [config.controlPlane.patches, config.workers[0]?.patches, ...Object.values(config.patches.nodes)];
   expect(lists).toMatchObject(Array(3).fill([{ documents: [{ machine: { nodeAnnotations: { a: "1.10" } } }] }]));
 });
 
 test("a YAML alias in a patch is read as a string or a number depending on where it is used", () => {
-  const { worker } = load(`patches: { worker: [${label("&m 0644")}, ${file("*m")}] }`).config.patches;
+  const { worker } = load(`patches: { worker: [${buildAnnotationPatch("&m 0644")}, ${buildFilePatch("*m")}] }`).config
+    .patches;
   expect(JSON.stringify(worker)).toMatch(/"a":"0644".*"permissions":420/);
 });
 
 test("a number in a patch that would lose digits is refused unless Talos expects a string", () => {
-  expect(() => load(`patches: { worker: [${kubelet("extraConfig")("18446744073692774399")}] }`)).toThrow(
+  expect(() => load(`patches: { worker: [${buildKubeletPatch("extraConfig")("18446744073692774399")}] }`)).toThrow(
     "too many digits",
   );
 });

@@ -51,10 +51,7 @@ test("the YAML reader reports aliases that expand exponentially as a problem", (
 });
 
 test.each([
-  [
-    "the sum of several small documents",
-    `a: &a [${"x,".repeat(300)}]\nb: [${"*a,".repeat(300)}]\n---\n`.repeat(3),
-  ],
+  ["the sum of several small documents", `a: &a [${"x,".repeat(300)}]\nb: [${"*a,".repeat(300)}]\n---\n`.repeat(3)],
   ["aliases of a long text", `a: &a ${"x".repeat(100_000)}\nb: [${"*a,".repeat(999)}]`],
   ["aliases of a long key", `a: &a { ? ${"x".repeat(100_000)} : 1 }\nb: [${"*a,".repeat(999)}]`],
   [

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { RULES } from "../../../constructs/config/rules";
-import { MACHINE_CONFIG, MACHINE_CONFIG_KINDS, places } from "../../../constructs/config/rules/machine-config";
+import { MACHINE_CONFIG, MACHINE_CONFIG_KINDS, listKeyOwners } from "../../../constructs/config/rules/machine-config";
 import { manifestNames } from "../../../constructs/machine/manifest-names";
 import { patchSchema } from "../../../constructs/machine/patch-schema";
 import { ROOT } from "../../support/root";
@@ -15,7 +15,7 @@ const { documents, $defs } = JSON.parse(
   readFileSync(join(ROOT, "constructs", "machine", "talos-schema.json"), "utf8"),
 ) as Record<"documents" | "$defs", Readonly<Record<string, Shape>>>;
 
-const keysAt = (path: readonly (string | number)[]): readonly string[] => {
+const listSchemaKeys = (path: readonly (string | number)[]): readonly string[] => {
   let shape: Shape | undefined = documents[""];
   for (const key of [...path, undefined]) {
     shape = $defs[shape?.$ref?.replace("#/$defs/", "") ?? ""] ?? shape;
@@ -25,12 +25,12 @@ const keysAt = (path: readonly (string | number)[]): readonly string[] => {
 };
 
 /** Mappings of the table, by where they stand. */
-const mappings = [...new Set(places().flatMap(([path]) => path.map((_, i) => path.slice(0, i).join("."))))];
+const mappings = [...new Set(listKeyOwners().flatMap(([path]) => path.map((_, i) => path.slice(0, i).join("."))))];
 
 test.each(mappings)('the ownership table covers every key of the Talos machine config at "%s"', (place) => {
   const path = place === "" ? [] : place.split(".");
   const named = path.reduce<unknown>((table, key) => (table as Readonly<Record<string, unknown>>)[key], MACHINE_CONFIG);
-  expect(Object.keys(named as object).sort()).toEqual(keysAt(path));
+  expect(Object.keys(named as object).sort()).toEqual(listSchemaKeys(path));
 });
 
 test("the ownership table covers every Talos document kind", () => {
@@ -39,6 +39,6 @@ test("the ownership table covers every Talos document kind", () => {
 
 test("every restriction in the machine config ownership table names an existing rule", () => {
   const ids = [...RULES, manifestNames, patchSchema].map(({ id }) => id);
-  const named = [...places().map(([, whose]) => whose), ...Object.values(MACHINE_CONFIG_KINDS)];
-  expect(named.filter((whose) => typeof whose === "string" && whose !== "patch" && !ids.includes(whose))).toEqual([]);
+  const named = [...listKeyOwners().map(([, owner]) => owner), ...Object.values(MACHINE_CONFIG_KINDS)];
+  expect(named.filter((owner) => typeof owner === "string" && owner !== "patch" && !ids.includes(owner))).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import type { LoadBalancerSource } from "../../../constructs/contracts";
 import { SecurityGroups, type SecurityGroupsProps } from "../../../constructs/openstack/firewall/groups";
-import { all, nameOf, only, resolve, synth } from "../../support/synth";
+import { all, getBlockName, only, resolve, synth } from "../../support/synth";
 
 const ADMINS = ["192.0.2.0/24"];
 const ACCESS = { kubernetesApi: ADMINS, talosApi: ADMINS, ssh: ADMINS, ingress: [] };
 
-function groups(loadBalancer: LoadBalancerSource = "security-group", cni: "cilium" | "none" = "cilium") {
+function synthGroups(loadBalancer: LoadBalancerSource = "security-group", cni: "cilium" | "none" = "cilium") {
   let ids: Record<string, unknown> = {};
   const json = synth((stack) => {
     const made = new SecurityGroups(stack, "groups", { name: "demo", access: ACCESS, cni, loadBalancer });
@@ -13,19 +13,19 @@ function groups(loadBalancer: LoadBalancerSource = "security-group", cni: "ciliu
     ids = resolve(stack, { loadBalancer: front, controlPlane, worker }) as typeof ids;
   });
   const id = (group: string) =>
-    `\${openstack_networking_secgroup_v2.${nameOf(json, "openstack_networking_secgroup_v2", group)}.id}`;
+    `\${openstack_networking_secgroup_v2.${getBlockName(json, "openstack_networking_secgroup_v2", group)}.id}`;
   return { json, ids, id };
 }
 
 test("security groups are named after the cluster and omit Neutron's default rules", () => {
-  const { json } = groups();
+  const { json } = synthGroups();
   const made = Object.values(all(json, "openstack_networking_secgroup_v2"));
   expect(made.map(({ name }) => name).sort()).toEqual(["demo-control-plane", "demo-load-balancer", "demo-nodes"]);
   expect(made.map((group) => group["delete_default_rules"])).toEqual([true, true, true]);
 });
 
 test("control planes get the nodes group and their own; workers and the load balancer get one group", () => {
-  const { ids, id } = groups();
+  const { ids, id } = synthGroups();
   expect(ids).toEqual({
     loadBalancer: [id("load-balancer")],
     controlPlane: [id("nodes"), id("control-plane")],
@@ -34,20 +34,24 @@ test("control planes get the nodes group and their own; workers and the load bal
 });
 
 test("every security group rule has either a remote network or a remote group", () => {
-  for (const [name, rule] of Object.entries(all(groups().json, "openstack_networking_secgroup_rule_v2"))) {
+  for (const [name, rule] of Object.entries(all(synthGroups().json, "openstack_networking_secgroup_rule_v2"))) {
     const remotes = ["remote_ip_prefix", "remote_group_id"].filter((key) => rule[key] !== undefined);
     expect([name, remotes.length]).toEqual([name, 1]);
   }
 });
 
 test("a rule for all ports has no port range, which is how Neutron stores it", () => {
-  const rule = only(groups("security-group", "none").json, "openstack_networking_secgroup_rule_v2", "ingress-any-tcp");
+  const rule = only(
+    synthGroups("security-group", "none").json,
+    "openstack_networking_secgroup_rule_v2",
+    "ingress-any-tcp",
+  );
   expect(rule).toMatchObject({ protocol: "tcp" });
   expect(Object.keys(rule).filter((key) => key.startsWith("port_range"))).toEqual([]);
 });
 
 test("a security group rule has its group, source, protocol and port range", () => {
-  const { json, id } = groups();
+  const { json, id } = synthGroups();
   expect(only(json, "openstack_networking_secgroup_rule_v2", "control-plane_ingress-etcd")).toMatchObject({
     security_group_id: id("control-plane"),
     remote_group_id: id("control-plane"),
@@ -60,13 +64,13 @@ test("a security group rule has its group, source, protocol and port range", () 
 });
 
 test("an ICMP rule has no port range", () => {
-  const ping = only(groups().json, "openstack_networking_secgroup_rule_v2", "cilium-health-ping");
+  const ping = only(synthGroups().json, "openstack_networking_secgroup_rule_v2", "cilium-health-ping");
   expect(ping).toMatchObject({ protocol: "icmp" });
   expect(ping).not.toHaveProperty("port_range_min");
 });
 
 test("no security group is created for an external load balancer", () => {
-  const { json, ids, id } = groups({ cidrs: ["10.9.0.0/24"] });
+  const { json, ids, id } = synthGroups({ cidrs: ["10.9.0.0/24"] });
   const names = Object.values(all(json, "openstack_networking_secgroup_v2")).map(({ name }) => name);
   expect(names.sort()).toEqual(["demo-control-plane", "demo-nodes"]);
   expect(ids).toMatchObject({ loadBalancer: [], worker: [id("nodes")] });

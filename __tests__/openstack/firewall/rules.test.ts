@@ -1,11 +1,11 @@
 import type { ClusterFile } from "../../../constructs/config/cluster";
-import { firewallInputs, ownRules } from "../../../constructs/openstack/firewall/inputs";
+import { buildFirewallInputs, buildOwnRules } from "../../../constructs/openstack/firewall/inputs";
 import {
   type GroupName,
   GROUPS,
   type FirewallRule,
   type FirewallInputs,
-  firewallRules,
+  buildFirewallRules,
 } from "../../../constructs/openstack/firewall/rules";
 import { good } from "../../config/good";
 import { pool } from "../../support/clusters";
@@ -19,22 +19,22 @@ const ACCESS = {
 };
 const INGRESS = { httpNodePort: 30080, httpsNodePort: 30443 };
 const rules = (changes: Partial<FirewallInputs> = {}) =>
-  firewallRules({ access: ACCESS, cni: "cilium", loadBalancer: "security-group", ...changes });
+  buildFirewallRules({ access: ACCESS, cni: "cilium", loadBalancer: "security-group", ...changes });
 const ingress = (changes: Partial<FirewallInputs> = {}) =>
   rules(changes).filter((rule) => rule.direction === "ingress");
 
 /** A rule as a firewall's table would have it. */
-const say = ({ group, protocol, ports, remote }: FirewallRule) =>
+const formatRule = ({ group, protocol, ports, remote }: FirewallRule) =>
   `${group} ${protocol ?? "any"}${ports === undefined ? "" : ` ${[...new Set(ports)].join("-")}`} from ${"cidr" in remote ? remote.cidr : remote.group}`;
 
-const of = (group: GroupName, changes: Partial<FirewallInputs> = {}) =>
+const listGroupRules = (group: GroupName, changes: Partial<FirewallInputs> = {}) =>
   ingress(changes)
     .filter((rule) => rule.group === group)
-    .map(say);
+    .map(formatRule);
 
 const WORLD = /^0\.0\.0\.0\/0$|^::\/0$/;
 const EXTERNAL = { cidrs: ["10.9.0.0/24"] };
-const EVERY: readonly (readonly [string, FirewallInputs])[] = (["cilium", "flannel", "none"] as const).flatMap(
+const VARIANTS: readonly (readonly [string, FirewallInputs])[] = (["cilium", "flannel", "none"] as const).flatMap(
   (cni) => {
     const own = { access: ACCESS, cni, loadBalancer: "security-group" } as const;
     const external = { ...own, loadBalancer: EXTERNAL };
@@ -47,16 +47,16 @@ const EVERY: readonly (readonly [string, FirewallInputs])[] = (["cilium", "flann
   },
 );
 
-test.each(EVERY)("every firewall rule for %s has a remote network or a known remote group", (_name, inputs) => {
-  for (const { remote } of firewallRules(inputs)) {
+test.each(VARIANTS)("every firewall rule for %s has a remote network or a known remote group", (_name, inputs) => {
+  for (const { remote } of buildFirewallRules(inputs)) {
     const [kind, value] = "cidr" in remote ? ["network", remote.cidr] : ["group", remote.group];
     expect([kind, value === ""]).toEqual([kind, false]);
     if (kind === "group") expect(Object.keys(GROUPS)).toContain(value);
   }
 });
 
-test.each(EVERY)("no ingress rule is open to the whole internet for %s", (_name, inputs) => {
-  const open = firewallRules(inputs).filter(
+test.each(VARIANTS)("no ingress rule is open to the whole internet for %s", (_name, inputs) => {
+  const open = buildFirewallRules(inputs).filter(
     ({ direction, remote }) => direction === "ingress" && "cidr" in remote && WORLD.test(remote.cidr),
   );
   expect(open).toEqual([]);
@@ -66,13 +66,13 @@ test("0.0.0.0/0 in an access list opens only that list's port", () => {
   const open = ingress({ access: { ...ACCESS, kubernetesApi: ["0.0.0.0/0"] } }).filter(
     ({ remote }) => "cidr" in remote && WORLD.test(remote.cidr),
   );
-  expect(open.map(say)).toEqual(["load-balancer tcp 6443 from 0.0.0.0/0"]);
+  expect(open.map(formatRule)).toEqual(["load-balancer tcp 6443 from 0.0.0.0/0"]);
 });
 
-test.each(EVERY.filter(([, { loadBalancer }]) => loadBalancer === "security-group"))(
+test.each(VARIANTS.filter(([, { loadBalancer }]) => loadBalancer === "security-group"))(
   "only the load balancer admits traffic from CIDRs for %s",
   (_name, inputs) => {
-    const direct = firewallRules(inputs).filter(
+    const direct = buildFirewallRules(inputs).filter(
       ({ group, direction, remote }) => direction === "ingress" && "cidr" in remote && group !== "load-balancer",
     );
     expect(direct).toEqual([]);
@@ -80,7 +80,7 @@ test.each(EVERY.filter(([, { loadBalancer }]) => loadBalancer === "security-grou
 );
 
 test("the load balancer opens each port to its access list, and the Kubernetes API to the nodes", () => {
-  expect(of("load-balancer").sort()).toEqual([
+  expect(listGroupRules("load-balancer").sort()).toEqual([
     "load-balancer tcp 22 from 203.0.113.0/24",
     "load-balancer tcp 50000 from 198.51.100.0/24",
     "load-balancer tcp 6443 from 192.0.2.0/24",
@@ -92,7 +92,7 @@ describe("behind an external load balancer", () => {
   const cidrs = ["10.9.0.0/24", "198.51.100.0/24"];
 
   test("behind an external load balancer, control planes admit both its networks and the clients", () => {
-    expect(of("control-plane", { loadBalancer: { cidrs } }).sort()).toEqual([
+    expect(listGroupRules("control-plane", { loadBalancer: { cidrs } }).sort()).toEqual([
       "control-plane tcp 2379-2380 from control-plane",
       "control-plane tcp 50000 from 10.9.0.0/24",
       "control-plane tcp 50000 from 198.51.100.0/24",
@@ -110,7 +110,7 @@ describe("behind an external load balancer", () => {
   });
 
   test("the ingress node ports are open to an external load balancer and its clients", () => {
-    expect(of("nodes", { loadBalancer: EXTERNAL, ingress: INGRESS })).toEqual(
+    expect(listGroupRules("nodes", { loadBalancer: EXTERNAL, ingress: INGRESS })).toEqual(
       expect.arrayContaining(["nodes tcp 30080 from 10.9.0.0/24", "nodes tcp 30443 from 192.0.2.128/25"]),
     );
   });
@@ -119,7 +119,7 @@ describe("behind an external load balancer", () => {
 // A client that reached a node port itself could forge the header of the PROXY protocol.
 test("the ingress node ports are closed to clients when the load balancer hides their addresses", () => {
   const octavia = (provider: "amphora" | "ovn") =>
-    firewallInputs(
+    buildFirewallInputs(
       config({
         network: { name: "nodes", cidr: "10.7.0.0/24" },
         loadBalancer: { kind: "octavia", provider, ingress: { pool: "general" } },
@@ -128,8 +128,8 @@ test("the ingress node ports are closed to clients when the load balancer hides 
       }),
     );
   const toNodePorts = (provider: "amphora" | "ovn") =>
-    firewallRules(octavia(provider))
-      .map(say)
+    buildFirewallRules(octavia(provider))
+      .map(formatRule)
       .filter((rule) => /^nodes tcp 30(080|443) /.test(rule));
   expect(toNodePorts("amphora")).toEqual(["nodes tcp 30080 from 10.7.0.0/24", "nodes tcp 30443 from 10.7.0.0/24"]);
   expect(toNodePorts("ovn")).toEqual([
@@ -143,7 +143,7 @@ test("the ingress node ports are closed to clients when the load balancer hides 
 // With a second group of that name, no later plan could look it up.
 test("the workers group is not kept if a pool uses an existing security group of the same name", () => {
   const keeps = (securityGroups: readonly string[], controlPlane: readonly string[] = []) =>
-    firewallInputs(
+    buildFirewallInputs(
       config({
         controlPlane: { ...good.controlPlane, securityGroups: controlPlane },
         workers: { general: pool({ securityGroups }) },
@@ -155,13 +155,13 @@ test("the workers group is not kept if a pool uses an existing security group of
 });
 
 test("ports 80 and 443 stay closed without an ingress, even if access.ingress is set", () => {
-  expect(of("load-balancer").filter((rule) => /tcp (80|443) /.test(rule))).toEqual([]);
+  expect(listGroupRules("load-balancer").filter((rule) => /tcp (80|443) /.test(rule))).toEqual([]);
 });
 
 test("an ingress opens ports 80 and 443 to access.ingress, and the node ports to the load balancer", () => {
-  const before = ingress().map(say);
+  const before = ingress().map(formatRule);
   const more = ingress({ ingress: INGRESS })
-    .map(say)
+    .map(formatRule)
     .filter((rule) => !before.includes(rule));
   expect(more).toEqual([
     "load-balancer tcp 80 from 192.0.2.128/25",
@@ -172,8 +172,8 @@ test("an ingress opens ports 80 and 443 to access.ingress, and the node ports to
 });
 
 test("load balancers that share an address admit VRRP and SSH from each other", () => {
-  const before = ingress().map(say);
-  const more = ingress({ virtualAddress: true }).map(say);
+  const before = ingress().map(formatRule);
+  const more = ingress({ virtualAddress: true }).map(formatRule);
   expect(more.filter((rule) => !before.includes(rule))).toEqual([
     "load-balancer vrrp from load-balancer",
     "load-balancer tcp 22 from load-balancer",
@@ -181,7 +181,7 @@ test("load balancers that share an address admit VRRP and SSH from each other", 
 });
 
 test("control planes open their APIs to the load balancer and the nodes, and etcd only to each other", () => {
-  expect(of("control-plane").sort()).toEqual([
+  expect(listGroupRules("control-plane").sort()).toEqual([
     "control-plane tcp 2379-2380 from control-plane",
     "control-plane tcp 50000 from load-balancer",
     "control-plane tcp 50001 from nodes",
@@ -190,13 +190,13 @@ test("control planes open their APIs to the load balancer and the nodes, and etc
   ]);
 });
 
-test.each(EVERY)("the etcd rule admits only control planes for %s", (_name, inputs) => {
+test.each(VARIANTS)("the etcd rule admits only control planes for %s", (_name, inputs) => {
   const covers = ({ ports, protocol }: FirewallRule) =>
     protocol === "tcp" && ports !== undefined && ports[0] <= 2380 && ports[1] >= 2379;
-  const etcd = firewallRules(inputs).filter((rule) => rule.direction === "ingress" && covers(rule));
+  const etcd = buildFirewallRules(inputs).filter((rule) => rule.direction === "ingress" && covers(rule));
   // Without a known pod network everything is open between the cluster's own machines.
   const between = inputs.cni === "none" ? ["nodes tcp 1-65535 from nodes"] : [];
-  expect(etcd.map(say)).toEqual(["control-plane tcp 2379-2380 from control-plane", ...between]);
+  expect(etcd.map(formatRule)).toEqual(["control-plane tcp 2379-2380 from control-plane", ...between]);
 });
 
 test.each([
@@ -207,7 +207,7 @@ test.each([
   ["flannel", ["nodes udp 4789 from nodes"]],
   ["none", ["nodes icmp from nodes", "nodes tcp 1-65535 from nodes", "nodes udp 1-65535 from nodes"]],
 ] as const)("with CNI %s, nodes open its ports, the kubelet and the Talos API within the cluster", (cni, own) => {
-  expect(of("nodes", { cni }).sort()).toEqual(
+  expect(listGroupRules("nodes", { cni }).sort()).toEqual(
     [...own, "nodes tcp 10250 from nodes", "nodes tcp 50000 from control-plane"].sort(),
   );
 });
@@ -222,9 +222,9 @@ test("every security group allows all IPv4 and IPv6 egress", () => {
 
 describe("access.monitoring", () => {
   const more = (own: FirewallInputs["own"] = []) => {
-    const before = ingress({ own }).map(say);
+    const before = ingress({ own }).map(formatRule);
     return ingress({ own, monitoring: true })
-      .map(say)
+      .map(formatRule)
       .filter((rule) => !before.includes(rule));
   };
 
@@ -248,13 +248,13 @@ describe("access.monitoring", () => {
   });
 });
 
-test.each(EVERY)("firewall rules and their IDs are unique for %s", (_name, inputs) => {
-  const all = firewallRules(inputs);
+test.each(VARIANTS)("firewall rules and their IDs are unique for %s", (_name, inputs) => {
+  const all = buildFirewallRules(inputs);
   const ids = all.map(({ group, direction, name, remote }) =>
     [group, direction, name, "cidr" in remote ? remote.key : remote.group].join(" "),
   );
   expect(new Set(ids).size).toBe(all.length);
-  expect(new Set(all.map((rule) => `${rule.direction} ${rule.ethertype} ${say(rule)}`)).size).toBe(all.length);
+  expect(new Set(all.map((rule) => `${rule.direction} ${rule.ethertype} ${formatRule(rule)}`)).size).toBe(all.length);
 });
 
 test("networks with the same digits in a different grouping get different rule IDs", () => {
@@ -266,10 +266,10 @@ test("networks with the same digits in a different grouping get different rule I
 
 describe("extra rules from the cluster file", () => {
   const own = (access: Partial<ClusterFile["access"]>) => {
-    const before = ingress().map(say);
+    const before = ingress().map(formatRule);
     const { access: resolved } = config({ access: { ...good.access, ...access } });
-    return ingress({ own: ownRules(resolved) })
-      .map(say)
+    return ingress({ own: buildOwnRules(resolved) })
+      .map(formatRule)
       .filter((rule) => !before.includes(rule));
   };
 
@@ -285,7 +285,7 @@ describe("extra rules from the cluster file", () => {
       network: { create: { externalNetwork: "public" } },
       cloudProvider: { loadBalancers: {} },
     });
-    const rules = firewallRules(firewallInputs(cluster)).map(say);
+    const rules = buildFirewallRules(buildFirewallInputs(cluster)).map(formatRule);
     expect(rules).toContain("nodes tcp 30000-32767 from 10.0.0.0/24");
   });
 
@@ -294,7 +294,7 @@ describe("extra rules from the cluster file", () => {
       access: { ...good.access, ingress: ["192.0.2.0/24"] },
       cloudProvider: { loadBalancers: { kind: "cilium" } },
     });
-    const rules = firewallRules(firewallInputs(cluster)).map(say);
+    const rules = buildFirewallRules(buildFirewallInputs(cluster)).map(formatRule);
     expect(rules.filter((rule) => rule.endsWith("from 192.0.2.0/24"))).toEqual([
       "workers tcp 80 from 192.0.2.0/24",
       "workers tcp 443 from 192.0.2.0/24",
@@ -328,17 +328,17 @@ describe("extra rules from the cluster file", () => {
     ]);
     const { access } = config({ access: { ...good.access, rules: [{ protocol: 50 }] } });
     const services = [{ name: "cilium-ipsec", protocol: "esp" }] as const;
-    expect(ingress({ services, own: ownRules(access) })).toEqual(ingress({ services }));
+    expect(ingress({ services, own: buildOwnRules(access) })).toEqual(ingress({ services }));
   });
 });
 
 describe("extra services between nodes", () => {
-  const besides = (services: FirewallInputs["services"]) =>
-    of("nodes", { services: services ?? [] }).filter((rule) => !of("nodes").includes(rule));
+  const listAddedRules = (services: FirewallInputs["services"]) =>
+    listGroupRules("nodes", { services: services ?? [] }).filter((rule) => !listGroupRules("nodes").includes(rule));
 
   test("an extra node service is opened between nodes, as a port range or as a protocol", () => {
     expect(
-      besides([
+      listAddedRules([
         { name: "own-udp-7000-7010", protocol: "udp", ports: [7000, 7010] },
         { name: "cilium-ipsec", protocol: "esp" },
       ]),
@@ -350,9 +350,9 @@ describe("extra services between nodes", () => {
     const port = { protocol: "tcp", ports: [9100, 9100] } as const;
     const hubble = { name: "own-tcp-4244", protocol: "tcp", ports: [4244, 4244] } as const;
     const kubelet = { name: "own-tcp-10250", protocol: "tcp", ports: [10250, 10250] } as const;
-    expect(besides([{ name: "one", ...port }, { name: "two", ...port }, hubble, kubelet])).toEqual([
+    expect(listAddedRules([{ name: "one", ...port }, { name: "two", ...port }, hubble, kubelet])).toEqual([
       "nodes tcp 9100 from nodes",
     ]);
-    expect(of("nodes", { services: [hubble, kubelet] })).toEqual(of("nodes"));
+    expect(listGroupRules("nodes", { services: [hubble, kubelet] })).toEqual(listGroupRules("nodes"));
   });
 });

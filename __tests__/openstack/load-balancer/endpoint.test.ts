@@ -1,16 +1,16 @@
 import { NetworkingSubnetV2 } from "@cdktf/provider-openstack/networking-subnet-v2";
 import { PortEndpoint } from "../../../constructs/openstack/load-balancer/endpoint";
-import { all, nameOf, only, resolve, type StackJson, synth } from "../../support/synth";
+import { all, getBlockName, only, resolve, type StackJson, synth } from "../../support/synth";
 
-interface Made {
+interface ResolvedEndpoint {
   readonly addresses: readonly string[];
   readonly nodeAddress: string;
   readonly portId: string;
   readonly ready: readonly string[];
 }
 
-function endpoint(floatingIpPool?: string, floatingIp?: string): Made & { json: StackJson } {
-  let made: Made = { addresses: [], nodeAddress: "", portId: "", ready: [] };
+function synthEndpoint(floatingIpPool?: string, floatingIp?: string): ResolvedEndpoint & { json: StackJson } {
+  let made: ResolvedEndpoint = { addresses: [], nodeAddress: "", portId: "", ready: [] };
   const json = synth((stack) => {
     const subnet = new NetworkingSubnetV2(stack, "subnet", { networkId: "net" });
     const { addresses, nodeAddress, portId, ready } = new PortEndpoint(stack, "api", {
@@ -21,7 +21,7 @@ function endpoint(floatingIpPool?: string, floatingIp?: string): Made & { json: 
       floatingIpPool,
       floatingIp,
     });
-    made = resolve(stack, { addresses, nodeAddress, portId, ready: ready.map(({ fqn }) => fqn) }) as Made;
+    made = resolve(stack, { addresses, nodeAddress, portId, ready: ready.map(({ fqn }) => fqn) }) as ResolvedEndpoint;
   });
   return { json, ...made };
 }
@@ -30,7 +30,7 @@ const PORT = "openstack_networking_port_v2";
 const FLOATING_IP = "openstack_networking_floatingip_v2";
 
 test("the endpoint's port is created in the given network, after the subnet", () => {
-  expect(only(endpoint().json, PORT)).toMatchObject({
+  expect(only(synthEndpoint().json, PORT)).toMatchObject({
     name: "demo-lb",
     network_id: "net",
     security_group_ids: ["group"],
@@ -39,8 +39,8 @@ test("the endpoint's port is created in the given network, after the subnet", ()
 });
 
 test("without a floating IP, the endpoint's address is the port's first IPv4 address", () => {
-  const { json, addresses, nodeAddress, portId } = endpoint();
-  const port = `${PORT}.${nameOf(json, PORT)}`;
+  const { json, addresses, nodeAddress, portId } = synthEndpoint();
+  const port = `${PORT}.${getBlockName(json, PORT)}`;
   expect(addresses).toEqual([nodeAddress]);
   expect(nodeAddress).toBe(`\${[for ip in ${port}.all_fixed_ips : ip if length(regexall(":", ip)) == 0][0]}`);
   expect(portId).toBe(`\${${port}.id}`);
@@ -48,8 +48,8 @@ test("without a floating IP, the endpoint's address is the port's first IPv4 add
 });
 
 test("with a floating IP pool, the endpoint's address is a floating IP on its port", () => {
-  const { json, addresses, portId } = endpoint("public");
-  expect(addresses).toEqual([`\${${FLOATING_IP}.${nameOf(json, FLOATING_IP)}.address}`]);
+  const { json, addresses, portId } = synthEndpoint("public");
+  expect(addresses).toEqual([`\${${FLOATING_IP}.${getBlockName(json, FLOATING_IP)}.address}`]);
   expect(only(json, FLOATING_IP)).toMatchObject({ port_id: portId, description: "demo-lb" });
 });
 
@@ -58,53 +58,53 @@ test.each([
   ["name", "public", { name: "public" }],
   ["ID", "3d6a0000-0000-4000-8000-000000000000", { network_id: "3d6a0000-0000-4000-8000-000000000000" }],
 ])("the floating IP is allocated from the external network with the given %s", (_key, pool, found) => {
-  const { json } = endpoint(pool);
+  const { json } = synthEndpoint(pool);
   const network = "data.openstack_networking_network_v2";
   expect(only(json, network)).toEqual({ ...found, external: true });
   expect(only(json, FLOATING_IP)).toMatchObject({
-    pool: `\${${network}.${nameOf(json, network)}.name}`,
-    value_specs: { floating_network_id: `\${${network}.${nameOf(json, network)}.id}` },
+    pool: `\${${network}.${getBlockName(json, network)}.name}`,
+    value_specs: { floating_network_id: `\${${network}.${getBlockName(json, network)}.id}` },
   });
 });
 
 test("the endpoint's floating IP is created after the resources that make its port reachable", () => {
-  expect(only(endpoint("public").json, FLOATING_IP)["depends_on"]).toEqual([
+  expect(only(synthEndpoint("public").json, FLOATING_IP)["depends_on"]).toEqual([
     expect.stringMatching(/^openstack_networking_subnet_v2\./),
   ]);
 });
 
 // A floating IP may not be reachable from behind its own router, and the router's address may be in no access list.
 test("nodes use the port's own address even if there is a floating IP", () => {
-  expect(endpoint("public").nodeAddress).toBe(endpoint().nodeAddress);
+  expect(synthEndpoint("public").nodeAddress).toBe(synthEndpoint().nodeAddress);
 });
 
 test("changing the network or the floating IP pool does not replace the endpoint's address", () => {
-  const { json } = endpoint("public");
+  const { json } = synthEndpoint("public");
   expect(only(json, PORT)["lifecycle"]).toEqual({ ignore_changes: ["network_id", "fixed_ip"] });
   expect(only(json, FLOATING_IP)["lifecycle"]).toEqual({ ignore_changes: ["pool", "value_specs"] });
 });
 
 test("the endpoint is ready only after a marker that is replaced when the load balancer's kind changes", () => {
-  const { json, ready } = endpoint();
+  const { json, ready } = synthEndpoint();
   expect(only(json, "terraform_data")).toMatchObject({ triggers_replace: "haproxy" });
-  expect(ready).toContain(`\${terraform_data.${nameOf(json, "terraform_data")}}`);
+  expect(ready).toContain(`\${terraform_data.${getBlockName(json, "terraform_data")}}`);
 });
 
 describe("an existing floating IP", () => {
-  const { json, addresses, portId } = endpoint(undefined, "203.0.113.7");
-  const taken = only(json, "openstack_networking_floatingip_associate_v2");
+  const { json, addresses, portId } = synthEndpoint(undefined, "203.0.113.7");
+  const association = only(json, "openstack_networking_floatingip_associate_v2");
 
   test("an existing floating IP is associated with the port, and no new one is created", () => {
     expect(all(json, FLOATING_IP)).toEqual({});
-    expect(taken).toMatchObject({ floating_ip: "203.0.113.7", port_id: portId });
+    expect(association).toMatchObject({ floating_ip: "203.0.113.7", port_id: portId });
     expect(addresses).toEqual([
       expect.stringMatching(/^\$\{openstack_networking_floatingip_associate_v2\..*\.floating_ip\}$/),
     ]);
   });
 
   test("an existing floating IP that belongs to another port fails a precondition", () => {
-    const found = `data.${FLOATING_IP}.${nameOf(json, `data.${FLOATING_IP}`)}`;
-    expect(taken["lifecycle"]).toMatchObject({
+    const found = `data.${FLOATING_IP}.${getBlockName(json, `data.${FLOATING_IP}`)}`;
+    expect(association["lifecycle"]).toMatchObject({
       precondition: [
         {
           condition: `\${${found}.port_id == "" || ${found}.port_id == ${portId.slice(2, -1)}}`,

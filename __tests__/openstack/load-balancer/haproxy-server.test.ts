@@ -2,15 +2,18 @@ import type { ITerraformDependable, TerraformStack } from "cdktf";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { parse } from "yaml";
 import { HaproxyServer, type HaproxyServerProps } from "../../../constructs/openstack/load-balancer/haproxy-server";
-import { haproxyConfig } from "../../../constructs/openstack/load-balancer/haproxy-config";
-import { inputOf, nameOf, only, synth } from "../../support/synth";
+import { renderHaproxyConfig } from "../../../constructs/openstack/load-balancer/haproxy-config";
+import { getStepInput, getBlockName, only, synth } from "../../support/synth";
 
 const SERVER = "openstack_compute_instance_v2";
 const CONTROL_PLANES = [{ name: "one", address: "10.0.0.11" }];
 
 type Changes = Partial<HaproxyServerProps>;
 
-const loadBalancer = (changes: Changes = {}, ready: (stack: TerraformStack) => ITerraformDependable[] = () => []) =>
+const synthLoadBalancer = (
+  changes: Changes = {},
+  ready: (stack: TerraformStack) => ITerraformDependable[] = () => [],
+) =>
   synth((stack) => {
     new HaproxyServer(stack, "lb", {
       name: "demo-lb",
@@ -27,13 +30,13 @@ const loadBalancer = (changes: Changes = {}, ready: (stack: TerraformStack) => I
   });
 
 test("the HAProxy server is created after the outbound route that it needs to fetch packages", () => {
-  const json = loadBalancer({}, (stack) => [new Resource(stack, "way")]);
+  const json = synthLoadBalancer({}, (stack) => [new Resource(stack, "way")]);
   expect(only(json, SERVER)["depends_on"]).toEqual(["null_resource.way"]);
 });
 
-const server = (changes: Changes = {}) => only(loadBalancer(changes), SERVER);
-const told = (changes: Changes = {}) =>
-  inputOf(only(loadBalancer(changes), "null_resource"), "configure-load-balancer");
+const server = (changes: Changes = {}) => only(synthLoadBalancer(changes), SERVER);
+const synthStepInput = (changes: Changes = {}) =>
+  getStepInput(only(synthLoadBalancer(changes), "null_resource"), "configure-load-balancer");
 
 describe("the server", () => {
   test("the HAProxy server is attached to the endpoint's port", () => {
@@ -62,7 +65,7 @@ describe("the server", () => {
 
   // Public images come and go: a plan years later must not fail because this one is gone.
   test("the HAProxy server boots from an image name without looking it up", () => {
-    const json = loadBalancer();
+    const json = synthLoadBalancer();
     expect(only(json, SERVER)).toMatchObject({ image_name: "debian-12" });
     expect(json.data).toBeUndefined();
   });
@@ -77,7 +80,7 @@ describe("the server", () => {
   );
 
   test("with rootVolume, the HAProxy server boots from a volume made from the newest matching image", () => {
-    const json = loadBalancer({ rootVolume: { sizeGiB: 20 } });
+    const json = synthLoadBalancer({ rootVolume: { sizeGiB: 20 } });
     const image = "data.openstack_images_image_v2";
     expect(only(json, image)).toEqual({ name: "debian-12", most_recent: true });
     const booted = only(json, SERVER);
@@ -86,7 +89,7 @@ describe("the server", () => {
       expect.objectContaining({
         volume_size: 20,
         source_type: "image",
-        uuid: `\${${image}.${nameOf(json, image)}.id}`,
+        uuid: `\${${image}.${getBlockName(json, image)}.id}`,
       }),
     ]);
   });
@@ -146,11 +149,11 @@ describe("the server's first boot", () => {
   });
 
   test("cloud-init writes haproxy.cfg after installing the package, replacing the package's default", () => {
-    const json = loadBalancer();
+    const json = synthLoadBalancer();
     const [written] = cloudInit().write_files;
     const local = /^\$\{base64encode\(local\.([\w-]+)\)\}$/.exec(written?.content ?? "")?.[1] ?? "";
     expect(written).toMatchObject({ path: "/etc/haproxy/haproxy.cfg", encoding: "b64", defer: true });
-    expect(json.locals?.[local]).toBe(haproxyConfig({ controlPlanes: CONTROL_PLANES }));
+    expect(json.locals?.[local]).toBe(renderHaproxyConfig({ controlPlanes: CONTROL_PLANES }));
   });
 
   test("cloud-init enables and restarts HAProxy", () => {
@@ -164,27 +167,27 @@ describe("the server's first boot", () => {
 
 describe("the server's configuration", () => {
   test("the HAProxy configuration is pushed again when it changes or the server is replaced", () => {
-    const json = loadBalancer();
+    const json = synthLoadBalancer();
     expect(only(json, "null_resource")["triggers"]).toEqual({
       configuration: expect.stringMatching(/^\$\{local\.lb_haproxy-routes_/) as string,
-      server: `\${${SERVER}.${nameOf(json, SERVER)}.id}`,
+      server: `\${${SERVER}.${getBlockName(json, SERVER)}.id}`,
     });
   });
 
   test("the HAProxy configuration is pushed by SSH to the endpoint's address, as sshUser", () => {
-    expect(told()).toMatchObject({
+    expect(synthStepInput()).toMatchObject({
       host: "192.0.2.10",
       user: "debian",
       keyFile: "",
       bastion: { host: "", user: "", port: "" },
       knownHosts: "talosconfig",
-      seconds: 60,
+      timeoutSeconds: 60,
     });
   });
 
   test("the HAProxy configuration is pushed through the configured bastion, with the configured key", () => {
     const bastion = { host: "jump.example.org", user: "ubuntu", port: 2222 };
-    expect(told({ bastion, sshUser: "ubuntu", sshPrivateKeyFile: "../keys/ops" })).toMatchObject({
+    expect(synthStepInput({ bastion, sshUser: "ubuntu", sshPrivateKeyFile: "../keys/ops" })).toMatchObject({
       bastion: { host: "jump.example.org", user: "ubuntu", port: "2222" },
       keyFile: "../keys/ops",
       user: "ubuntu",
@@ -192,6 +195,6 @@ describe("the server's configuration", () => {
   });
 
   test("the input of configure-load-balancer includes the script that runs on the server", () => {
-    expect(told().haproxy.script).toContain("\n# Runs on the load balancer as root");
+    expect(synthStepInput().haproxy.script).toContain("\n# Runs on the load balancer as root");
   });
 });

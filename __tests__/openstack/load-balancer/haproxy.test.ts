@@ -1,36 +1,45 @@
 import { parse } from "yaml";
 import { loadBalancer as balancer } from "../../support/clusters";
-import { addresses, all, fileWith, inputOf, only, type StackJson, synthCluster, triggersOf } from "../../support/synth";
+import {
+  addresses,
+  all,
+  buildFile,
+  getStepInput,
+  only,
+  type StackJson,
+  synthCluster,
+  getTriggers,
+} from "../../support/synth";
 
 type Changes = Parameters<typeof balancer>[0];
 
-const cluster = (changes: Changes) => synthCluster(fileWith({ loadBalancer: balancer(changes) }));
+const synthStack = (changes: Changes) => synthCluster(buildFile({ loadBalancer: balancer(changes) }));
 const SERVER = "openstack_compute_instance_v2";
 const PORT = "openstack_networking_port_v2";
 
 /** Servers of the load balancer, by name. */
-const servers = (json: StackJson) =>
+const getServers = (json: StackJson) =>
   Object.fromEntries(
     Object.values(all(json, SERVER))
       .filter(({ name }) => String(name).startsWith("demo-lb"))
       .map((server) => [String(server["name"]), server]),
   );
-const portOf = (server: unknown) => /port_v2\.([\w-]+)\.id/.exec(JSON.stringify(server))?.[1] ?? "";
+const getPortName = (server: unknown) => /port_v2\.([\w-]+)\.id/.exec(JSON.stringify(server))?.[1] ?? "";
 
 test("a single HAProxy server uses the endpoint's port and has no server group", () => {
-  const json = cluster({});
-  expect(Object.keys(servers(json))).toEqual(["demo-lb"]);
+  const json = synthStack({});
+  expect(Object.keys(getServers(json))).toEqual(["demo-lb"]);
   expect(only(json, PORT, "_api_port")).not.toHaveProperty("allowed_address_pairs");
-  expect(portOf(servers(json)["demo-lb"])).toMatch(/^cluster_api_port_/);
+  expect(getPortName(getServers(json)["demo-lb"])).toMatch(/^cluster_api_port_/);
   expect(only(json, SERVER, "load-balancer")).not.toHaveProperty("scheduler_hints");
 });
 
 describe("several servers", () => {
-  const json = cluster({ count: 3, zones: ["az1", "az2"] });
+  const json = synthStack({ count: 3, zones: ["az1", "az2"] });
 
   test("each of several HAProxy servers has its own port, with the shared address as its only pair", () => {
     const address = "${[for ip in openstack_networking_port_v2.cluster_api_port_BA1F49A3.all_fixed_ips";
-    const ports = Object.values(servers(json)).map(portOf);
+    const ports = Object.values(getServers(json)).map(getPortName);
     expect(new Set(ports).size).toBe(3);
     for (const port of ports) {
       expect(port).toMatch(/^cluster_virtual-address_api-[abc]_port_/);
@@ -45,20 +54,23 @@ describe("several servers", () => {
       ([, { name }]) => name === "demo-lb",
     );
     expect(group?.[1]["policies"]).toEqual(["anti-affinity"]);
-    for (const server of Object.values(servers(json))) {
+    for (const server of Object.values(getServers(json))) {
       expect(server["scheduler_hints"]).toEqual([
         { group: `\${openstack_compute_servergroup_v2.${group?.[0] ?? ""}.id}` },
       ]);
     }
-    expect(Object.values(servers(json)).map((server) => server["availability_zone"])).toEqual(["az1", "az2", "az1"]);
+    expect(Object.values(getServers(json)).map((server) => server["availability_zone"])).toEqual(["az1", "az2", "az1"]);
   });
 
   test("several HAProxy servers install keepalived and run its join script at first boot", () => {
-    const data = parse(String(servers(json)["demo-lb-a"]?.["user_data"])) as Record<string, readonly unknown[]>;
+    const data = parse(String(getServers(json)["demo-lb-a"]?.["user_data"])) as Record<string, readonly unknown[]>;
     expect(data["packages"]).toContain("keepalived");
     expect(data["write_files"]).toContainEqual(expect.objectContaining({ path: "/etc/keepalived/join.sh" }));
     expect(data["runcmd"]?.at(-1)).toEqual([
-      ...["systemd-run", "--unit=join-virtual-address", "bash", "/etc/keepalived/join.sh"],
+      "systemd-run",
+      "--unit=join-virtual-address",
+      "bash",
+      "/etc/keepalived/join.sh",
       expect.stringMatching(/^\$\{local\.[\w-]+\}$/),
     ]);
   });
@@ -74,16 +86,16 @@ describe("several servers", () => {
   test("going from one HAProxy server to several keeps the endpoint and changes no node", () => {
     const nodes = (stack: StackJson) =>
       addresses(stack).filter((address) => /_pools_|_api_port|_api_floating|_configs_/.test(address));
-    const single = cluster({});
+    const single = synthStack({});
     expect(nodes(json)).toEqual(nodes(single));
-    const rollout = (stack: StackJson) => triggersOf(stack, only(stack, "null_resource", "rollout"));
+    const rollout = (stack: StackJson) => getTriggers(stack, only(stack, "null_resource", "rollout"));
     expect(rollout(json)).toEqual(rollout(single));
   });
 
   test("several HAProxy servers are reached by SSH through the floating IP if there is one", () => {
     const entrance = (changes: Changes) => {
-      const second = only(cluster({ count: 2, ...changes }), "null_resource", "apply_haproxy_config_2");
-      return inputOf(second, "configure-load-balancer").entrance;
+      const second = only(synthStack({ count: 2, ...changes }), "null_resource", "apply_haproxy_config_2");
+      return getStepInput(second, "configure-load-balancer").entrance;
     };
     expect(entrance({})).toBe("");
     expect(entrance({ floatingIpPool: "public" })).toMatch(/^\$\{openstack_networking_floatingip_v2\.cluster_api_/);
@@ -91,12 +103,12 @@ describe("several servers", () => {
 });
 
 describe("several servers with an address each", () => {
-  const json = cluster({ count: 2, virtualAddress: false, floatingIpPool: "public" });
+  const json = synthStack({ count: 2, virtualAddress: false, floatingIpPool: "public" });
 
   test("adding an HAProxy server with its own address changes only the first one's scheduler hints", () => {
-    const single = cluster({ floatingIpPool: "public" });
-    expect(servers(json)["demo-lb"]).toEqual({
-      ...servers(single)["demo-lb"],
+    const single = synthStack({ floatingIpPool: "public" });
+    expect(getServers(json)["demo-lb"]).toEqual({
+      ...getServers(single)["demo-lb"],
       scheduler_hints: expect.anything() as unknown,
     });
     expect(addresses(json)).toEqual(expect.arrayContaining(addresses(single)));
@@ -105,8 +117,8 @@ describe("several servers with an address each", () => {
   test("without a virtual address, each HAProxy server's address is in DNS, the SANs and the node config", () => {
     expect(Object.keys(all(json, "openstack_networking_floatingip_v2"))).toHaveLength(2);
     const both = /api_floating-ip_\w+\.address\}.*api-b_floating-ip_\w+\.address\}/;
-    expect(inputOf(only(json, "null_resource", "a_records"), "await-names").addresses.join(" ")).toMatch(both);
-    const { sans, endpoint } = triggersOf(json, only(json, "null_resource", "configs_control-plane_0"));
+    expect(getStepInput(only(json, "null_resource", "a_records"), "await-names").addresses.join(" ")).toMatch(both);
+    const { sans, endpoint } = getTriggers(json, only(json, "null_resource", "configs_control-plane_0"));
     expect(sans).toMatch(both);
     expect(endpoint).toMatch(/api_port_\w+\.all.* .*api-b_port_\w+\.all/);
   });

@@ -1,4 +1,4 @@
-import { keepalivedConfig } from "../../../constructs/openstack/load-balancer/keepalived-config";
+import { renderKeepalivedConfig } from "../../../constructs/openstack/load-balancer/keepalived-config";
 
 // The text is in the state of every cluster that has it: another text reloads keepalived in the next apply of each.
 test("the keepalived configuration is the same for all members and lists them as unicast peers", () => {
@@ -6,7 +6,7 @@ test("the keepalived configuration is the same for all members and lists them as
     { name: "demo-lb-a", address: "10.0.0.11" },
     { name: "demo-lb-b", address: "10.0.0.12" },
   ];
-  expect(keepalivedConfig({ address: "10.0.0.10", members })).toBe(`global_defs {
+  expect(renderKeepalivedConfig({ address: "10.0.0.10", members })).toBe(`global_defs {
   router_id api
   enable_script_security
   script_user root

@@ -6,7 +6,7 @@ const ACCESS = { kubernetesApi: ADMINS, talosApi: ADMINS, ssh: ADMINS, ingress: 
 const HAPROXY = { flavor: "m1.small", image: "debian-12", keyPair: "ops" };
 
 /** A load balancer alone, in a network of its own program. */
-const alone = (loadBalancer: LoadBalancerProps["loadBalancer"], groups: { virtualAddress?: boolean } = {}) =>
+const synthStandalone = (loadBalancer: LoadBalancerProps["loadBalancer"], groups: { virtualAddress?: boolean } = {}) =>
   synth((stack) => {
     const network = new CreatedNetwork(stack, "network", {
       name: "edge",
@@ -25,8 +25,8 @@ const alone = (loadBalancer: LoadBalancerProps["loadBalancer"], groups: { virtua
   });
 
 describe("the security groups of a standalone load balancer", () => {
-  const between = (...[loadBalancer, groups]: Parameters<typeof alone>) =>
-    Object.values(all(alone(loadBalancer, groups), "openstack_networking_secgroup_rule_v2"))
+  const listPeerRules = (...[loadBalancer, groups]: Parameters<typeof synthStandalone>) =>
+    Object.values(all(synthStandalone(loadBalancer, groups), "openstack_networking_secgroup_rule_v2"))
       .filter(
         ({ description, remote_group_id }) => description === "vrrp" || (description === "ssh" && remote_group_id),
       )
@@ -34,12 +34,12 @@ describe("the security groups of a standalone load balancer", () => {
       .sort();
 
   test("a standalone load balancer's servers admit VRRP and SSH from each other if they share an address", () => {
-    expect(between({ ...HAPROXY, count: 2 })).toEqual(["ssh", "vrrp"]);
-    expect(between({ ...HAPROXY, count: 2, virtualAddress: false }, { virtualAddress: false })).toEqual([]);
+    expect(listPeerRules({ ...HAPROXY, count: 2 })).toEqual(["ssh", "vrrp"]);
+    expect(listPeerRules({ ...HAPROXY, count: 2, virtualAddress: false }, { virtualAddress: false })).toEqual([]);
   });
 });
 
 test("Octavia lets the nodes of a created network use the Kubernetes API", () => {
-  const listener = only(alone({ kind: "octavia" }), "openstack_lb_listener_v2", "kubernetes-api");
+  const listener = only(synthStandalone({ kind: "octavia" }), "openstack_lb_listener_v2", "kubernetes-api");
   expect(listener["allowed_cidrs"]).toEqual(["10.30.0.0/24", "192.0.2.0/24"]);
 });

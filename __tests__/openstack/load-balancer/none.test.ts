@@ -1,6 +1,6 @@
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { pool } from "../../support/clusters";
-import { all, fileWith, inputOf, nameOf, only, type StackJson, synthCluster } from "../../support/synth";
+import { all, buildFile, getBlockName, getStepInput, only, type StackJson, synthCluster } from "../../support/synth";
 
 type None = Extract<ClusterFile["loadBalancer"], { kind: "none" }>;
 
@@ -9,7 +9,7 @@ const FLOATING_IP = "openstack_networking_floatingip_v2";
 
 const build = (changes: Partial<None> = {}) =>
   synthCluster(
-    fileWith({
+    buildFile({
       loadBalancer: { kind: "none", ...changes },
       controlPlane: { flavor: "m1.large", count: 1, schedulable: true },
     }),
@@ -17,16 +17,16 @@ const build = (changes: Partial<None> = {}) =>
 
 test("without a load balancer, the APIs use the single control plane's port", () => {
   const json = build();
-  const port = `${PORT}.${nameOf(json, PORT)}`;
+  const port = `${PORT}.${getBlockName(json, PORT)}`;
   expect(json.locals?.["lb_ip"]).toContain(`${port}.all_fixed_ips`);
   expect(Object.keys(all(json, "openstack_compute_instance_v2"))).toHaveLength(1);
 });
 
 test("without a load balancer, the floating IP is attached to the single control plane's port", () => {
   const json = build({ floatingIpPool: "public" });
-  expect(json.locals?.["lb_ip"]).toBe(`\${${FLOATING_IP}.${nameOf(json, FLOATING_IP)}.address}`);
+  expect(json.locals?.["lb_ip"]).toBe(`\${${FLOATING_IP}.${getBlockName(json, FLOATING_IP)}.address}`);
   expect(only(json, FLOATING_IP)).toMatchObject({
-    port_id: `\${${PORT}.${nameOf(json, PORT)}.id}`,
+    port_id: `\${${PORT}.${getBlockName(json, PORT)}.id}`,
     description: "demo-lb",
   });
 });
@@ -40,7 +40,7 @@ test("without a load balancer, the access lists open ports 6443 and 50000 direct
 describe("an address that control planes share", () => {
   const shared = (changes: Partial<None> = {}, addressPairs?: readonly string[]) =>
     synthCluster(
-      fileWith({
+      buildFile({
         loadBalancer: { kind: "none", virtualAddress: true, ...changes },
         controlPlane: { flavor: "m1.large", count: 3, ...(addressPairs && { addressPairs }) },
         workers: { general: pool() },
@@ -48,7 +48,7 @@ describe("an address that control planes share", () => {
     );
   const json = shared();
   const ports = all(json, PORT);
-  const own = nameOf(json, PORT, "api");
+  const own = getBlockName(json, PORT, "api");
   const address = `\${[for ip in ${PORT}.${own}.all_fixed_ips : ip if length(regexall(":", ip)) == 0][0]}`;
 
   test("the control planes' virtual address belongs to a port that no server is attached to", () => {
@@ -70,21 +70,23 @@ describe("an address that control planes share", () => {
   });
 
   test("each control plane's config gets the virtual address with its interface's MAC address", () => {
-    const interfacesOf = (node: string) =>
-      inputOf(only(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
-    const port = nameOf(json, PORT, "control-plane_0");
-    expect(interfacesOf("control-plane_0")).toBe(`shared \${${PORT}.${port}.mac_address} ${address}`);
-    expect(interfacesOf("general_0")).toBe("");
+    const getInterfaces = (node: string) =>
+      getStepInput(only(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
+    const port = getBlockName(json, PORT, "control-plane_0");
+    expect(getInterfaces("control-plane_0")).toEqual([
+      { kind: "shared", macAddress: `\${${PORT}.${port}.mac_address}`, address },
+    ]);
+    expect(getInterfaces("general_0")).toEqual([]);
   });
 
   test("the bootstrap step gets sharedAddress only when control planes share a virtual address", () => {
     const isShared = (stack: StackJson) =>
-      inputOf(only(stack, "null_resource", "talos_bootstrap"), "bootstrap").sharedAddress;
+      getStepInput(only(stack, "null_resource", "talos_bootstrap"), "bootstrap").sharedAddress;
     expect([isShared(json), isShared(build())]).toEqual([true, false]);
   });
 
   test("the floating IP is attached to the port of the control planes' virtual address", () => {
     const outside = shared({ floatingIpPool: "public" });
-    expect(only(outside, FLOATING_IP)["port_id"]).toBe(`\${${PORT}.${nameOf(outside, PORT, "api")}.id}`);
+    expect(only(outside, FLOATING_IP)["port_id"]).toBe(`\${${PORT}.${getBlockName(outside, PORT, "api")}.id}`);
   });
 });

@@ -1,11 +1,11 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../../constructs/config/cluster";
-import { firewallInputs } from "../../../constructs/openstack/firewall/inputs";
-import { groupsOf } from "../../../constructs/openstack/firewall/rules";
-import { loadBalancer, loadBalancerSource } from "../../../constructs/openstack/load-balancer";
-import { node } from "../../support/api";
+import { buildFirewallInputs } from "../../../constructs/openstack/firewall/inputs";
+import { listGroups } from "../../../constructs/openstack/firewall/rules";
+import { createLoadBalancer, getLoadBalancerSource } from "../../../constructs/openstack/load-balancer";
+import { createTestNode } from "../../support/api";
 import { pool } from "../../support/clusters";
-import { all, config, nameOf, only, synth } from "../../support/synth";
+import { all, config, getBlockName, only, synth } from "../../support/synth";
 
 type Octavia = Extract<ClusterFile["loadBalancer"], { kind: "octavia" }>;
 
@@ -15,7 +15,7 @@ const ACCESS = {
   talosApi: ["192.0.2.0/24"],
   ingress: ["198.51.100.0/24"],
 };
-const configOf = (changes: Partial<Octavia> = {}) =>
+const buildConfig = (changes: Partial<Octavia> = {}) =>
   config({
     network: { name: "nodes", cidr: "10.7.0.0/24" },
     loadBalancer: { kind: "octavia", ...changes },
@@ -24,22 +24,22 @@ const configOf = (changes: Partial<Octavia> = {}) =>
   });
 
 const controlPlanes = ["10.7.0.11", "10.7.0.12"].map((address, i) => ({
-  ...node("control-plane"),
+  ...createTestNode("control-plane"),
   name: `demo-control-plane-${i}`,
   address,
 }));
-const workers = [{ ...node("general"), name: "demo-general-0", address: "10.7.0.21" }];
+const workers = [{ ...createTestNode("general"), name: "demo-general-0", address: "10.7.0.21" }];
 
 const build = (changes: Partial<Octavia> = {}) =>
   synth((stack) => {
-    const { loadBalancer: settings, access } = configOf(changes);
-    const balancer = loadBalancer(stack, settings, {
+    const { loadBalancer: settings, access } = buildConfig(changes);
+    const balancer = createLoadBalancer(stack, settings, {
       network: { networkId: "net", subnets: [], ready: [new Resource(stack, "way")] },
       securityGroupIds: ["load-balancer"],
       access,
       knownHostsDir: "talosconfig",
       timeoutSeconds: 60,
-      octaviaSeconds: 2400,
+      octaviaTimeoutSeconds: 2400,
     });
     const ingress = { ...INGRESS, nodes: workers };
     balancer.serve({ controlPlanes, ...(changes.ingress === undefined ? {} : { ingress }) });
@@ -47,7 +47,7 @@ const build = (changes: Partial<Octavia> = {}) =>
 
 const BALANCER = "openstack_lb_loadbalancer_v2";
 const PORT = "openstack_networking_port_v2";
-const part = (type: string, route: string, changes: Partial<Octavia> = {}) =>
+const synthPart = (type: string, route: string, changes: Partial<Octavia> = {}) =>
   only(build(changes), `openstack_lb_${type}_v2`, route);
 
 test("Octavia uses the endpoint's port as its VIP port, after the previous load balancer has released it", () => {
@@ -55,8 +55,8 @@ test("Octavia uses the endpoint's port as its VIP port, after the previous load 
   expect(only(json, BALANCER)).toMatchObject({
     name: "demo-lb",
     loadbalancer_provider: "amphora",
-    vip_port_id: `\${${PORT}.${nameOf(json, PORT)}.id}`,
-    depends_on: ["null_resource.way", `terraform_data.${nameOf(json, "terraform_data", "turn")}`],
+    vip_port_id: `\${${PORT}.${getBlockName(json, PORT)}.id}`,
+    depends_on: ["null_resource.way", `terraform_data.${getBlockName(json, "terraform_data", "turn")}`],
   });
   expect(only(json, "terraform_data", "turn")["triggers_replace"]).toBe("octavia");
 });
@@ -81,7 +81,7 @@ test("Octavia's flavor and zone are set only if the cluster file has them", () =
 
 test("each Octavia listener forwards to its nodes in the load balancer's subnet", () => {
   const json = build({ ingress: INGRESS });
-  const subnet = `\${${BALANCER}.${nameOf(json, BALANCER)}.vip_subnet_id}`;
+  const subnet = `\${${BALANCER}.${getBlockName(json, BALANCER)}.vip_subnet_id}`;
   const routes = Object.entries(all(json, "openstack_lb_listener_v2")).map(([name, { protocol_port: port }]) => {
     const route = /kubernetes-api|talos-api|ingress-https|ingress-http/.exec(name)?.[0] ?? "";
     const [members = {}] = Object.entries(all(json, "openstack_lb_members_v2"))
@@ -101,26 +101,26 @@ test("each Octavia listener forwards to its nodes in the load balancer's subnet"
 
 describe("amphora", () => {
   test("amphora checks API servers with /readyz and the Talos API with a TCP connection", () => {
-    expect(part("monitor", "kubernetes-api")).toMatchObject({
+    expect(synthPart("monitor", "kubernetes-api")).toMatchObject({
       type: "HTTPS",
       url_path: "/readyz",
       expected_codes: "200,401",
     });
-    expect(part("monitor", "talos-api")).toMatchObject({ type: "TCP" });
+    expect(synthPart("monitor", "talos-api")).toMatchObject({ type: "TCP" });
   });
 
   test("amphora listeners allow their access list in sorted order, plus the nodes for the Kubernetes API", () => {
-    expect(part("listener", "kubernetes-api")["allowed_cidrs"]).toEqual([
+    expect(synthPart("listener", "kubernetes-api")["allowed_cidrs"]).toEqual([
       "10.7.0.0/24",
       "192.0.2.0/24",
       "203.0.113.0/24",
     ]);
-    expect(part("listener", "talos-api")["allowed_cidrs"]).toEqual(["192.0.2.0/24"]);
-    expect(part("listener", "ingress-http_", { ingress: INGRESS })["allowed_cidrs"]).toEqual(["198.51.100.0/24"]);
+    expect(synthPart("listener", "talos-api")["allowed_cidrs"]).toEqual(["192.0.2.0/24"]);
+    expect(synthPart("listener", "ingress-http_", { ingress: INGRESS })["allowed_cidrs"]).toEqual(["198.51.100.0/24"]);
   });
 
   test("amphora closes idle API connections after a day and idle ingress connections after five minutes", () => {
-    const idle = (route: string, changes: Partial<Octavia> = {}) => part("listener", route, changes);
+    const idle = (route: string, changes: Partial<Octavia> = {}) => synthPart("listener", route, changes);
     const day = { timeout_client_data: 86_400_000, timeout_member_data: 86_400_000 };
     expect(idle("kubernetes-api")).toMatchObject(day);
     expect(idle("talos-api")).toMatchObject(day);
@@ -133,26 +133,26 @@ describe("amphora", () => {
 
   test("proxyProtocol makes amphora use PROXYV2 for the ingress but not for the Kubernetes API", () => {
     const ingress = { ...INGRESS, proxyProtocol: true };
-    expect(part("pool", "ingress-https", { ingress })["protocol"]).toBe("PROXYV2");
-    expect(part("pool", "kubernetes-api", { ingress })["protocol"]).toBe("TCP");
+    expect(synthPart("pool", "ingress-https", { ingress })["protocol"]).toBe("PROXYV2");
+    expect(synthPart("pool", "kubernetes-api", { ingress })["protocol"]).toBe("TCP");
   });
 });
 
 test("Octavia's ovn provider gets TCP monitors and none of the listener options that it rejects", () => {
   const ovn = { provider: "ovn", ingress: INGRESS } as const;
-  expect(part("monitor", "kubernetes-api", ovn)["type"]).toBe("TCP");
-  expect(part("pool", "kubernetes-api", ovn)["lb_method"]).toBe("SOURCE_IP_PORT");
+  expect(synthPart("monitor", "kubernetes-api", ovn)["type"]).toBe("TCP");
+  expect(synthPart("pool", "kubernetes-api", ovn)["lb_method"]).toBe("SOURCE_IP_PORT");
   const refused = /allowed_cidrs|timeout_|connection_limit/;
-  expect(Object.keys(part("listener", "ingress-https", ovn)).filter((key) => refused.test(key))).toEqual([]);
+  expect(Object.keys(synthPart("listener", "ingress-https", ovn)).filter((key) => refused.test(key))).toEqual([]);
 });
 
 test("nodes admit Octavia from the node network's CIDR", () => {
-  expect(loadBalancerSource(configOf().loadBalancer)).toMatchObject({ cidrs: ["10.7.0.0/24"] });
+  expect(getLoadBalancerSource(buildConfig().loadBalancer)).toMatchObject({ cidrs: ["10.7.0.0/24"] });
 });
 
 // After an upgrade from an older release, a group that went would be deleted before the port lets go of it, which
 // Neutron refuses.
 test("with Octavia, HAProxy's security group still exists but is not attached to the port", () => {
-  expect(groupsOf(firewallInputs(configOf()))).toContain("load-balancer");
+  expect(listGroups(buildFirewallInputs(buildConfig()))).toContain("load-balancer");
   expect(only(build(), PORT)["security_group_ids"]).toEqual([]);
 });

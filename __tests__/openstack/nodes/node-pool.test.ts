@@ -3,14 +3,14 @@ import type { ClusterFile } from "../../../constructs/config/cluster";
 import type { Deletion } from "../../../constructs/openstack/server";
 import { NodePool, type NodePoolProps } from "../../../constructs/openstack/nodes/node-pool";
 import { pool as worker } from "../../support/clusters";
-import { all, config, nameOf, only, resolve, type StackJson, synth } from "../../support/synth";
+import { all, config, getBlockName, only, resolve, type StackJson, synth } from "../../support/synth";
 
 type Pool = NonNullable<ClusterFile["workers"]>[string];
 const SERVER = "openstack_compute_instance_v2";
 const PORT = "openstack_networking_port_v2";
 const GROUP = "openstack_compute_servergroup_v2";
 
-function nodePool(
+function synthPool(
   changes: Partial<Pool>,
   rest: Partial<ClusterFile> = {},
   serviceAddresses?: readonly string[],
@@ -19,16 +19,14 @@ function nodePool(
   if (pool === undefined) throw new Error("no pool");
   let nodes: unknown;
   const json = synth((stack) => {
-    const [rendered, subnet, wayOut] = ["rendered", "subnet", "way-out"].map((id) => new Resource(stack, id)) as [
-      Resource,
-      Resource,
-      Resource,
-    ];
+    const [rendered, subnet, outboundRoute] = ["rendered", "subnet", "way-out"].map(
+      (id) => new Resource(stack, id),
+    ) as [Resource, Resource, Resource];
     const made = new NodePool(stack, "pool", {
       cluster: "demo",
       ...pool,
       image: { imageId: "image" },
-      network: { networkId: "net", subnets: [subnet], ready: [wayOut] },
+      network: { networkId: "net", subnets: [subnet], ready: [outboundRoute] },
       securityGroupIds: ["group"],
       serviceAddresses,
       configDrive: true,
@@ -40,7 +38,7 @@ function nodePool(
 }
 
 /** Props of a pool with one node, as in a composed stack. */
-const alone: NodePoolProps = {
+const singleNodeProps: NodePoolProps = {
   cluster: "demo",
   name: "general",
   machineType: "worker",
@@ -52,13 +50,13 @@ const alone: NodePoolProps = {
   userData: () => ({ userData: "" }),
 };
 
-const servers = (changes: Partial<Pool>, rest?: Partial<ClusterFile>) =>
-  Object.values(all(nodePool(changes, rest).json, SERVER));
+const synthServers = (changes: Partial<Pool>, rest?: Partial<ClusterFile>) =>
+  Object.values(all(synthPool(changes, rest).json, SERVER));
 
 test("each node gets a server and a port, both named after the node", () => {
-  const { json } = nodePool({ count: 2 });
+  const { json } = synthPool({ count: 2 });
   for (const index of [0, 1]) {
-    const port = nameOf(json, PORT, `pool_${index}_`);
+    const port = getBlockName(json, PORT, `pool_${index}_`);
     expect(only(json, PORT, `pool_${index}_`)).toMatchObject({
       name: `demo-general-${index}`,
       network_id: "net",
@@ -80,7 +78,7 @@ test("a node's server is force-deleted by default, and detaches its ports first 
   const server = (deletion: Deletion) =>
     only(
       synth((stack) => {
-        new NodePool(stack, "pool", { ...alone, ...deletion });
+        new NodePool(stack, "pool", { ...singleNodeProps, ...deletion });
       }),
       SERVER,
     );
@@ -95,17 +93,17 @@ test("a node's server is force-deleted by default, and detaches its ports first 
 });
 
 test("a node's address comes from its port, not from its server", () => {
-  const { json, nodes } = nodePool({ count: 1 });
+  const { json, nodes } = synthPool({ count: 1 });
   expect(nodes).toEqual([
     {
       name: "demo-general-0",
       pool: "general",
       index: 0,
       machineType: "worker",
-      address: expect.stringContaining(`in ${PORT}.${nameOf(json, PORT)}.all_fixed_ips`) as string,
-      portId: `\${${PORT}.${nameOf(json, PORT)}.id}`,
-      serverId: `\${${SERVER}.${nameOf(json, SERVER)}.id}`,
-      macAddress: `\${${PORT}.${nameOf(json, PORT)}.mac_address}`,
+      address: expect.stringContaining(`in ${PORT}.${getBlockName(json, PORT)}.all_fixed_ips`) as string,
+      portId: `\${${PORT}.${getBlockName(json, PORT)}.id}`,
+      serverId: `\${${SERVER}.${getBlockName(json, SERVER)}.id}`,
+      macAddress: `\${${PORT}.${getBlockName(json, PORT)}.mac_address}`,
       furtherMacAddresses: {},
       attachments: [],
       volumeIds: {},
@@ -114,7 +112,7 @@ test("a node's address comes from its port, not from its server", () => {
 });
 
 describe("changes to a port from outside the stack", () => {
-  const port = (changes: Partial<Pool>) => only(nodePool({ count: 1, ...changes }).json, PORT);
+  const port = (changes: Partial<Pool>) => only(synthPool({ count: 1, ...changes }).json, PORT);
   const pairs = expect.arrayContaining(["allowed_address_pairs"]) as string[];
 
   test("a node's port ignores outside changes of its address pairs when addressPairs is not set", () => {
@@ -131,7 +129,7 @@ describe("changes to a port from outside the stack", () => {
   // A server whose port has an address that others may use does not start with OVN, so an address that leaves must leave the pairs.
   test("the addresses of Services become a port's address pairs, even when the list is empty", () => {
     const pairsWith = (addresses: readonly string[], changes: Partial<Pool> = {}) => {
-      const { lifecycle, ...body } = only(nodePool({ count: 1, ...changes }, {}, addresses).json, PORT);
+      const { lifecycle, ...body } = only(synthPool({ count: 1, ...changes }, {}, addresses).json, PORT);
       expect(lifecycle).not.toEqual({ ignore_changes: pairs });
       return body["allowed_address_pairs"];
     };
@@ -146,20 +144,20 @@ describe("changes to a port from outside the stack", () => {
   // The port's own list is set as a whole when it changes.
   test("extra security groups, by name or ID, are associated without changing the port's own list", () => {
     const id = "3d6a0000-0000-4000-8000-000000000000";
-    const { json } = nodePool({ count: 1, securityGroups: ["monitoring", id] });
+    const { json } = synthPool({ count: 1, securityGroups: ["monitoring", id] });
     const data = "data.openstack_networking_secgroup_v2";
     expect(only(json, data)).toEqual({ name: "monitoring" });
     expect(only(json, PORT)["security_group_ids"]).toEqual(["group"]);
     expect(only(json, "openstack_networking_port_secgroup_associate_v2")).toEqual({
-      port_id: `\${${PORT}.${nameOf(json, PORT)}.id}`,
-      security_group_ids: [`\${${data}.${nameOf(json, data)}.id}`, id],
+      port_id: `\${${PORT}.${getBlockName(json, PORT)}.id}`,
+      security_group_ids: [`\${${data}.${getBlockName(json, data)}.id}`, id],
     });
   });
 });
 
 describe("a fixed address", () => {
   const addresses = { "demo-general-1": "10.0.0.21" };
-  const ports = all(nodePool({ count: 2, addresses }, { network: { name: "nodes", subnet: "lan" } }).json, PORT);
+  const ports = all(synthPool({ count: 2, addresses }, { network: { name: "nodes", subnet: "lan" } }).json, PORT);
   const [other, port] = Object.values(ports);
 
   test("a fixed address is requested only by the port of its own node", () => {
@@ -185,17 +183,17 @@ describe("a fixed address", () => {
 describe("additional networks", () => {
   const ID = "3d6a0000-0000-4000-8000-000000000000";
   const NETWORK = "data.openstack_networking_network_v2";
-  const made = (...networks: Pool["networks"] & object) => nodePool({ count: 1, securityGroups: [ID], networks });
+  const made = (...networks: Pool["networks"] & object) => synthPool({ count: 1, securityGroups: [ID], networks });
 
   test("each additional network gives a node another port, after the cluster network's port", () => {
     const { json, nodes } = made({ name: "storage" }, { name: "backup", network: ID, subnet: "lan" });
     const [own, storage, backup] = ["pool_0_port", "networks_storage", "networks_backup"].map((of) =>
-      nameOf(json, PORT, of),
+      getBlockName(json, PORT, of),
     );
     expect(only(json, NETWORK)).toEqual({ name: "storage" });
     expect(only(json, PORT, "networks_storage")).toMatchObject({
       name: "demo-general-0-storage",
-      network_id: `\${${NETWORK}.${nameOf(json, NETWORK)}.id}`,
+      network_id: `\${${NETWORK}.${getBlockName(json, NETWORK)}.id}`,
       security_group_ids: ["group"],
     });
     expect(only(json, PORT, "networks_backup")).toMatchObject({
@@ -235,13 +233,13 @@ describe("additional networks", () => {
 });
 
 test("a server uses the given user data expression and depends on the resource that renders it", () => {
-  const [server] = servers({ count: 1 });
+  const [server] = synthServers({ count: 1 });
   expect(server?.["user_data"]).toMatch(/^\$\{try\(file\("demo-general-0"\), /);
   expect(server?.["depends_on"]).toContain("null_resource.rendered");
 });
 
 test("a node's port depends only on the subnet, and its server on the outbound route", () => {
-  const { json } = nodePool({ count: 1 });
+  const { json } = synthPool({ count: 1 });
   expect(only(json, PORT)["depends_on"]).toEqual(["null_resource.subnet"]);
   expect(only(json, SERVER)["depends_on"]).toContain("null_resource.way-out");
 });
@@ -257,15 +255,15 @@ describe("attributes that a running node ignores", () => {
     ["config drive", "config_drive"],
     ["network", "network"],
   ])("a node's server ignores changes of its %s", (_name, attribute) => {
-    const [server] = servers({ count: 1 });
+    const [server] = synthServers({ count: 1 });
     expect(server?.["lifecycle"]).toMatchObject({ ignore_changes: expect.arrayContaining([attribute]) as string[] });
   });
 });
 
 test("an existing server can be updated without its user data; a new one fails a postcondition", () => {
-  const { json } = nodePool({ count: 1 });
+  const { json } = synthPool({ count: 1 });
   const server = only(json, SERVER);
-  const port = `${PORT}.${nameOf(json, PORT)}`;
+  const port = `${PORT}.${getBlockName(json, PORT)}`;
   expect(server["user_data"]).toBe(
     `\${try(file("demo-general-0"), [for server in [${port}.device_id] : "no user data on this machine" if server != ""][0])}`,
   );
@@ -276,7 +274,7 @@ test("an existing server can be updated without its user data; a new one fails a
 
 test("a node's flavor can be an ID, and switching from its name to its ID causes no resize", () => {
   const flavor = "3d6a0000-0000-4000-8000-000000000000";
-  const [server] = servers({ count: 1, flavor });
+  const [server] = synthServers({ count: 1, flavor });
   expect(server).toMatchObject({ flavor_id: flavor });
   expect(server).not.toHaveProperty("flavor_name");
   expect(server?.["lifecycle"]).toMatchObject({
@@ -285,7 +283,7 @@ test("a node's flavor can be an ID, and switching from its name to its ID causes
 });
 
 test("a port ignores changes of its network, and a server group those of its policy and name", () => {
-  const { json } = nodePool({ count: 1 });
+  const { json } = synthPool({ count: 1 });
   expect(only(json, PORT)["lifecycle"]).toMatchObject({
     ignore_changes: expect.arrayContaining(["network_id", "fixed_ip"]) as string[],
   });
@@ -296,7 +294,7 @@ test.each([
   [true, { destroy: false }],
   [false, {}],
 ])("a removed data volume stays in Cinder only with keep: true (keep is %s)", (keep, lifecycle) => {
-  const { json } = nodePool({ count: 1, volumes: [{ name: "data", sizeGiB: 1, keep }] });
+  const { json } = synthPool({ count: 1, volumes: [{ name: "data", sizeGiB: 1, keep }] });
   expect(only(json, "openstack_blockstorage_volume_v3")["lifecycle"]).toEqual({
     ignore_changes: ["availability_zone", "volume_type"],
     ...lifecycle,
@@ -305,13 +303,13 @@ test.each([
 
 describe("the root disk", () => {
   test("by default, a node boots from the image on the flavor's local disk", () => {
-    const [server] = servers({ count: 1 });
+    const [server] = synthServers({ count: 1 });
     expect(server).toMatchObject({ image_id: "image" });
     expect(server).not.toHaveProperty("block_device");
   });
 
   test("with rootVolume, a node boots from a volume made from the image and has no image_id", () => {
-    const [server] = servers({ count: 1, rootVolume: { sizeGiB: 50, type: "fast" } });
+    const [server] = synthServers({ count: 1, rootVolume: { sizeGiB: 50, type: "fast" } });
     expect(server).not.toHaveProperty("image_id");
     expect(server?.["block_device"]).toEqual([
       {
@@ -366,12 +364,13 @@ describe("the volume of etcd", () => {
 });
 
 test("a server's metadata has the pool's metadata plus the cluster and pool names", () => {
-  const [server] = servers({ count: 1, metadata: { team: "storage" } });
+  const [server] = synthServers({ count: 1, metadata: { team: "storage" } });
   expect(server?.["metadata"]).toEqual({ team: "storage", cluster: "demo", pool: "general" });
 });
 
 describe("server groups", () => {
-  const groupsOf = (count: number, size: number) => nodePool({ count }, { openstack: { serverGroupSize: size } }).json;
+  const synthGroups = (count: number, size: number) =>
+    synthPool({ count }, { openstack: { serverGroupSize: size } }).json;
 
   test.each([
     [1, 5, 1],
@@ -381,18 +380,18 @@ describe("server groups", () => {
     [3, 1, 3],
     [0, 5, 0],
   ])("%s nodes with at most %s per server group need %s groups", (count, size, groups) => {
-    expect(Object.keys(all(groupsOf(count, size), GROUP))).toHaveLength(groups);
+    expect(Object.keys(all(synthGroups(count, size), GROUP))).toHaveLength(groups);
   });
 
   test("no server group has more members than serverGroupSize", () => {
-    const json = groupsOf(11, 5);
+    const json = synthGroups(11, 5);
     const members = Object.values(all(json, SERVER)).map((server) => JSON.stringify(server["scheduler_hints"]));
     const sizes = [...new Set(members)].map((group) => members.filter((member) => member === group).length);
     expect(sizes.sort()).toEqual([1, 5, 5]);
   });
 
   test("server groups are named after the pool and have its policy", () => {
-    const { json } = nodePool({ count: 1, serverGroupPolicy: "soft-anti-affinity" });
+    const { json } = synthPool({ count: 1, serverGroupPolicy: "soft-anti-affinity" });
     expect(only(json, GROUP)).toMatchObject({ name: "demo-general-group-0", policies: ["soft-anti-affinity"] });
   });
 
@@ -406,23 +405,23 @@ describe("server groups", () => {
   });
 
   test("an existing server group is not replaced when its policy or name changes", () => {
-    expect(only(nodePool({ count: 1 }).json, GROUP)["lifecycle"]).toEqual({ ignore_changes: ["policies", "name"] });
+    expect(only(synthPool({ count: 1 }).json, GROUP)["lifecycle"]).toEqual({ ignore_changes: ["policies", "name"] });
   });
 
   test("no server group is created when serverGroupPolicy is none", () => {
-    const { json } = nodePool({ count: 1, serverGroupPolicy: "none" });
+    const { json } = synthPool({ count: 1, serverGroupPolicy: "none" });
     expect(all(json, GROUP)).toEqual({});
     expect(only(json, SERVER)).not.toHaveProperty("scheduler_hints");
   });
 });
 
 test("nodes are spread round-robin over the pool's zones", () => {
-  const zones = servers({ count: 3, zones: ["az1", "az2"] }).map((server) => server["availability_zone"]);
+  const zones = synthServers({ count: 3, zones: ["az1", "az2"] }).map((server) => server["availability_zone"]);
   expect(zones).toEqual(["az1", "az2", "az1"]);
 });
 
 test("a node's server has no availability zone when its pool has no zones", () => {
-  expect(servers({ count: 1 })[0]).not.toHaveProperty("availability_zone");
+  expect(synthServers({ count: 1 })[0]).not.toHaveProperty("availability_zone");
 });
 
 describe("data volumes", () => {
@@ -432,7 +431,7 @@ describe("data volumes", () => {
   ];
 
   test("data volumes are created and attached for each node, in the node's zone", () => {
-    const { json } = nodePool({ count: 2, volumes, zones: ["az2"] });
+    const { json } = synthPool({ count: 2, volumes, zones: ["az2"] });
     const made = Object.values(all(json, "openstack_blockstorage_volume_v3"));
     expect(made.map(({ name }) => name)).toEqual([
       "demo-general-0-data",
@@ -446,15 +445,15 @@ describe("data volumes", () => {
   });
 
   test("a data volume can be in a Cinder zone that differs from its node's zone", () => {
-    const { json } = nodePool({ count: 1, zones: ["az2"], volumes: [{ name: "data", sizeGiB: 1, zone: "nova" }] });
+    const { json } = synthPool({ count: 1, zones: ["az2"], volumes: [{ name: "data", sizeGiB: 1, zone: "nova" }] });
     expect(only(json, "openstack_blockstorage_volume_v3")).toMatchObject({ availability_zone: "nova" });
     expect(only(json, SERVER)).toMatchObject({ availability_zone: "az2" });
   });
 
   test("each data volume is attached to its own node's server", () => {
-    const { json } = nodePool({ count: 2, volumes });
-    const server = nameOf(json, SERVER, "pool_1_");
-    const volume = nameOf(json, "openstack_blockstorage_volume_v3", "pool_1_volumes_data");
+    const { json } = synthPool({ count: 2, volumes });
+    const server = getBlockName(json, SERVER, "pool_1_");
+    const volume = getBlockName(json, "openstack_blockstorage_volume_v3", "pool_1_volumes_data");
     expect(only(json, "openstack_compute_volume_attach_v2", "pool_1_volumes_data")).toEqual({
       instance_id: `\${${SERVER}.${server}.id}`,
       volume_id: `\${openstack_blockstorage_volume_v3.${volume}.id}`,
@@ -463,7 +462,7 @@ describe("data volumes", () => {
 
   test("removing a data volume keeps the resource addresses of the others", () => {
     const names = (list: typeof volumes) =>
-      Object.keys(all(nodePool({ count: 1, volumes: list }).json, "openstack_blockstorage_volume_v3"));
+      Object.keys(all(synthPool({ count: 1, volumes: list }).json, "openstack_blockstorage_volume_v3"));
     expect(names(volumes)).toEqual(expect.arrayContaining(names(volumes.slice(1))));
   });
 });

@@ -18,11 +18,11 @@ const run = (changes: Partial<Parameters<typeof restoreAccess>[0]> = {}) =>
 test("restoreAccess writes the talosconfig and the kubeconfig with mode 600, and prints their paths", async () => {
   const { operator } = cluster;
   operator.write(FILES.kubeconfig, "expired\n", 0o644);
-  const { said, failure } = await run();
+  const { output, failure } = await run();
   expect(failure).toBeUndefined();
   expect([operator.mode(FILES.talosconfig), operator.mode(FILES.kubeconfig)]).toEqual(["600", "600"]);
-  expect(said).toContain("talosconfig: admin/talosconfig\n");
-  expect(said).toContain("kubeconfig: kube/kubeconfig-demo\n");
+  expect(output).toContain("talosconfig: admin/talosconfig\n");
+  expect(output).toContain("kubeconfig: kube/kubeconfig-demo\n");
 });
 
 test("the restored talosconfig lists the endpoint and every control plane", async () => {
@@ -33,7 +33,9 @@ test("the restored talosconfig lists the endpoint and every control plane", asyn
       demo: {
         endpoints: ["demo.example.org"],
         nodes: ["10.0.0.10", "10.0.0.11", "10.0.0.12"],
-        ...{ ca: "Y3J0", crt: "Y3J0", key: "a2V5" },
+        ca: "Y3J0",
+        crt: "Y3J0",
+        key: "a2V5",
       },
     },
   });

@@ -1,11 +1,24 @@
-import { nodesReady } from "../../../steps/nodes-ready";
-import { CONFIG, FakeCluster, type FakeNode, ILL, UNCONFIGURED, WELL } from "../../support/fake-cluster";
+import { awaitNodesReady } from "../../../steps/nodes-ready";
+import {
+  CONFIG,
+  FakeCluster,
+  type FakeNode,
+  UNHEALTHY_SERVICE,
+  UNCONFIGURED,
+  HEALTHY_SERVICE,
+} from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
-import { changedNodes, leaveChanged, noteTouched, runRollout, withBackup } from "../../support/rollout";
+import {
+  readChangedNodes,
+  recordFailedNodes,
+  trackTouchedNodes,
+  runRollout,
+  enableBackup,
+} from "../../support/rollout";
 import { type FakeService, TALOSCTL_VERSIONS } from "../../support/talosctl";
 
 const SERVICE_CONFIG = `${CONFIG}---\napiVersion: v1alpha1\nkind: ExtensionServiceConfig\nname: tailscale\n`;
-const NO_CHANNEL: FakeService = [
+const WAITING_FOR_GUEST_AGENT: FakeService = [
   "Waiting",
   "?",
   'Waiting for file "/dev/virtio-ports/org.qemu.guest_agent.0" to exist',
@@ -36,7 +49,14 @@ function bootAllWithExtension(): void {
 
 const waitUntilReady = (more = {}) =>
   cluster.operator.run(() =>
-    nodesReady({ ...cluster.input, cni: "flannel", zones: [], talosconfig: "talos/talosconfig", seconds: 60, ...more }),
+    awaitNodesReady({
+      ...cluster.input,
+      cni: "flannel",
+      zones: [],
+      talosconfig: "talos/talosconfig",
+      timeoutSeconds: 60,
+      ...more,
+    }),
   );
 
 describe("a new cluster whose nodes are Ready but never finish booting", () => {
@@ -70,10 +90,10 @@ describe("a new cluster whose nodes are Ready but never finish booting", () => {
   });
 
   test("an apply that removes the waiting extension repairs nodes stuck in boot", async () => {
-    withBackup(cluster);
+    enableBackup(cluster);
     await runRollout(cluster);
     const only = ["cp-0", ...WORKERS];
-    expect((await runRollout(cluster, { only, wanted: { schematic: "plain" } })).failure).toBeUndefined();
+    expect((await runRollout(cluster, { only, desired: { schematic: "plain" } })).failure).toBeUndefined();
     expect(only.map((name) => cluster.node(name).release[1])).toEqual(Array(4).fill("plain"));
   });
 
@@ -85,7 +105,7 @@ describe("a new cluster whose nodes are Ready but never finish booting", () => {
 });
 
 describe("an extension that is added to running nodes", () => {
-  const add = (only = WORKERS) => runRollout(cluster, { only, wanted: { schematic: "tailscale" } });
+  const add = (only = WORKERS) => runRollout(cluster, { only, desired: { schematic: "tailscale" } });
 
   test("a new extension may wait for a config that the same apply delivers after the upgrade", async () => {
     cluster.after = startExtension;
@@ -94,9 +114,9 @@ describe("an extension that is added to running nodes", () => {
   });
 
   test("an extension without its config stops the rollout at the first node, which stays cordoned", async () => {
-    const touched = noteTouched(cluster, startExtension);
+    const touched = trackTouchedNodes(cluster, startExtension);
     expect((await add()).failure).toMatch(/^w-0 has not ended its boot/);
-    expect([touched, changedNodes(cluster), cluster.node("w-0").unschedulable]).toEqual([
+    expect([touched, readChangedNodes(cluster), cluster.node("w-0").unschedulable]).toEqual([
       ["w-0"],
       [["w-0", true]],
       true,
@@ -105,27 +125,27 @@ describe("an extension that is added to running nodes", () => {
 
   test("a later apply changes no second node while the first still waits for its extension config", async () => {
     cluster.node("w-0").services["ext-tailscale"] = UNCONFIGURED;
-    leaveChanged(cluster, "w-0");
+    recordFailedNodes(cluster, "w-0");
     expect((await add(["w-1"])).failure).toMatch(/^w-1 is not touched: another apply has left w-0, .* ext-tailscale/);
   });
 
   describe("with two nodes that earlier applies left unfinished", () => {
     beforeEach(() => {
       bootAllWithExtension();
-      leaveChanged(cluster, "w-0", "w-1");
+      recordFailedNodes(cluster, "w-0", "w-1");
       cluster.rendered = SERVICE_CONFIG;
     });
 
     test("two unfinished nodes that wait for an extension config are both repaired by one apply", async () => {
       expect((await add()).failure).toBeUndefined();
-      expect(changedNodes(cluster)).toEqual([]);
+      expect(readChangedNodes(cluster)).toEqual([]);
     });
 
     test("of two unfinished nodes, the unhealthy one is changed before the one that still serves", async () => {
-      cluster.node("w-1").services["kubelet"] = ILL;
-      const touched = noteTouched(cluster, (node) => {
+      cluster.node("w-1").services["kubelet"] = UNHEALTHY_SERVICE;
+      const touched = trackTouchedNodes(cluster, (node) => {
         startExtension(node);
-        node.services["kubelet"] = WELL;
+        node.services["kubelet"] = HEALTHY_SERVICE;
       });
       expect([(await add()).failure, touched]).toEqual([undefined, ["w-1", "w-0", "w-2"]]);
     });
@@ -134,7 +154,7 @@ describe("an extension that is added to running nodes", () => {
   test("adding the missing extension config resumes the rollout, starting with the waiting node", async () => {
     cluster.after = startExtension;
     await add(["w-2"]);
-    const touched = noteTouched(cluster, startExtension);
+    const touched = trackTouchedNodes(cluster, startExtension);
     cluster.rendered = SERVICE_CONFIG;
     expect((await add()).failure).toBeUndefined();
     expect([touched, cluster.node("w-2").unschedulable]).toEqual([["w-2", "w-0", "w-1"], false]);
@@ -145,13 +165,13 @@ describe("the error for an unfinished boot", () => {
   const failure = async () => (await runRollout(cluster, { only: ["w-0"] })).failure;
 
   test("a boot blocked by the guest agent fails with advice to set the image property and replace the node", async () => {
-    cluster.node("w-0").services["ext-qemu-guest-agent"] = NO_CHANNEL;
+    cluster.node("w-0").services["ext-qemu-guest-agent"] = WAITING_FOR_GUEST_AGENT;
     expect(await failure()).toMatch(/hw_qemu_guest_agent=yes, and give w-0 a new server with replace: \{ w-0: 1 \}/);
   });
 
   test("the error for an unfinished boot names exactly the services that are not up", async () => {
     Object.assign(cluster.node("w-0").services, {
-      apid: WELL,
+      apid: HEALTHY_SERVICE,
       "ext-once": ["Finished", "?", "Service finished successfully"],
       "ext-plain": ["Running", "?", "Started task"],
       "ext-crashes": ["Waiting", "?", "Error running Containerd(ext-crashes), going to restart forever: exit code 1"],

@@ -1,10 +1,10 @@
 import { Cluster } from "../../../runtime/cluster/cluster";
 import { drain, movePods, uncordon } from "../../../runtime/cluster/drain";
 import { Failure } from "../../../runtime/result";
-import { FakeCluster, ILL, WELL } from "../../support/fake-cluster";
+import { FakeCluster, UNHEALTHY_SERVICE, HEALTHY_SERVICE } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 
-const OURS = "talos-openstack/cordoned";
+const CORDONED_ANNOTATION = "talos-openstack/cordoned";
 
 let fake: FakeCluster;
 beforeEach(() => {
@@ -15,18 +15,18 @@ afterEach(() => {
 });
 
 /** Does something with one node of the cluster. */
-const run = (what: (...args: Parameters<typeof movePods>) => Promise<unknown>, name = "w-0") =>
+const run = (action: (...args: Parameters<typeof movePods>) => Promise<unknown>, name = "w-0") =>
   fake.operator.run(async () => {
     const cluster = await Cluster.open(fake.input);
     const node = cluster.nodes.find((one) => one.name === name);
-    if (node !== undefined) await what(cluster, node, 60);
+    if (node !== undefined) await action(cluster, node, 60);
   });
-const drains = () => fake.changes.filter((change) => change.startsWith("drain"));
+const listDrains = () => fake.changes.filter((change) => change.startsWith("drain"));
 
 test("a drain cordons the node and evicts its pods, and uncordon reverts the cordon", async () => {
   expect((await run(drain)).failure).toBeUndefined();
-  expect(fake.node("w-0")).toMatchObject({ unschedulable: true, annotations: { [OURS]: "yes" } });
-  expect(drains()).toEqual(["drain w-0 --ignore-daemonsets --delete-emptydir-data --timeout=20s"]);
+  expect(fake.node("w-0")).toMatchObject({ unschedulable: true, annotations: { [CORDONED_ANNOTATION]: "yes" } });
+  expect(listDrains()).toEqual(["drain w-0 --ignore-daemonsets --delete-emptydir-data --timeout=20s"]);
   await run(uncordon);
   expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
 });
@@ -53,10 +53,10 @@ test("an apply that loses its lock during a failed drain does not uncordon the n
 
 test("a drain does not wait for the pods of a node that stays NotReady", async () => {
   fake.workloads.deploy(0, [fake.node("w-0")]);
-  Object.assign(fake.node("w-0"), { ready: ["Unknown"], services: { kubelet: ILL } });
-  const { said, failure } = await run(drain);
+  Object.assign(fake.node("w-0"), { ready: ["Unknown"], services: { kubelet: UNHEALTHY_SERVICE } });
+  const { output, failure } = await run(drain);
   expect([failure, fake.operator.seconds]).toEqual([undefined, 30]);
-  expect(said).toContain("w-0 is not Ready, so its pods are not waited for");
+  expect(output).toContain("w-0 is not Ready, so its pods are not waited for");
 });
 
 describe("the volumes of a drained node", () => {
@@ -91,7 +91,7 @@ test("a drain force-deletes pods only on a node that FORCE_NODES names exactly",
     fake.operator.export({ FORCE_NODES: names });
     await run(drain, "w-1");
   }
-  expect(drains().map((call) => call.includes("--force --disable-eviction"))).toEqual([false, true]);
+  expect(listDrains().map((call) => call.includes("--force --disable-eviction"))).toEqual([false, true]);
 });
 
 test.each([
@@ -106,16 +106,16 @@ test.each([
     "no controller would recreate shop/once, shop/twice",
   ],
   ["any other error", "error: connection refused", "error: connection refused"],
-])("a failed drain reports its cause and uncordons the node: %s", async (_, output, said) => {
+])("a failed drain reports its cause and uncordons the node: %s", async (_, output, printed) => {
   fake.answers.push([" drain ", refusal(`node/w-0 cordoned\n${output}`)]);
   const { failure } = await run(drain);
-  expect(failure).toContain(`w-0 is not touched, its pods have not moved after 60s: ${said}`);
+  expect(failure).toContain(`w-0 is not touched, its pods have not moved after 60s: ${printed}`);
   expect(failure).toContain("FORCE_NODES=w-0 tofu apply");
   expect(fake.node("w-0")).toMatchObject({ unschedulable: false, annotations: {} });
 });
 
 test("a node cordoned by an earlier apply stays cordoned when its drain fails", async () => {
-  Object.assign(fake.node("w-0"), { unschedulable: true, annotations: { [OURS]: "yes" } });
+  Object.assign(fake.node("w-0"), { unschedulable: true, annotations: { [CORDONED_ANNOTATION]: "yes" } });
   fake.answers.push([" drain ", refusal("error: connection refused")]);
   expect([(await run(drain)).failure, fake.node("w-0").unschedulable]).toEqual([
     expect.stringContaining("have not moved"),
@@ -140,14 +140,14 @@ describe("draining in a cluster with few nodes", () => {
     ["a cordoned worker counts", { unschedulable: true }, true],
     ["a worker with a NoSchedule taint counts", { taints: ["NoSchedule"] }, true],
     ["a NotReady worker counts", { ready: ["False"] }, true],
-    ["a schedulable control plane", { machineType: "controlplane", services: { etcd: WELL } }, true],
+    ["a schedulable control plane", { machineType: "controlplane", services: { etcd: HEALTHY_SERVICE } }, true],
     ["a tainted control plane does not count", { machineType: "controlplane", taints: ["NoSchedule"] }, false],
-  ])("a node is drained only if another node could run its pods: %s", async (_, state, move) => {
+  ])("a node is drained only if another node could run its pods: %s", async (_, state, isDrained) => {
     Object.assign(fake.node("w-1"), state);
-    const { said } = await run(movePods);
-    expect([drains().length, said.includes("the pods of w-0 stay there: no other node can take them")]).toEqual([
-      Number(move),
-      !move,
+    const { output } = await run(movePods);
+    expect([listDrains().length, output.includes("the pods of w-0 stay there: no other node can take them")]).toEqual([
+      Number(isDrained),
+      !isDrained,
     ]);
   });
 });

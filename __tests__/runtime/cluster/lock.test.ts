@@ -2,8 +2,8 @@ import { Cluster } from "../../../runtime/cluster/cluster";
 import { Lock } from "../../../runtime/cluster/lock";
 import type { ClusterNode } from "../../../runtime/cluster/nodes";
 import { clock } from "../../../runtime/wait";
-import { FakeCluster, ILL, WELL } from "../../support/fake-cluster";
-import { changedNodes, leaveChanged, putLease } from "../../support/rollout";
+import { FakeCluster, UNHEALTHY_SERVICE, HEALTHY_SERVICE } from "../../support/fake-cluster";
+import { readChangedNodes, recordFailedNodes, putLease } from "../../support/rollout";
 
 const LEASE = "talos-openstack-turn";
 const NODES = "talos-openstack/nodes";
@@ -11,7 +11,7 @@ const NODES = "talos-openstack/nodes";
 let mockApply: string;
 jest.mock("../../../runtime/supervisor", () => ({
   ...jest.requireActual<object>("../../../runtime/supervisor"),
-  applyName: () => mockApply,
+  getApplyName: () => mockApply,
 }));
 
 let fake: FakeCluster;
@@ -23,35 +23,35 @@ afterEach(() => {
   fake.operator.leave();
 });
 
-type NodeOf = (name: string) => ClusterNode;
+type NodeLookup = (name: string) => ClusterNode;
 /** Does something as the steps of an apply do it, each of which has a lock of its own. */
-const run = (work: (newLock: () => Lock, of: NodeOf) => Promise<unknown>) =>
+const run = (work: (newLock: () => Lock, getNode: NodeLookup) => Promise<unknown>) =>
   fake.operator.run(async () => {
     const cluster = await Cluster.open(fake.input);
     const [first] = cluster.nodes as [ClusterNode];
-    const of: NodeOf = (name) => cluster.nodes.find((node) => node.name === name) ?? { ...first, name };
-    await work(() => new Lock(cluster, 60), of);
+    const getNode: NodeLookup = (name) => cluster.nodes.find((node) => node.name === name) ?? { ...first, name };
+    await work(() => new Lock(cluster, 60), getNode);
   });
 
 /** Takes, checks and releases the lock, as a successful node change does. */
 const change = (name: string, besides = 0) =>
-  run(async (newLock, of) => {
+  run(async (newLock, getNode) => {
     const lock = newLock();
-    await lock.take(of(name), { besides });
-    await lock.check(of(name));
-    await lock.release(of(name));
+    await lock.acquire(getNode(name), { maxOthersDown: besides });
+    await lock.check(getNode(name));
+    await lock.release(getNode(name));
   });
-const ill = (...names: readonly string[]) => {
-  for (const name of names) fake.node(name).services["kubelet"] = ILL;
+const makeUnhealthy = (...names: readonly string[]) => {
+  for (const name of names) fake.node(name).services["kubelet"] = UNHEALTHY_SERVICE;
 };
 
 test("the first node change creates the Lease, and later changes reuse it", async () => {
   expect([(await change("w-0")).failure, (await change("w-1")).failure]).toEqual([undefined, undefined]);
-  expect([changedNodes(fake), fake.object("lease", LEASE)?.["spec"]]).toEqual([[], { leaseTransitions: 2 }]);
+  expect([readChangedNodes(fake), fake.object("lease", LEASE)?.["spec"]]).toEqual([[], { leaseTransitions: 2 }]);
 });
 
 test("the Lease names the node that is being changed as its holder", async () => {
-  await run((newLock, of) => newLock().take(of("w-0")));
+  await run((newLock, getNode) => newLock().acquire(getNode("w-0")));
   expect(fake.object("lease", LEASE)).toMatchObject({
     apiVersion: "coordination.k8s.io/v1",
     metadata: { name: LEASE, namespace: "kube-system" },
@@ -64,83 +64,90 @@ test("the Lease names the node that is being changed as its holder", async () =>
 
 describe("a node that another step of the same apply changes", () => {
   test("a step waits for the lock as long as another step of the same apply renews the Lease", async () => {
-    const { failure } = await run(async (newLock, of) => {
+    const { failure } = await run(async (newLock, getNode) => {
       const first = newLock();
-      await first.take(of("w-1"));
-      await Promise.all([clock.sleep(1000).then(() => first.release(of("w-1"))), newLock().take(of("w-0"))]);
+      await first.acquire(getNode("w-1"));
+      await Promise.all([
+        clock.sleep(1000).then(() => first.release(getNode("w-1"))),
+        newLock().acquire(getNode("w-0")),
+      ]);
     });
-    expect([failure, fake.operator.seconds >= 1000, changedNodes(fake)]).toEqual([undefined, true, [["w-0", false]]]);
+    expect([failure, fake.operator.seconds >= 1000, readChangedNodes(fake)]).toEqual([
+      undefined,
+      true,
+      [["w-0", false]],
+    ]);
   });
 
   test("once a node has failed, other steps of the same apply fail to take the lock at once", async () => {
-    const { failure } = await run(async (newLock, of) => {
+    const { failure } = await run(async (newLock, getNode) => {
       const lock = newLock();
-      await lock.take(of("w-1"));
-      await lock.fail(of("w-1"));
-      await newLock().take(of("w-0"));
+      await lock.acquire(getNode("w-1"));
+      await lock.fail(getNode("w-1"));
+      await newLock().acquire(getNode("w-0"));
     });
     expect(failure).toMatch(/^w-0 is not touched: w-1 has failed in this apply, see its message/);
     expect(fake.operator.seconds).toBe(0);
   });
 
   test("an apply can take its own lock again after the response to the first attempt was lost", async () => {
-    await run((newLock, of) => newLock().take(of("w-0")));
+    await run((newLock, getNode) => newLock().acquire(getNode("w-0")));
     expect((await change("w-0")).failure).toBeUndefined();
   });
 });
 
 describe("a node that another apply left locked", () => {
   beforeEach(() => {
-    leaveChanged(fake, "w-0");
+    recordFailedNodes(fake, "w-0");
   });
 
   test("an apply takes over the stale lock of an unhealthy node in order to repair it", async () => {
-    ill("w-0");
+    makeUnhealthy("w-0");
     expect((await change("w-0")).failure).toBeUndefined();
-    expect(changedNodes(fake)).toEqual([]);
+    expect(readChangedNodes(fake)).toEqual([]);
   });
 
   test("the stale lock of a healthy node is released, and the node is uncordoned", async () => {
     fake.node("w-0").unschedulable = true;
     fake.node("w-0").annotations["talos-openstack/cordoned"] = "yes";
     expect((await change("w-1")).failure).toBeUndefined();
-    expect([fake.node("w-0").unschedulable, changedNodes(fake)]).toEqual([false, []]);
+    expect([fake.node("w-0").unschedulable, readChangedNodes(fake)]).toEqual([false, []]);
   });
 
   test("the stale lock of a node that no longer exists is released", async () => {
-    leaveChanged(fake, "w-9");
+    recordFailedNodes(fake, "w-9");
     expect((await change("w-1")).failure).toBeUndefined();
-    expect(changedNodes(fake)).toEqual([]);
+    expect(readChangedNodes(fake)).toEqual([]);
   });
 
   test("the stale lock of an unhealthy node blocks other nodes, and the error says what to do", async () => {
-    ill("w-0");
+    makeUnhealthy("w-0");
     expect((await change("w-1")).failure).toMatch(
       /^w-1 is not touched: another apply has left w-0, which has not been healthy since: kubelet on 10\.0\.0\.20 is Running, health Fail.* Repair that node, then apply again; to ignore it: kubectl -n kube-system delete lease talos-openstack-turn$/,
     );
-    expect(changedNodes(fake)).toEqual([["w-0", true]]);
+    expect(readChangedNodes(fake)).toEqual([["w-0", true]]);
   });
 
   test("other nodes wait for the lock as long as a step of the same apply repairs an unhealthy node", async () => {
-    ill("w-0");
-    const { failure } = await run(async (newLock, of) => {
-      const mend = async () => {
+    makeUnhealthy("w-0");
+    const { failure } = await run(async (newLock, getNode) => {
+      const repair = async () => {
         const lock = newLock();
-        await lock.take(of("w-0"));
+        await lock.acquire(getNode("w-0"));
         await clock.sleep(200);
-        fake.node("w-0").services["kubelet"] = WELL;
-        await lock.release(of("w-0"));
+        fake.node("w-0").services["kubelet"] = HEALTHY_SERVICE;
+        await lock.release(getNode("w-0"));
       };
-      await Promise.all([mend(), newLock().take(of("w-1"))]);
+      await Promise.all([repair(), newLock().acquire(getNode("w-1"))]);
     });
-    expect([failure, changedNodes(fake)]).toEqual([undefined, [["w-1", false]]]);
+    expect([failure, readChangedNodes(fake)]).toEqual([undefined, [["w-1", false]]]);
   });
 
   test("unhealthy locked nodes block other nodes only once the limit of unavailable nodes is reached", async () => {
-    ill("w-0");
+    makeUnhealthy("w-0");
     expect((await change("w-1", 1)).failure).toBeUndefined();
-    leaveChanged(fake, "w-0", "w-2");
-    ill("w-2");
+    recordFailedNodes(fake, "w-0", "w-2");
+    makeUnhealthy("w-2");
     expect((await change("w-1", 1)).failure).toMatch(/^w-1 is not touched/);
   });
 });
@@ -156,12 +163,15 @@ describe("a healthy node that another apply is draining", () => {
     };
   };
 
-  test.each(["w-0", "w-1", "cp-0"])("another apply's lock blocks %s until 40 seconds after its last renewal", async (name) => {
-    renewFor(600);
-    expect((await change(name)).failure).toBeUndefined();
-    expect(fake.operator.seconds).toBeGreaterThanOrEqual(640);
-    expect(fake.operator.seconds).toBeLessThan(660);
-  });
+  test.each(["w-0", "w-1", "cp-0"])(
+    "another apply's lock blocks %s until 40 seconds after its last renewal",
+    async (name) => {
+      renewFor(600);
+      expect((await change(name)).failure).toBeUndefined();
+      expect(fake.operator.seconds).toBeGreaterThanOrEqual(640);
+      expect(fake.operator.seconds).toBeLessThan(660);
+    },
+  );
 
   test("another apply's lock does not expire while the API is down and the Lease cannot be renewed", async () => {
     renewFor(0);
@@ -183,15 +193,15 @@ describe("a healthy node that another apply is draining", () => {
 
 test("a control plane is locked even in a cluster with only two control planes", async () => {
   fake.nodes.splice(2, 1);
-  await run((newLock, of) => newLock().take(of("cp-1")));
-  expect(changedNodes(fake)).toEqual([["cp-1", false]]);
+  await run((newLock, getNode) => newLock().acquire(getNode("cp-1")));
+  expect(readChangedNodes(fake)).toEqual([["cp-1", false]]);
 });
 
 test("an interrupted rotation blocks applies until another rotation finishes it", async () => {
   const rotate = (then: (lock: Lock) => Promise<unknown>) =>
     run(async (newLock) => {
       const lock = newLock();
-      expect(await lock.takeIdle({ name: "all nodes" }, "rotation")).toMatchObject({ known: true });
+      expect(await lock.acquireIfIdle({ name: "all nodes" }, "rotation")).toMatchObject({ ok: true });
       await then(lock);
     });
   mockApply = "killed";
@@ -204,92 +214,92 @@ test("an interrupted rotation blocks applies until another rotation finishes it"
 
 describe("a control plane", () => {
   test("an unhealthy locked worker blocks other workers, but not a control plane", async () => {
-    leaveChanged(fake, "w-0");
-    ill("w-0");
+    recordFailedNodes(fake, "w-0");
+    makeUnhealthy("w-0");
     expect((await change("cp-0")).failure).toBeUndefined();
-    expect(changedNodes(fake)).toEqual([["w-0", true]]);
+    expect(readChangedNodes(fake)).toEqual([["w-0", true]]);
     expect((await change("w-1")).failure).toMatch(/^w-1 is not touched: another apply has left w-0/);
   });
 
   test("the Lease records a failed control plane in addition to an already failed worker", async () => {
-    leaveChanged(fake, "w-0");
-    ill("w-0");
-    await run(async (newLock, of) => {
+    recordFailedNodes(fake, "w-0");
+    makeUnhealthy("w-0");
+    await run(async (newLock, getNode) => {
       const lock = newLock();
-      await lock.take(of("cp-0"));
-      await lock.fail(of("cp-0"));
+      await lock.acquire(getNode("cp-0"));
+      await lock.fail(getNode("cp-0"));
     });
-    expect(changedNodes(fake)).toEqual([
+    expect(readChangedNodes(fake)).toEqual([
       ["w-0", true],
       ["cp-0", true],
     ]);
   });
 
   test("an unhealthy locked control plane blocks other control planes", async () => {
-    leaveChanged(fake, "cp-1");
-    fake.node("cp-1").services["etcd"] = ILL;
+    recordFailedNodes(fake, "cp-1");
+    fake.node("cp-1").services["etcd"] = UNHEALTHY_SERVICE;
     expect((await change("cp-0")).failure).toMatch(/^cp-0 is not touched: another apply has left cp-1/);
   });
 });
 
 describe("a legacy Lease (versions up to 60e8eaa)", () => {
-  const put = (holder: string, lender = "") => {
+  const putLegacyLease = (holder: string, lender = "") => {
     const [apply, state] = ["talos-openstack/apply", "talos-openstack/state"];
     putLease(fake, { [apply]: "another-apply", [state]: "failed", "talos-openstack/lender": lender }, holder);
   };
 
   test("the unhealthy holder of a legacy Lease blocks other workers, and can itself be repaired", async () => {
-    put("w-0");
-    ill("w-0");
+    putLegacyLease("w-0");
+    makeUnhealthy("w-0");
     expect((await change("w-1")).failure).toMatch(/^w-1 is not touched: another apply has left w-0/);
     expect((await change("w-0")).failure).toBeUndefined();
-    expect(changedNodes(fake)).toEqual([]);
+    expect(readChangedNodes(fake)).toEqual([]);
   });
 
   test("an unhealthy worker that lent a legacy Lease to a control plane still blocks other workers", async () => {
-    put("cp-0", "w-0");
-    ill("w-0");
+    putLegacyLease("cp-0", "w-0");
+    makeUnhealthy("w-0");
     expect((await change("cp-1")).failure).toBeUndefined();
-    expect(changedNodes(fake)).toEqual([["w-0", true]]);
+    expect(readChangedNodes(fake)).toEqual([["w-0", true]]);
     expect((await change("w-1")).failure).toMatch(/another apply has left w-0/);
   });
 
   test("a legacy Lease without a holder blocks no node", async () => {
-    put("");
+    putLegacyLease("");
     expect((await change("w-1")).failure).toBeUndefined();
   });
 });
 
 describe("the lock check right before a node is changed", () => {
   test("the lock check fails if another apply has taken the lock over, and leaves that lock alone", async () => {
-    const { failure } = await run(async (newLock, of) => {
+    const { failure } = await run(async (newLock, getNode) => {
       const lock = newLock();
-      await lock.take(of("w-0"));
+      await lock.acquire(getNode("w-0"));
       putLease(fake, { [NODES]: JSON.stringify([{ node: "w-0", apply: "another-apply", hasFailed: false }]) });
-      await lock.check(of("w-0")).finally(() => lock.fail(of("w-0")));
+      await lock.check(getNode("w-0")).finally(() => lock.fail(getNode("w-0")));
     });
     expect(failure).toMatch(/^w-0 is not touched: another apply took the lock over/);
-    expect(changedNodes(fake)).toEqual([["w-0", false]]);
+    expect(readChangedNodes(fake)).toEqual([["w-0", false]]);
   });
 
   test("the lock check fails if the Lease cannot be read", async () => {
-    const { failure } = await run(async (newLock, of) => {
+    const { failure } = await run(async (newLock, getNode) => {
       const lock = newLock();
-      await lock.take(of("w-0"));
+      await lock.acquire(getNode("w-0"));
       fake.isApiDown = true;
-      await lock.check(of("w-0"));
+      await lock.check(getNode("w-0"));
     });
     expect(failure).toMatch(/^w-0 is not touched, the lock cannot be checked: connection refused/);
   });
 
   test("the lock check fails if the apply's OpenTofu process has exited", async () => {
     const send = () => process.emit("message", false, undefined);
-    const { failure } = await run(async (newLock, of) => {
+    const { failure } = await run(async (newLock, getNode) => {
       const lock = newLock();
-      await lock.take(of("w-0"));
+      await lock.acquire(getNode("w-0"));
       const before = { connected: process.connected, send: Reflect.get(process, "send") as unknown };
       Object.assign(process, { connected: true, send });
-      await lock.check(of("w-0")).finally(() => Object.assign(process, before));
+      await lock.check(getNode("w-0")).finally(() => Object.assign(process, before));
     });
     expect(failure).toMatch(/^w-0 is not touched: the OpenTofu process of this apply has ended; apply again/);
   });

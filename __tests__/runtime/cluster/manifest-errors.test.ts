@@ -1,4 +1,4 @@
-import { askCluster, type ClusterAnswers } from "../../../bin/lib/status/query";
+import { queryCluster, type ObservedCluster } from "../../../bin/lib/status/query";
 import { FakeCluster } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { runRollout } from "../../support/rollout";
@@ -11,67 +11,83 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-const [LOADS, CREATES] = ["k8s.ExtraManifestController", "k8s.ManifestApplyController"];
-const fields = (controller: string) => `"component": "controller-runtime", "controller": "${controller}"`;
-const starting = (controller: string) => `2026-12-26T11:44:51.000Z DEBUG controller starting {${fields(controller)}}`;
-function failed(controller: string, ...errors: readonly string[]): string {
+const [LOAD_CONTROLLER, APPLY_CONTROLLER] = ["k8s.ExtraManifestController", "k8s.ManifestApplyController"];
+const formatFields = (controller: string) => `"component": "controller-runtime", "controller": "${controller}"`;
+const formatStartLine = (controller: string) =>
+  `2026-12-26T11:44:51.000Z DEBUG controller starting {${formatFields(controller)}}`;
+function formatFailureLine(controller: string, ...errors: readonly string[]): string {
   const error = `${errors.length} errors occurred:${errors.map((one) => `\n\t* ${one}`).join("")}\n\n`;
-  return `2026-12-26T11:44:52.000Z ERROR controller failed {${fields(controller)}, "error": ${JSON.stringify(error)}}`;
+  return `2026-12-26T11:44:52.000Z ERROR controller failed {${formatFields(controller)}, "error": ${JSON.stringify(error)}}`;
 }
-function log(...lines: readonly string[]): void {
+function setLog(...lines: readonly string[]): void {
   for (const node of cluster.nodes) node.log = lines;
 }
 
-const NO_JSON =
+const JSON_ERROR =
   "error loading JSON manifest into unstructured: invalid character 'a' looking for beginning of object key string";
-const UNREAD = failed(LOADS, `error updating manifests: ${NO_JSON}`);
-const failure = async () => (await runRollout(cluster, { only: [] })).failure;
+const UNREADABLE = formatFailureLine(LOAD_CONTROLLER, `error updating manifests: ${JSON_ERROR}`);
+const getFailure = async () => (await runRollout(cluster, { only: [] })).failure;
 
 describe("manifest errors in the Talos log", () => {
   test("an unreadable inline manifest fails the apply with Talos' reason", async () => {
     cluster.urls = ["shop"];
-    log(starting(LOADS), UNREAD, starting(LOADS));
-    expect(await failure()).toBe(
-      `shop does not follow its manifest: control planes cannot read it: ${NO_JSON}. Correct it, then apply again`,
+    setLog(formatStartLine(LOAD_CONTROLLER), UNREADABLE, formatStartLine(LOAD_CONTROLLER));
+    expect(await getFailure()).toBe(
+      `shop does not follow its manifest: control planes cannot read it: ${JSON_ERROR}. Correct it, then apply again`,
     );
   });
 
   test("a failed manifest download fails the apply without printing the credentials in its URL", async () => {
     const url = "https://me:hunter2@example.org/a.yaml?token=hunter2";
     cluster.urls = [url];
-    log(failed(LOADS, `error downloading "${url}": Get "${url.replace("hunter2", "***")}": no such host`));
-    expect(await failure()).toBe(
+    setLog(
+      formatFailureLine(
+        LOAD_CONTROLLER,
+        `error downloading "${url}": Get "${url.replace("hunter2", "***")}": no such host`,
+      ),
+    );
+    expect(await getFailure()).toBe(
       'example.org/a.yaml does not follow its manifest: control planes cannot fetch it: Get "example.org/a.yaml": no such host. Correct manifests.extra, then apply again',
     );
   });
 
   test("an edit that makes a manifest unreadable fails the apply, although Talos keeps the old objects", async () => {
     cluster.manifests["99-shop"] = [];
-    expect(await failure()).toBeUndefined();
-    log(UNREAD);
-    expect(await failure()).toBe(`control planes cannot install a manifest: ${NO_JSON}. Correct it, then apply again`);
+    expect(await getFailure()).toBeUndefined();
+    setLog(UNREADABLE);
+    expect(await getFailure()).toBe(
+      `control planes cannot install a manifest: ${JSON_ERROR}. Correct it, then apply again`,
+    );
   });
 
   test.each([
     'error creating /v1/ConfigMap/app: namespaces "shop" not found',
     'error creating mapping for object apps/v2/Deployment/app: no matches for kind "Deployment" in version "apps/v2"',
   ])("an object that Talos cannot create fails the first apply: %s", async (error) => {
-    log(failed(CREATES, error));
-    expect(await failure()).toContain(`cannot install a manifest: ${error}. `);
+    setLog(formatFailureLine(APPLY_CONTROLLER, error));
+    expect(await getFailure()).toContain(`cannot install a manifest: ${error}. `);
   });
 
   test("a manifest error fails the apply even if Talos is in the middle of a retry", async () => {
-    log(UNREAD, starting(LOADS));
+    setLog(UNREADABLE, formatStartLine(LOAD_CONTROLLER));
     cluster.later(5, () => {
-      log(UNREAD, starting(LOADS), UNREAD);
+      setLog(UNREADABLE, formatStartLine(LOAD_CONTROLLER), UNREADABLE);
     });
-    expect(await failure()).toContain(NO_JSON);
+    expect(await getFailure()).toContain(JSON_ERROR);
   });
 
   test.each<[string, string, string]>([
-    [LOADS, `error updating manifests: Object 'Kind' is missing in '{"data":{"a":"hunter2"}}'`, "'Kind' is missing. "],
-    [LOADS, "error updating manifests: yaml: unknown anchor 'hunter2' referenced", "unknown anchor. "],
-    [LOADS, "error updating manifests: unsupported map key of type: nil, key: <nil>, value: hunter2", "type: nil. "],
+    [
+      LOAD_CONTROLLER,
+      `error updating manifests: Object 'Kind' is missing in '{"data":{"a":"hunter2"}}'`,
+      "'Kind' is missing. ",
+    ],
+    [LOAD_CONTROLLER, "error updating manifests: yaml: unknown anchor 'hunter2' referenced", "unknown anchor. "],
+    [
+      LOAD_CONTROLLER,
+      "error updating manifests: unsupported map key of type: nil, key: <nil>, value: hunter2",
+      "type: nil. ",
+    ],
     ...[
       ['.data.a: expected string, got "hunter2"', ": .data.a: expected string"],
       [
@@ -87,57 +103,65 @@ describe("manifest errors in the Talos log", () => {
       ['admission webhook "gate" denied the request: hunter2 is weak', ': admission webhook "gate" denied the request'],
       ["hunter2 is no quantity", ""],
     ].map(([reason = "", shown = ""]): [string, string, string] => [
-      CREATES,
+      APPLY_CONTROLLER,
       `error creating /v1/Pod/db: ${reason}`,
       `error creating /v1/Pod/db${shown} ('talosctl logs controller-runtime' says more). `,
     ]),
   ])("a manifest error is reported without values that may be secret: %s, %s", async (controller, error, kept) => {
-    log(failed(controller, error));
-    const message = await failure();
+    setLog(formatFailureLine(controller, error));
+    const message = await getFailure();
     expect(message).toContain(kept);
     expect(message).not.toContain("hunter2");
   });
 });
 
 test.each([
-  ["an error that a retry has resolved", [UNREAD, starting(LOADS)]],
-  ["an error of another controller", [failed("k8s.EndpointController", "error creating endpoints: refused")]],
+  ["an error that a retry has resolved", [UNREADABLE, formatStartLine(LOAD_CONTROLLER)]],
+  [
+    "an error of another controller",
+    [formatFailureLine("k8s.EndpointController", "error creating endpoints: refused")],
+  ],
   [
     "an object whose CRD comes later",
-    [failed(CREATES, "error creating mapping for object example.org/v1/Thing/a: no matches")],
+    [formatFailureLine(APPLY_CONTROLLER, "error creating mapping for object example.org/v1/Thing/a: no matches")],
   ],
-  ["an object whose webhook starts later", [failed(CREATES, "error creating /v1/Pod/a: failed calling webhook")]],
+  [
+    "an object whose webhook starts later",
+    [formatFailureLine(APPLY_CONTROLLER, "error creating /v1/Pod/a: failed calling webhook")],
+  ],
 ])("an apply succeeds although the Talos log shows %s", async (_, lines) => {
-  log(...lines);
-  expect(await failure()).toBeUndefined();
+  setLog(...lines);
+  expect(await getFailure()).toBeUndefined();
 });
 
 test("an apply waits for Talos to retry a corrected manifest", async () => {
-  log(UNREAD);
+  setLog(UNREADABLE);
   cluster.later(90, () => {
-    log(UNREAD, starting(LOADS));
+    setLog(UNREADABLE, formatStartLine(LOAD_CONTROLLER));
   });
-  expect(await failure()).toBeUndefined();
+  expect(await getFailure()).toBeUndefined();
 });
 
 test("an apply fails if the Talos controller log cannot be read", async () => {
   cluster.answers.push(["logs controller-runtime", refusal("connection reset")]);
-  expect(await failure()).toBe("the log of cp-0 cannot be read: connection reset. Apply again");
+  expect(await getFailure()).toBe("the log of cp-0 cannot be read: connection reset. Apply again");
 });
 
 test("the status names a manifest that Talos cannot load, with its reason", async () => {
-  const ask = async () => {
-    let answers: ClusterAnswers | undefined;
+  const queryManifestProblems = async () => {
+    let answers: ObservedCluster | undefined;
     await cluster.operator.run(async () => {
-      answers = await askCluster({ ...cluster.input, wanted: [] });
+      answers = await queryCluster({ ...cluster.input, desired: [] });
     });
     return answers?.manifests;
   };
-  expect(await ask()).toEqual({ known: true, value: [] });
+  expect(await queryManifestProblems()).toEqual({ ok: true, value: [] });
   cluster.urls = ["shop"];
-  log(UNREAD);
-  expect(await ask()).toEqual({
-    known: true,
-    value: [`the manifest shop is not loaded: control planes cannot read it: ${NO_JSON}. Correct it, then apply again`],
+  setLog(UNREADABLE);
+  expect(await queryManifestProblems()).toEqual({
+    ok: true,
+    value: [
+      `the manifest shop is not loaded: control planes cannot read it: ${JSON_ERROR}. Correct it, then apply again`,
+    ],
   });
 });

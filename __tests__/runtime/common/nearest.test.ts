@@ -1,4 +1,4 @@
-import { nearest } from "../../../runtime/common/nearest";
+import { findNearest } from "../../../runtime/common/nearest";
 
 test.each([
   ["coutn", "count"],
@@ -8,5 +8,5 @@ test.each([
   ["flvr", undefined],
   ["x", undefined],
 ])("the spelling suggestion for %s is %s", (word, expected) => {
-  expect(nearest(word, ["count", "flavor", "zones"])).toBe(expected);
+  expect(findNearest(word, ["count", "flavor", "zones"])).toBe(expected);
 });

@@ -1,10 +1,10 @@
 import {
-  applicationCredentials,
+  listApplicationCredentials,
   createApplicationCredential,
   deleteApplicationCredential,
 } from "../../../runtime/openstack/application-credentials";
 import { OpenStack } from "../../../runtime/openstack/client";
-import { credentials } from "../../../runtime/openstack/clouds";
+import { resolveCredentials } from "../../../runtime/openstack/clouds";
 import { CloudStub } from "../../support/cloud-stub";
 
 const PATH = "/identity/v3/users/u1/application_credentials";
@@ -17,7 +17,7 @@ afterEach(() => {
   stub.close();
 });
 
-const login = () => OpenStack.login(credentials({}, stub.environment));
+const login = () => OpenStack.login(resolveCredentials({}, stub.environment));
 
 test("only credentials that an apply created for this cluster, project and region are listed", async () => {
   const mine = { project_id: "p1", secret: "never" };
@@ -32,18 +32,18 @@ test("only credentials that an apply created for this cluster, project and regio
     ],
   });
   const cloud = await login();
-  expect(await applicationCredentials(cloud, "demo")).toEqual([
+  expect(await listApplicationCredentials(cloud, "demo")).toEqual([
     { id: "a", name: "demo/cinder-csi-north-0123abcd" },
     { id: "b", name: "demo/cloud-controller-north-0123abcd" },
   ]);
-  expect(await applicationCredentials(cloud, "demo", ["cloud-controller"])).toHaveLength(1);
+  expect(await listApplicationCredentials(cloud, "demo", ["cloud-controller"])).toHaveLength(1);
 });
 
 test("a new application credential is restricted, and has only the requested roles and access rules", async () => {
   stub.answers.set(PATH, { application_credential: { id: "a", name: "n", secret: "s", user_id: "u1" } });
   const rules = [{ service: "compute", method: "GET", path: "/**" }];
-  const made = await createApplicationCredential(await login(), "demo", "cinder-csi", { roles: ["r1"], rules });
-  expect(made).toEqual({ id: "a", name: "n", secret: "s" });
+  const created = await createApplicationCredential(await login(), "demo", "cinder-csi", { roles: ["r1"], rules });
+  expect(created).toEqual({ id: "a", name: "n", secret: "s" });
   expect(JSON.parse(stub.bodies.at(-1) ?? "")).toEqual({
     application_credential: {
       name: expect.stringMatching(/^demo\/cinder-csi-north-[0-9a-f]{8}$/) as string,
@@ -59,7 +59,7 @@ test("Keystone's endpoint is found even if the catalogue lists it in another reg
   const endpoints = [{ interface: "public", region_id: "global", url: `${stub.url}/identity/v3` }];
   stub.catalogue = [{ type: "identity", endpoints }];
   stub.answers.set(PATH, { application_credentials: [] });
-  expect(await applicationCredentials(await login(), "demo")).toEqual([]);
+  expect(await listApplicationCredentials(await login(), "demo")).toEqual([]);
 });
 
 test("deleting a missing application credential succeeds, but a 403 is an error", async () => {

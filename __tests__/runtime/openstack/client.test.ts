@@ -1,5 +1,5 @@
 import { OpenStack } from "../../../runtime/openstack/client";
-import { type CloudChoice, credentials } from "../../../runtime/openstack/clouds";
+import { type CloudChoice, resolveCredentials } from "../../../runtime/openstack/clouds";
 import { CloudStub } from "../../support/cloud-stub";
 
 let stub: CloudStub;
@@ -11,7 +11,7 @@ afterEach(() => {
 });
 
 const login = (choice: CloudChoice = {}, seconds?: number) =>
-  OpenStack.login(credentials(choice, stub.environment), seconds);
+  OpenStack.login(resolveCredentials(choice, stub.environment), seconds);
 
 test("an OpenStack login reports its project, its user and the clock skew", async () => {
   stub.clock = -120;
@@ -84,7 +84,7 @@ test("an endpoint from the cluster file, including its API version, overrides th
 
 test("a connection error at login names the URL, but nothing that was sent", async () => {
   const variables = { ...stub.environment, OS_AUTH_URL: "http://127.0.0.1:1/v3" };
-  await expect(OpenStack.login(credentials({}, variables))).rejects.toThrow(
+  await expect(OpenStack.login(resolveCredentials({}, variables))).rejects.toThrow(
     /^POST http:\/\/127\.0\.0\.1:1\/v3\/auth\/tokens: connect ECONNREFUSED 127\.0\.0\.1:1: check OS_CLOUD/,
   );
 });
@@ -93,13 +93,13 @@ describe("unexpected responses", () => {
   test.each([
     [300, /300 Multiple Choices, a list of the service's versions; .*openstack\.provider\.endpoints/],
     [301, /301 a redirect to \/elsewhere; .*openstack\.provider\.endpoints/],
-  ])("HTTP %i is reported as an error, not treated as an empty list or a deletion", async (status, said) => {
+  ])("HTTP %i is reported as an error, not treated as an empty list or a deletion", async (status, output) => {
     stub.headers = { location: "/elsewhere?token=a" };
     stub.answers.set("/compute/things", status);
     const cloud = await login();
-    await expect(cloud.list("compute", "/things", "things")).rejects.toThrow(said);
-    await expect(cloud.find("compute", "/things")).rejects.toThrow(said);
-    await expect(cloud.request("DELETE", "compute", "/things")).rejects.toThrow(said);
+    await expect(cloud.list("compute", "/things", "things")).rejects.toThrow(output);
+    await expect(cloud.find("compute", "/things")).rejects.toThrow(output);
+    await expect(cloud.request("DELETE", "compute", "/things")).rejects.toThrow(output);
   });
 
   test("a 308 redirect is followed on the same host, but not in a loop or to another host", async () => {

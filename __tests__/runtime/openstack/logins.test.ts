@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { OpenStack } from "../../../runtime/openstack/client";
-import { credentials } from "../../../runtime/openstack/clouds";
+import { resolveCredentials } from "../../../runtime/openstack/clouds";
 import { LOGIN_CASES } from "../../support/logins/cases";
-import { onStage, readRecording, type Stage } from "../../support/logins/record";
+import { runLoginCase, readRecording, type LoginSetup } from "../../support/logins/record";
 import { ROOT } from "../../support/root";
 
 const { provider, outcomes } = readRecording();
 
 /** The path requested from each service, as in the recording. */
-const QUESTIONS = {
+const PROBE_PATHS = {
   compute: "/os-availability-zone",
   network: "/v2.0/networks",
   image: "/v2/images",
@@ -22,10 +22,13 @@ const NO_KEYSTONE =
   "Error creating OpenStack identity client: No suitable endpoint could be found in the service catalog.";
 
 /** Logs in, and asks every service that is there; returns what the provider would miss. */
-async function play({ directory, variables }: Stage, choice: object | undefined): Promise<string | undefined> {
-  const cloud = await OpenStack.login(credentials(choice, variables, directory));
-  const there = Object.entries(QUESTIONS).filter(([service]) => cloud.has(service));
-  await Promise.all(there.map(([service, path]) => cloud.get(service, path)));
+async function loginAndProbe(
+  { directory, variables }: LoginSetup,
+  choice: object | undefined,
+): Promise<string | undefined> {
+  const cloud = await OpenStack.login(resolveCredentials(choice, variables, directory));
+  const available = Object.entries(PROBE_PATHS).filter(([service]) => cloud.has(service));
+  await Promise.all(available.map(([service, path]) => cloud.get(service, path)));
   return cloud.has("identity") ? undefined : NO_KEYSTONE;
 }
 
@@ -38,14 +41,17 @@ test("the login recording covers every case and comes from the installed provide
 });
 
 describe("logins compared with the recording of the provider", () => {
-  test.each(Object.entries(LOGIN_CASES))("the client logs in and picks endpoints like the provider: %s", async (name, { choice, says, ...one }) => {
-    await onStage(one, async (stage) => {
-      const said = await play(stage, choice).catch((error: unknown) => (error as Error).message);
-      const { error, ...done } = outcomes[name] ?? {};
-      expect(stage.seen()).toEqual(done);
-      if (says === undefined) expect(said).toBe(error);
-      else expect([error, said]).toEqual([expect.any(String), expect.stringMatching(says)]);
-      expect(said ?? "").not.toContain("s3cr3t");
-    });
-  });
+  test.each(Object.entries(LOGIN_CASES))(
+    "the client logs in and picks endpoints like the provider: %s",
+    async (name, { choice, says, ...one }) => {
+      await runLoginCase(one, async (stage) => {
+        const output = await loginAndProbe(stage, choice).catch((error: unknown) => (error as Error).message);
+        const { error, ...done } = outcomes[name] ?? {};
+        expect(stage.seen()).toEqual(done);
+        if (says === undefined) expect(output).toBe(error);
+        else expect([error, output]).toEqual([expect.any(String), expect.stringMatching(says)]);
+        expect(output ?? "").not.toContain("s3cr3t");
+      });
+    },
+  );
 });

@@ -22,9 +22,9 @@ afterEach(() => {
 });
 
 const setStatus = (name: string, status: object) => Object.assign(cluster.object("Deployment", name) ?? {}, { status });
-const during = (words: string, happen: () => void) => {
+const onCall = (pattern: string, action: () => void) => {
   cluster.operator.before = (call) => {
-    if (call.includes(words)) happen();
+    if (call.includes(pattern)) action();
   };
 };
 
@@ -41,7 +41,7 @@ describe("a rollout on Ready nodes that need no change", () => {
 
   test("a rollout fails if a crashing pod of the pod network is briefly Ready at the first check", async () => {
     cluster.node("w-1").agent = "runs";
-    during("k8s-app in (", () => {
+    onCall("k8s-app in (", () => {
       cluster.later(1, () => (cluster.node("w-1").agent = "crashes"));
     });
     expect((await runRollout(cluster)).failure).toMatch(/^the pod network does not run/);
@@ -64,21 +64,24 @@ describe("a rollout on Ready nodes that need no change", () => {
 
   test.each(NAMES)("a rollout waits until a pod of %s is ready", async (name) => {
     setStatus(name, {});
-    during(`app=${name}`, () => setStatus(name, AVAILABLE));
-    const { failure, said } = await runRollout(cluster);
-    expect([failure, said]).toEqual([undefined, expect.stringContaining(`${name}: done after`)]);
+    onCall(`app=${name}`, () => setStatus(name, AVAILABLE));
+    const { failure, output } = await runRollout(cluster);
+    expect([failure, output]).toEqual([undefined, expect.stringContaining(`${name}: done after`)]);
   });
 
-  test.each([METRICS, APPROVER])("a rollout does not wait for metrics-server if %s is not in the manifests", async (name) => {
-    Reflect.deleteProperty(cluster.manifests, `99-${name}`);
-    setStatus(METRICS, {});
-    expect((await runRollout(cluster)).failure).toBeUndefined();
-  });
+  test.each([METRICS, APPROVER])(
+    "a rollout does not wait for metrics-server if %s is not in the manifests",
+    async (name) => {
+      Reflect.deleteProperty(cluster.manifests, `99-${name}`);
+      setStatus(METRICS, {});
+      expect((await runRollout(cluster)).failure).toBeUndefined();
+    },
+  );
 
   const runWithTaint = (name: string, key: string) => {
     setStatus(name, {});
     const tainted = { spec: { taints: [{ key, effect: "NoSchedule" }] } };
-    during(`get deployment ${name}`, () => {
+    onCall(`get deployment ${name}`, () => {
       cluster.answers.push(["get nodes -o", () => JSON.stringify({ items: [tainted] })]);
     });
     return runRollout(cluster);
@@ -91,8 +94,8 @@ describe("a rollout on Ready nodes that need no change", () => {
     [METRICS, "node-role.kubernetes.io/control-plane"],
     [METRICS, "node.cloudprovider.kubernetes.io/uninitialized"],
   ])("a rollout only warns if %s is kept off every node by the taint %s", async (name, key) => {
-    const { failure, said } = await runWithTaint(name, key);
-    expect([failure, said]).toEqual([undefined, expect.stringContaining(`warning: no pod of ${name} can start`)]);
+    const { failure, output } = await runWithTaint(name, key);
+    expect([failure, output]).toEqual([undefined, expect.stringContaining(`warning: no pod of ${name} can start`)]);
   });
 
   test.each([

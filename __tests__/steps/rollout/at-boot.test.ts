@@ -1,4 +1,4 @@
-import { waitsForBoot } from "../../../steps/rollout/at-boot";
+import { listBootOnlyChanges } from "../../../steps/rollout/at-boot";
 
 const registry = (password: string) => `---\nkind: RegistryAuthConfig\nname: registry.example.org\nauth: ${password}\n`;
 const trusted = (certificate: string) =>
@@ -31,14 +31,14 @@ test.each([
   ["v1.14.1", isolation, ["workload isolation"]],
   ["v1.13.9", mirror, []],
   ["v1.13.9", advertised, []],
-])("on Talos %s, a change made by %p needs a reboot for: %s", (version, config, what) => {
-  expect(waitsForBoot(version, config("1"), config("2"))).toEqual(what);
-  expect(waitsForBoot(version, config("1"), config("1"))).toEqual([]);
+])("on Talos %s, a change made by %p needs a reboot for: %s", (version, config, expected) => {
+  expect(listBootOnlyChanges(version, config("1"), config("2"))).toEqual(expected);
+  expect(listBootOnlyChanges(version, config("1"), config("1"))).toEqual([]);
 });
 
 test("adding a parameter to a loaded kernel module needs a reboot, but adding a new module does not", () => {
   const nbd = "machine:\n    kernel:\n        modules:\n            - name: nbd\n";
-  const given = `${nbd}              parameters:\n                - max_part=16\n`;
-  expect(waitsForBoot("v1.14.1", nbd, given)).toEqual(["parameters of kernel modules"]);
-  expect(waitsForBoot("v1.14.1", "machine: {}\n", given)).toEqual([]);
+  const withParameter = `${nbd}              parameters:\n                - max_part=16\n`;
+  expect(listBootOnlyChanges("v1.14.1", nbd, withParameter)).toEqual(["parameters of kernel modules"]);
+  expect(listBootOnlyChanges("v1.14.1", "machine: {}\n", withParameter)).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { Cluster } from "../../../runtime/cluster/cluster";
 import { Lock } from "../../../runtime/cluster/lock";
-import type { Ended } from "../../../runtime/exec";
-import type { WantedNode } from "../../../runtime/node/spec";
-import { type Missing, missingOf } from "../../../steps/rollout/compare";
+import type { ExecResult } from "../../../runtime/exec";
+import type { NodeSpec } from "../../../runtime/node/spec";
+import { type NodeDiff, diffNode } from "../../../steps/rollout/compare";
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
-import { rolloutInput, runRollout } from "../../support/rollout";
+import { buildRolloutInput, runRollout } from "../../support/rollout";
 
 const CHANGED = `${CONFIG}  sysctls: { a: b }\n`;
 const UNAVAILABLE = refusal("error applying new configuration: rpc error: code = Unavailable desc = EOF");
@@ -20,42 +20,49 @@ afterEach(() => {
 });
 
 /** Compares one node. */
-async function compare(name: string, settings: Partial<WantedNode> = {}) {
-  let missing: Missing | undefined;
-  const input = rolloutInput(cluster, { wanted: settings });
+async function compare(name: string, settings: Partial<NodeSpec> = {}) {
+  let missing: NodeDiff | undefined;
+  const input = buildRolloutInput(cluster, { desired: settings });
   const run = await cluster.operator.run(async () => {
     const open = await Cluster.open(input);
     const rollout = { ...input, cluster: open, lock: new Lock(open, 60) };
     for (const node of open.nodes.filter((one) => one.name === name)) {
-      const wanted = { ...input.roles.worker, node: name, machineType: node.machineType } as WantedNode;
-      missing = await missingOf(rollout, node, wanted);
+      const desired = { ...input.roles.worker, node: name, machineType: node.machineType } as NodeSpec;
+      missing = await diffNode(rollout, node, desired);
     }
   });
   return { ...run, missing };
 }
 
-const renderedFor = () => cluster.operator.calls.flatMap((call) => /--kubernetes-version (\S+)/.exec(call)?.[1] ?? []);
+const listRenderedVersions = () =>
+  cluster.operator.calls.flatMap((call) => /--kubernetes-version (\S+)/.exec(call)?.[1] ?? []);
 
 describe("a dry run that gives no result", () => {
-  const SILENCES: readonly (readonly [string, Partial<Ended>])[] = [
+  const NO_RESULTS: readonly (readonly [string, Partial<ExecResult>])[] = [
     ["fails", UNAVAILABLE],
     ["times out", { status: "late", stderr: "+ token: error.8rqsnr" }],
     ["exits without an error message", { status: 1, stderr: "Config diff:\n+ token: error.8rqsnr" }],
-    ["collides with another apply", refusal("rpc error: code = FailedPrecondition desc = another apply configuration is")],
+    [
+      "collides with another apply",
+      refusal("rpc error: code = FailedPrecondition desc = another apply configuration is"),
+    ],
   ];
 
-  test.each(SILENCES)("a machine config dry run is retried if it %s once", async (_, silence) => {
+  test.each(NO_RESULTS)("a machine config dry run is retried if it %s once", async (_, outcome) => {
     let calls = 0;
-    cluster.answers.push(["--dry-run", () => (calls++ === 0 ? silence : undefined)]);
+    cluster.answers.push(["--dry-run", () => (calls++ === 0 ? outcome : undefined)]);
     expect((await compare("w-0")).missing).toEqual({ config: { config: CHANGED, reboots: false } });
   });
 
-  test.each(SILENCES)("a dry run that %s every time is reported as unchecked, without quoting the config", async (_, silence) => {
-    cluster.answers.push(["--dry-run", silence]);
-    const { failure, said } = await compare("w-0");
-    expect(failure).toMatch(/^w-0 has not checked its machine config after 60s/);
-    expect(`${failure}${said}`).not.toContain("8rqsnr");
-  });
+  test.each(NO_RESULTS)(
+    "a dry run that %s every time is reported as unchecked, without quoting the config",
+    async (_, outcome) => {
+      cluster.answers.push(["--dry-run", outcome]);
+      const { failure, output } = await compare("w-0");
+      expect(failure).toMatch(/^w-0 has not checked its machine config after 60s/);
+      expect(`${failure}${output}`).not.toContain("8rqsnr");
+    },
+  );
 });
 
 test("a config that Talos refuses is not sent again", async () => {
@@ -77,7 +84,7 @@ describe("a node with a newer Kubernetes than the cluster's, while no API server
 
   test("with the Kubernetes API down, a newer node gets the Kubernetes version of the other control planes", async () => {
     expect((await compare("cp-0", { followsCluster: true })).failure).toBeUndefined();
-    expect(renderedFor()).toEqual(["1.35.9"]);
+    expect(listRenderedVersions()).toEqual(["1.35.9"]);
   });
 
   test("a worker's Kubernetes version cannot be decided while the API and a control plane are down", async () => {
@@ -87,29 +94,29 @@ describe("a node with a newer Kubernetes than the cluster's, while no API server
 
   test("a control plane keeps its Kubernetes version while the API and another control plane are down", async () => {
     cluster.node("cp-1").isDown = true;
-    const { missing, said } = await compare("cp-0", { followsCluster: true });
-    expect([missing?.config?.config, said]).toEqual([CHANGED, expect.stringContaining("It keeps v1.36.3")]);
+    const { missing, output } = await compare("cp-0", { followsCluster: true });
+    expect([missing?.config?.config, output]).toEqual([CHANGED, expect.stringContaining("It keeps v1.36.3")]);
   });
 });
 
 describe("a node that is too old for an upgrade", () => {
-  const others = (version: string) => {
+  const setOtherNodesVersion = (version: string) => {
     for (const node of cluster.nodes) node.release = [version, "old"];
     cluster.node("w-0").release = ["v1.12.11", "old"];
   };
 
   test("the error advises replacing an old node if the intermediate Talos would downgrade the others", async () => {
-    others("v1.14.1");
+    setOtherNodesVersion("v1.14.1");
     expect((await compare("w-0", { version: "v1.14.1" })).failure).toContain("replace: { w-0: 1 }");
   });
 
   test("the error advises the intermediate Talos version for an old node if the others can run it too", async () => {
-    others("v1.13.9");
+    setOtherNodesVersion("v1.13.9");
     expect((await compare("w-0", { version: "v1.14.1" })).failure).toContain("Write the newest v1.13 first");
   });
 
   test("the error advises replacing a node whose Kubernetes is too old for the others' Talos", async () => {
-    others("v1.13.9");
+    setOtherNodesVersion("v1.13.9");
     const { failure } = await compare("w-0", { version: "v1.13.9", oldestKubernetes: 36 });
     expect(failure).toMatch(/^w-0 runs Kubernetes v1\.35\.9.* replace: \{ w-0: 1 \}/);
   });

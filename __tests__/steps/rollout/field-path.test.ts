@@ -1,7 +1,7 @@
-import { conflictsIn, fieldOf, withoutFields } from "../../../steps/rollout/field-path";
+import { parseConflicts, getField, omitFields } from "../../../steps/rollout/field-path";
 
 /** What Kubernetes 1.34 and kubectl say of a Deployment that was scaled and edited. */
-const SAID = `error: Apply failed with 3 conflicts: conflicts with "kubectl" with subresource "scale" using apps/v1:
+const CONFLICT_OUTPUT = `error: Apply failed with 3 conflicts: conflicts with "kubectl" with subresource "scale" using apps/v1:
 - .spec.replicas
 conflicts with "kubectl-edit" using apps/v1:
 - .spec.template.spec.containers[name="ms"].args
@@ -13,15 +13,15 @@ are the ways you can resolve this warning:
 `;
 
 test("server-side apply conflicts are parsed into field paths and their managers", () => {
-  expect(conflictsIn(SAID)).toEqual([
+  expect(parseConflicts(CONFLICT_OUTPUT)).toEqual([
     { manager: "kubectl", path: ".spec.replicas" },
     { manager: "kubectl-edit", path: '.spec.template.spec.containers[name="ms"].args' },
     { manager: "kubectl-edit", path: '.spec.template.spec.containers[name="ms"].env[name="E"].value' },
   ]);
   const one =
     'error: Apply failed with 1 conflict: conflict with "kubectl-edit" using v1: .data.Corefile\nPlease review';
-  expect(conflictsIn(one)).toEqual([{ manager: "kubectl-edit", path: ".data.Corefile" }]);
-  expect(conflictsIn("Error from server (NotFound): namespaces not found")).toEqual([]);
+  expect(parseConflicts(one)).toEqual([{ manager: "kubectl-edit", path: ".data.Corefile" }]);
+  expect(parseConflicts("Error from server (NotFound): namespaces not found")).toEqual([]);
 });
 
 const OBJECT = {
@@ -41,11 +41,11 @@ test.each([
   [".spec.missing", undefined],
   [".spec.ports[port=1].port", undefined],
 ])("the field path %s resolves to its value, or to undefined if there is none", (path, value) => {
-  expect(fieldOf(OBJECT, path)).toBe(value);
+  expect(getField(OBJECT, path)).toBe(value);
 });
 
 test("withoutFields removes fields from a copy and leaves the original unchanged", () => {
-  expect(withoutFields(OBJECT, [".metadata", ".spec.ports[port=443]", ".spec.list[0]", ".spec.missing"])).toEqual({
+  expect(omitFields(OBJECT, [".metadata", ".spec.ports[port=443]", ".spec.list[0]", ".spec.missing"])).toEqual({
     spec: { ports: [{ port: 80 }], list: ["y"] },
   });
   expect(OBJECT.spec.list).toEqual(["x", "y"]);

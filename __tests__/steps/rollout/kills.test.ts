@@ -1,18 +1,18 @@
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
 import {
-  changedNodes,
-  illFor,
+  readChangedNodes,
+  makeUnhealthyFor,
   MARK,
-  noteTouched,
+  trackTouchedNodes,
   type RolloutChanges,
   runRollout,
-  unavailable,
+  listUnavailableNodes,
 } from "../../support/rollout";
 
 let mockApply: string;
 jest.mock("../../../runtime/supervisor", () => ({
   ...jest.requireActual<object>("../../../runtime/supervisor"),
-  applyName: () => mockApply,
+  getApplyName: () => mockApply,
 }));
 
 const CHANGED = `${CONFIG}  sysctls: {}\n`;
@@ -20,15 +20,15 @@ const CHANGED = `${CONFIG}  sysctls: {}\n`;
 const CHANGES = / (annotate|cordon|uncordon|drain|create|replace|delete|upgrade|reboot|apply-config (?!.*--dry-run))/;
 
 /** A rollout that ends before its nth change as if the machine had lost its power, and then another apply. */
-async function killed(changes: RolloutChanges, nth: number) {
+async function killAndResume(changes: RolloutChanges, nth: number) {
   const cluster = new FakeCluster();
   try {
     cluster.rendered = CHANGED;
     const together: (readonly string[])[] = [];
-    noteTouched(cluster, (node) => {
-      const others = unavailable(cluster).filter((name) => name !== node.name);
+    trackTouchedNodes(cluster, (node) => {
+      const others = listUnavailableNodes(cluster).filter((name) => name !== node.name);
       if (others.length > 0) together.push([node.name, ...others]);
-      illFor(cluster, node, 25);
+      makeUnhealthyFor(cluster, node, 25);
     });
     let count = 0;
     cluster.operator.before = (call) => {
@@ -46,9 +46,13 @@ async function killed(changes: RolloutChanges, nth: number) {
       end: {
         failure: next.failure,
         together,
-        changed: changedNodes(cluster),
+        changed: readChangedNodes(cluster),
         nodes: nodes.map(({ config, release, installed, staged, unschedulable, annotations }) => ({
-          ...{ config, version: release[0], installed, staged, unschedulable },
+          config,
+          version: release[0],
+          installed,
+          staged,
+          unschedulable,
           cordoned: annotations["talos-openstack/cordoned"],
           mark: annotations["talos-openstack/applied"],
         })),
@@ -61,16 +65,16 @@ async function killed(changes: RolloutChanges, nth: number) {
 
 test.each([
   ["a machine config", ["cp-0", "w-0"], "v1.13.9", {}],
-  ["a Talos upgrade", ["w-0"], "v1.13.10", { wanted: { version: "v1.13.10" } }],
+  ["a Talos upgrade", ["w-0"], "v1.13.10", { desired: { version: "v1.13.10" } }],
 ])(
   "an apply killed at any point is finished by the next one, with one node down at a time: %s",
   async (_, only, version, more) => {
-    const well = { config: CHANGED, version, installed: undefined, staged: undefined, unschedulable: false };
-    const node = { ...well, cordoned: undefined, mark: MARK };
+    const upToDate = { config: CHANGED, version, installed: undefined, staged: undefined, unschedulable: false };
+    const node = { ...upToDate, cordoned: undefined, mark: MARK };
     let kills = 0;
     for (let run = { wasKilled: true }; run.wasKilled; kills++) {
       // A second worker would be the next one.
-      const { end, wasKilled } = await killed({ only: [...only, "w-1"], ...more }, kills);
+      const { end, wasKilled } = await killAndResume({ only: [...only, "w-1"], ...more }, kills);
       expect([kills, end]).toEqual([
         kills,
         { failure: undefined, together: [], changed: [], nodes: [...only, "w-1"].map(() => node) },

@@ -1,9 +1,9 @@
-import { FakeCluster, type FakeObject, ILL } from "../../support/fake-cluster";
+import { FakeCluster, type FakeObject, UNHEALTHY_SERVICE } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
-import { changedNodes, leaveChanged, runRollout, withBackup } from "../../support/rollout";
+import { readChangedNodes, recordFailedNodes, runRollout, enableBackup } from "../../support/rollout";
 
 /** What `talosctl upgrade-k8s` says of one control plane and one worker. */
-const SAID = `automatically detected the lowest Kubernetes version 1.36.3
+const UPGRADE_OUTPUT = `automatically detected the lowest Kubernetes version 1.36.3
 updating "kube-apiserver" to version "1.36.4"
  > "10.0.0.10": starting update
  < "10.0.0.10": successfully updated
@@ -15,7 +15,7 @@ updating kubelet to version "1.36.4"
 const MARK = "talos-openstack/kubernetes-upgrade";
 const INVENTORY = "talos-bootstrap-manifests-inventory";
 
-const object = (apiVersion: string, kind: string, name: string, namespace?: string): FakeObject => ({
+const buildObject = (apiVersion: string, kind: string, name: string, namespace?: string): FakeObject => ({
   apiVersion,
   kind,
   metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
@@ -25,35 +25,36 @@ let cluster: FakeCluster;
 beforeEach(() => {
   cluster = new FakeCluster();
   for (const node of cluster.nodes) node.kubelet = node.apiServer = "v1.36.3";
-  cluster.manifests["11-core-dns"] = [object("v1", "ConfigMap", "coredns", "kube-system")];
+  cluster.manifests["11-core-dns"] = [buildObject("v1", "ConfigMap", "coredns", "kube-system")];
   cluster.manifests["99-https://example.org/a.yaml"] = [];
   cluster.urls = ["https://example.org/a.yaml"];
-  withBackup(cluster);
+  enableBackup(cluster);
 });
 afterEach(() => {
   cluster.operator.leave();
 });
 
 const upgrade = (kubernetes = "v1.36.4") => runRollout(cluster, { only: [], kubernetes });
-const upgrades = () => cluster.operator.calls.filter((call) => call.includes(" upgrade-k8s --to "));
-const mark = () => cluster.node("cp-0").annotations[MARK];
-const versions = () => new Set(cluster.nodes.flatMap(({ kubelet, apiServer }) => [kubelet, apiServer]));
+const listUpgradeCalls = () => cluster.operator.calls.filter((call) => call.includes(" upgrade-k8s --to "));
+const getUpgradeMark = () => cluster.node("cp-0").annotations[MARK];
+const listVersions = () => new Set(cluster.nodes.flatMap(({ kubelet, apiServer }) => [kubelet, apiServer]));
 /** Has the upgrade end with this output. */
-const end = (stdout: string, status = 0) => cluster.answers.push([" upgrade-k8s --to ", { status, stdout }]);
+const stubUpgradeOutput = (stdout: string, status = 0) =>
+  cluster.answers.push([" upgrade-k8s --to ", { status, stdout }]);
 /** Creates Talos' inventory of applied objects. */
-const apply = (...keys: readonly string[]) => {
+const setInventory = (...keys: readonly string[]) => {
   const data = Object.fromEntries(keys.map((key) => [key, ""]));
-  cluster.objects.push({ ...object("v1", "ConfigMap", INVENTORY, "kube-system"), data });
+  cluster.objects.push({ ...buildObject("v1", "ConfigMap", INVENTORY, "kube-system"), data });
 };
 
 test("Kubernetes is upgraded to the cluster file's version through the first control plane", async () => {
   expect((await upgrade()).failure).toBeUndefined();
-  expect(upgrades()).toEqual([
+  expect(listUpgradeCalls()).toEqual([
     expect.stringMatching(
       /--nodes 10\.0\.0\.10 upgrade-k8s --to 1\.36\.4 --endpoint https:\/\/demo\.example\.org:6443/,
     ),
   ]);
-  expect([versions(), changedNodes(cluster), mark()]).toEqual([new Set(["v1.36.4"]), [], undefined]);
+  expect([listVersions(), readChangedNodes(cluster), getUpgradeMark()]).toEqual([new Set(["v1.36.4"]), [], undefined]);
 });
 
 test.each([
@@ -64,13 +65,13 @@ test.each([
   // talosctl version --client
   cluster.answers.push([" version --client", `Client:\n\tTag:         ${client}\n\tSHA:         2a1b3c4d\n`]);
   const { failure } = await upgrade();
-  expect(upgrades()).toHaveLength(isNewEnough ? 1 : 0);
+  expect(listUpgradeCalls()).toHaveLength(isNewEnough ? 1 : 0);
   if (!isNewEnough) expect(failure).toContain(`talosctl on this machine is ${client}, and cp-0 runs Talos v1.13.`);
 });
 
 test("a Kubernetes upgrade logs each step with the node's name and a progress count", async () => {
-  end(SAID);
-  expect((await upgrade()).said.match(/.* runs v1\.36\.4 .*/g)).toEqual([
+  stubUpgradeOutput(UPGRADE_OUTPUT);
+  expect((await upgrade()).output.match(/.* runs v1\.36\.4 .*/g)).toEqual([
     "kube-apiserver of cp-0 runs v1.36.4 (1/15)",
     "kubelet of cp-0 runs v1.36.4 (2/15)",
     "kubelet of w-0 runs v1.36.4 (3/15)",
@@ -78,8 +79,8 @@ test("a Kubernetes upgrade logs each step with the node's name and a progress co
 });
 
 test("a cluster that already runs the desired Kubernetes version is left alone", async () => {
-  expect((await upgrade("v1.36.3")).said).toContain("every node runs Kubernetes v1.36.3 already");
-  expect([upgrades(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
+  expect((await upgrade("v1.36.3")).output).toContain("every node runs Kubernetes v1.36.3 already");
+  expect([listUpgradeCalls(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
 });
 
 test.each([
@@ -89,9 +90,9 @@ test.each([
   for (const node of cluster.nodes) node.kubelet = node.apiServer = "v1.36.4";
   cluster.node("w-2").kubelet = kubelet;
   if (left !== undefined) cluster.node("cp-0").annotations[MARK] = left;
-  leaveChanged(cluster, "cp-0");
+  recordFailedNodes(cluster, "cp-0");
   expect((await upgrade()).failure).toBeUndefined();
-  expect([upgrades().length, versions(), changedNodes(cluster), mark()]).toEqual([
+  expect([listUpgradeCalls().length, listVersions(), readChangedNodes(cluster), getUpgradeMark()]).toEqual([
     1,
     new Set(["v1.36.4"]),
     [],
@@ -102,31 +103,34 @@ test.each([
 test.each([
   ["v1.38.0", /runs Kubernetes v1\.36\.3, and kubernetes\.version is v1\.38\.0: .* Write the newest v1\.37 first/],
   ["v1.35.9", /kubernetes\.version is v1\.35\.9, an older minor: .* Write v1\.36\.3 or newer/],
-])("a Kubernetes version that skips a minor or goes back one is refused before any change: %s", async (version, said) => {
-  expect((await upgrade(version)).failure).toMatch(said);
-  expect([upgrades(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
-});
+])(
+  "a Kubernetes version that skips a minor or goes back one is refused before any change: %s",
+  async (version, output) => {
+    expect((await upgrade(version)).failure).toMatch(output);
+    expect([listUpgradeCalls(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
+  },
+);
 
 test.each(["cp-0", "cp-2"])("Kubernetes is not upgraded while etcd is unhealthy on %s", async (name) => {
-  cluster.node(name).services["etcd"] = ILL;
+  cluster.node(name).services["etcd"] = UNHEALTHY_SERVICE;
   expect((await upgrade()).failure).toMatch(/^Kubernetes is not upgraded while the control plane is not healthy: etcd/);
-  expect(upgrades()).toEqual([]);
+  expect(listUpgradeCalls()).toEqual([]);
 });
 
 test("a failed Kubernetes upgrade prints the reason and stays marked as unfinished", async () => {
-  end(`${SAID}error: unsupported APIs are in use\n`, 1);
-  const { failure, said } = await upgrade();
-  expect(said).toContain("unsupported APIs are in use");
+  stubUpgradeOutput(`${UPGRADE_OUTPUT}error: unsupported APIs are in use\n`, 1);
+  const { failure, output } = await upgrade();
+  expect(output).toContain("unsupported APIs are in use");
   expect(failure).toMatch(/^the upgrade to Kubernetes v1\.36\.4 has stopped, see the reason above/);
-  expect([changedNodes(cluster), mark()]).toEqual([[["cp-0", true]], "v1.36.4"]);
+  expect([readChangedNodes(cluster), getUpgradeMark()]).toEqual([[["cp-0", true]], "v1.36.4"]);
 });
 
 test("a failed Kubernetes upgrade prints no manifest content", async () => {
   const difference = "--- a/v1.Secret\n+++ b/v1.Secret\n@@ -1 +1 @@\n+  token: 8rqsnr\n   kind: Secret\n";
-  end(`${SAID} < configured Secret/kube-system/bootstrap\n${difference}error: not ready\n`, 1);
-  const { said } = await upgrade();
-  expect(said).toContain("configured Secret/kube-system/bootstrap\nerror: not ready\n");
-  expect(said).not.toContain("8rqsnr");
+  stubUpgradeOutput(`${UPGRADE_OUTPUT} < configured Secret/kube-system/bootstrap\n${difference}error: not ready\n`, 1);
+  const { output } = await upgrade();
+  expect(output).toContain("configured Secret/kube-system/bootstrap\nerror: not ready\n");
+  expect(output).not.toContain("8rqsnr");
 });
 
 describe("pruning during an upgrade", () => {
@@ -134,73 +138,78 @@ describe("pruning during an upgrade", () => {
     ["its help lists the option", "      --manifests-no-prune   whether", true],
     ["its help lacks the option", "      --pre-pull-images      pre-pull images before upgrade", false],
     ["its help is empty", "", true],
-  ])("talosctl upgrade-k8s gets --manifests-no-prune unless it is known not to prune: %s", async (_, help, told) => {
-    cluster.answers.push(["upgrade-k8s --help", `${help}\n`]);
-    expect((await upgrade()).failure).toBeUndefined();
-    expect(upgrades()[0]?.includes(" --manifests-no-prune")).toBe(told);
-  });
+  ])(
+    "talosctl upgrade-k8s gets --manifests-no-prune unless it is known not to prune: %s",
+    async (_, help, hasNoPrune) => {
+      cluster.answers.push(["upgrade-k8s --help", `${help}\n`]);
+      expect((await upgrade()).failure).toBeUndefined();
+      expect(listUpgradeCalls()[0]?.includes(" --manifests-no-prune")).toBe(hasNoPrune);
+    },
+  );
 
   test("objects removed from the manifests are reported and dropped from Talos' inventory, not deleted", async () => {
-    apply("kube-system_coredns__ConfigMap", "_storage-system__Namespace");
-    cluster.objects.push(object("v1", "Namespace", "storage-system"));
-    let known: unknown;
+    setInventory("kube-system_coredns__ConfigMap", "_storage-system__Namespace");
+    cluster.objects.push(buildObject("v1", "Namespace", "storage-system"));
+    let inventory: unknown;
     cluster.operator.before = (call) => {
-      if (call.includes(" upgrade-k8s --to ")) known = cluster.object("configmap", INVENTORY)?.["data"];
+      if (call.includes(" upgrade-k8s --to ")) inventory = cluster.object("configmap", INVENTORY)?.["data"];
     };
-    expect((await upgrade()).said).toContain(
+    expect((await upgrade()).output).toContain(
       "these objects are no longer in the manifests; delete them if you do not need them: Namespace/storage-system\n",
     );
-    expect(known).toEqual({ "kube-system_coredns__ConfigMap": "" });
+    expect(inventory).toEqual({ "kube-system_coredns__ConfigMap": "" });
     expect(cluster.object("namespace", "storage-system")).toBeDefined();
   });
 
   test("no object counts as removed from the manifests until Talos has fetched them all", async () => {
-    apply("_storage-system__Namespace");
+    setInventory("_storage-system__Namespace");
     cluster.urls = ["https://example.org/a.yaml", "https://example.org/b.yaml"];
-    expect((await upgrade()).said).not.toContain("these objects are no longer in the manifests");
+    expect((await upgrade()).output).not.toContain("these objects are no longer in the manifests");
     expect(cluster.object("configmap", INVENTORY)).toMatchObject({ data: { "_storage-system__Namespace": "" } });
   });
 
   test("a Kubernetes upgrade deletes the install Job of another Cilium version", async () => {
-    const jobs = ["cilium-install-0", "cilium-install-1"].map((name) => object("batch/v1", "Job", name, "kube-system"));
+    const jobs = ["cilium-install-0", "cilium-install-1"].map((name) =>
+      buildObject("batch/v1", "Job", name, "kube-system"),
+    );
     const status = { conditions: [{ type: "Complete", status: "True" }] };
     cluster.objects.push(...jobs.map((job) => ({ ...job, status })));
     cluster.manifests["12-cilium"] = jobs.slice(1);
-    apply("kube-system_cilium-install-0_batch_Job", "kube-system_cilium-install-1_batch_Job");
-    expect((await upgrade()).said).not.toContain("these objects are no longer in the manifests");
+    setInventory("kube-system_cilium-install-0_batch_Job", "kube-system_cilium-install-1_batch_Job");
+    expect((await upgrade()).output).not.toContain("these objects are no longer in the manifests");
     expect([0, 1].map((n) => cluster.object("job", `cilium-install-${n}`) !== undefined)).toEqual([false, true]);
   });
 
   test("no Kubernetes upgrade starts while Talos does not report which manifests it has fetched", async () => {
-    apply("_storage-system__Namespace");
+    setInventory("_storage-system__Namespace");
     cluster.answers.push(["get extramanifestsconfig", refusal("connection refused")]);
     expect((await upgrade()).failure).toMatch(
       /objects that have left the manifests cannot be listed: .* Kubernetes is not upgraded yet/,
     );
-    expect(upgrades()).toEqual([]);
+    expect(listUpgradeCalls()).toEqual([]);
   });
 
   test("no Kubernetes upgrade starts while Talos lists no manifests", async () => {
     for (const name of Object.keys(cluster.manifests)) cluster.manifests[name] = [];
     expect((await upgrade()).failure).toMatch(/the control planes have no manifests.* Nothing is touched/);
-    expect([upgrades(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
+    expect([listUpgradeCalls(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
   });
 });
 
 describe("an edit in Kubernetes is reset only on request", () => {
   const refuse = (text: string) => cluster.answers.push(["--dry-run=server", refusal(text)]);
-  const conflict = (manager: string) =>
+  const formatConflict = (manager: string) =>
     `error: Apply failed with 1 conflict: conflict with "${manager}" using v1: .data.Corefile\nPlease review the fields above`;
 
   test("a Kubernetes upgrade that would reset an edited object is refused without FORCE_MANIFESTS", async () => {
-    refuse(conflict("kubectl-edit"));
+    refuse(formatConflict("kubectl-edit"));
     expect((await upgrade()).failure).toMatch(
       /these were edited in the cluster: ConfigMap\/kube-system\/coredns \(by kubectl-edit\)\. Nothing is touched\..* FORCE_MANIFESTS="ConfigMap\/kube-system\/coredns" tofu apply$/,
     );
-    expect([upgrades(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
+    expect([listUpgradeCalls(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
     cluster.operator.export({ FORCE_MANIFESTS: "ConfigMap/kube-system/coredns" });
     expect((await upgrade()).failure).toBeUndefined();
-    expect(upgrades()).toHaveLength(1);
+    expect(listUpgradeCalls()).toHaveLength(1);
   });
 
   test("a Kubernetes upgrade is refused if the API is unreachable for the check of edited objects", async () => {
@@ -208,11 +217,11 @@ describe("an edit in Kubernetes is reset only on request", () => {
     expect((await upgrade()).failure).toMatch(
       /edits that an upgrade would reset cannot be checked: .* Nothing is touched/,
     );
-    expect(upgrades()).toEqual([]);
+    expect(listUpgradeCalls()).toEqual([]);
   });
 
   test("a field conflict with Talos itself does not block a Kubernetes upgrade", async () => {
-    refuse(conflict("talos"));
+    refuse(formatConflict("talos"));
     expect((await upgrade()).failure).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { Cluster } from "../../../runtime/cluster/cluster";
-import { fieldOf } from "../../../steps/rollout/field-path";
-import { rememberManifests } from "../../../steps/rollout/manifests";
+import { getField } from "../../../steps/rollout/field-path";
+import { recordInitialManifests } from "../../../steps/rollout/manifests";
 import { FakeCluster, type FakeObject } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import { type RolloutChanges, runRollout } from "../../support/rollout";
@@ -9,80 +9,82 @@ import { type RolloutChanges, runRollout } from "../../support/rollout";
 let cluster: FakeCluster;
 beforeEach(() => {
   cluster = new FakeCluster();
-  cluster.manifests["11-core-dns"] = [object("v1", "ConfigMap", "coredns")];
-  ship("v0.9.0");
+  cluster.manifests["11-core-dns"] = [buildObject("v1", "ConfigMap", "coredns")];
+  setManifest("v0.9.0");
   // Talos has created them.
-  cluster.objects.push(deployment("v0.9.0"), object("v1", "Service", "metrics"));
+  cluster.objects.push(buildDeployment("v0.9.0"), buildObject("v1", "Service", "metrics"));
 });
 afterEach(() => {
   cluster.operator.leave();
 });
 
-const object = (apiVersion: string, kind: string, name: string, rest: object = {}): FakeObject => ({
-  ...{ apiVersion, kind, metadata: { name, namespace: "kube-system", resourceVersion: "7" } },
+const buildObject = (apiVersion: string, kind: string, name: string, rest: object = {}): FakeObject => ({
+  apiVersion,
+  kind,
+  metadata: { name, namespace: "kube-system", resourceVersion: "7" },
   ...rest,
 });
-const deployment = (version: string, replicas = 1, args = "--secure") => {
+const buildDeployment = (version: string, replicas = 1, args = "--secure") => {
   const containers = [{ name: "metrics", image: `example.org/metrics:${version}`, args: [args] }];
-  return object("apps/v1", "Deployment", "metrics", { spec: { replicas, template: { spec: { containers } } } });
+  return buildObject("apps/v1", "Deployment", "metrics", { spec: { replicas, template: { spec: { containers } } } });
 };
-const ship = (...parameters: Parameters<typeof deployment>) => {
-  cluster.manifests["99-metrics"] = [deployment(...parameters), object("v1", "Service", "metrics")];
+const setManifest = (...parameters: Parameters<typeof buildDeployment>) => {
+  cluster.manifests["99-metrics"] = [buildDeployment(...parameters), buildObject("v1", "Service", "metrics")];
 };
 
-const roll = (changes?: RolloutChanges) => runRollout(cluster, { only: [], ...changes });
-const applied = () => cluster.operator.calls.filter((call) => call.includes("--field-manager=talos -f -"));
-const running = () => {
+const rollOutManifests = (changes?: RolloutChanges) => runRollout(cluster, { only: [], ...changes });
+const listApplyCalls = () => cluster.operator.calls.filter((call) => call.includes("--field-manager=talos -f -"));
+const getImageAndReplicas = () => {
   const spec = cluster.object("deployment", "metrics")?.["spec"];
-  return ['.template.spec.containers[name="metrics"].image', ".replicas"].map((path) => fieldOf(spec, path));
+  return ['.template.spec.containers[name="metrics"].image', ".replicas"].map((path) => getField(spec, path));
 };
 const NAME = "Deployment.apps/kube-system/metrics";
 
 describe("syncing installed objects with the control planes' manifests", () => {
   test("only a changed manifest object is applied, once, with Talos' field manager and annotation", async () => {
-    await roll();
-    expect(applied()).toEqual([]);
-    ship("v0.9.1");
-    const { said, failure } = await roll();
-    expect([failure, running()]).toEqual([undefined, ["example.org/metrics:v0.9.1", 1]]);
-    expect(said).toContain(`applied: ${NAME}\n`);
+    await rollOutManifests();
+    expect(listApplyCalls()).toEqual([]);
+    setManifest("v0.9.1");
+    const { output, failure } = await rollOutManifests();
+    expect([failure, getImageAndReplicas()]).toEqual([undefined, ["example.org/metrics:v0.9.1", 1]]);
+    expect(output).toContain(`applied: ${NAME}\n`);
     expect(cluster.object("deployment", "metrics")?.metadata.annotations).toEqual({
       "config.k8s.io/owning-inventory": "talos-bootstrap-manifests-inventory",
     });
-    await roll();
-    expect(applied()).toHaveLength(1);
+    await rollOutManifests();
+    expect(listApplyCalls()).toHaveLength(1);
   });
 
   test("in a cluster from an older release, manifests from before the first rollout count as applied", async () => {
     cluster.rendered = `${cluster.rendered}  sysctls: {}\n`;
     cluster.after = () => {
-      ship("v0.9.1");
+      setManifest("v0.9.1");
     };
-    expect((await roll({ only: ["cp-0"] })).failure).toBeUndefined();
-    expect([running()[0], applied().length]).toEqual(["example.org/metrics:v0.9.1", 1]);
+    expect((await rollOutManifests({ only: ["cp-0"] })).failure).toBeUndefined();
+    expect([getImageAndReplicas()[0], listApplyCalls().length]).toEqual(["example.org/metrics:v0.9.1", 1]);
   });
 
   test("a manifest sync that was killed before it saved its record is finished by the next apply", async () => {
-    await roll();
-    ship("v0.9.1");
+    await rollOutManifests();
+    setManifest("v0.9.1");
     cluster.operator.before = (call) => {
       if (call.includes("--field-manager=talos-openstack")) throw new Error("killed");
     };
-    expect((await roll()).failure).toBe("killed");
+    expect((await rollOutManifests()).failure).toBe("killed");
     cluster.operator.before = () => undefined;
-    expect((await roll()).failure).toBeUndefined();
-    await roll();
-    expect([running()[0], applied().length]).toEqual(["example.org/metrics:v0.9.1", 2]);
+    expect((await rollOutManifests()).failure).toBeUndefined();
+    await rollOutManifests();
+    expect([getImageAndReplicas()[0], listApplyCalls().length]).toEqual(["example.org/metrics:v0.9.1", 2]);
   });
 
   test("a CRD is applied and established before its custom resources", async () => {
-    await roll();
+    await rollOutManifests();
     cluster.manifests["99-new"] = [
-      object("example.org/v1", "Thing", "thing"),
-      object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "things.example.org"),
+      buildObject("example.org/v1", "Thing", "thing"),
+      buildObject("apiextensions.k8s.io/v1", "CustomResourceDefinition", "things.example.org"),
     ];
-    const { said } = await roll();
-    expect(said.match(/applied: .*/g)).toEqual([
+    const { output } = await rollOutManifests();
+    expect(output.match(/applied: .*/g)).toEqual([
       "applied: CustomResourceDefinition.apiextensions.k8s.io/kube-system/things.example.org",
       "applied: Thing.example.org/kube-system/thing",
     ]);
@@ -90,38 +92,38 @@ describe("syncing installed objects with the control planes' manifests", () => {
   });
 
   test("a rollout does not sync Talos' built-in manifests, such as CoreDNS", async () => {
-    await roll();
-    cluster.manifests["11-core-dns"] = [object("v1", "ConfigMap", "coredns", { data: { Corefile: "new" } })];
-    await roll();
-    expect(applied()).toEqual([]);
+    await rollOutManifests();
+    cluster.manifests["11-core-dns"] = [buildObject("v1", "ConfigMap", "coredns", { data: { Corefile: "new" } })];
+    await rollOutManifests();
+    expect(listApplyCalls()).toEqual([]);
   });
 
   test("changes to a manifest too large for the record are still detected, by hashes", async () => {
-    cluster.manifests["99-large"] = [object("v1", "ConfigMap", "large", { data: { a: "b".repeat(40_000) } })];
-    await roll();
-    await roll();
-    expect(applied()).toEqual([]);
-    cluster.manifests["99-large"] = [object("v1", "ConfigMap", "large", { data: { a: "c".repeat(40_000) } })];
-    expect((await roll()).said).toContain("applied: ConfigMap/kube-system/large");
+    cluster.manifests["99-large"] = [buildObject("v1", "ConfigMap", "large", { data: { a: "b".repeat(40_000) } })];
+    await rollOutManifests();
+    await rollOutManifests();
+    expect(listApplyCalls()).toEqual([]);
+    cluster.manifests["99-large"] = [buildObject("v1", "ConfigMap", "large", { data: { a: "c".repeat(40_000) } })];
+    expect((await rollOutManifests()).output).toContain("applied: ConfigMap/kube-system/large");
   });
 });
 
 describe("a cluster without a record of its manifests", () => {
   const remember = () =>
     cluster.operator.run(async () => {
-      await rememberManifests({ cluster: await Cluster.open(cluster.input) });
+      await recordInitialManifests({ cluster: await Cluster.open(cluster.input) });
     });
 
   test.each(["get secret", "--field-manager=talos-openstack"])(
     "without a manifest record, only a killed rollout's changes are applied after kubectl failed for %s",
-    async (words) => {
-      cluster.answers.push([words, refusal("connection refused")]);
+    async (command) => {
+      cluster.answers.push([command, refusal("connection refused")]);
       expect([(await remember()).failure, cluster.operator.seconds]).toEqual([undefined, 0]);
-      ship("v0.9.1");
+      setManifest("v0.9.1");
       await remember();
       cluster.answers.pop();
-      expect((await roll()).failure).toBeUndefined();
-      expect([running()[0], applied().length]).toEqual(["example.org/metrics:v0.9.1", 1]);
+      expect((await rollOutManifests()).failure).toBeUndefined();
+      expect([getImageAndReplicas()[0], listApplyCalls().length]).toEqual(["example.org/metrics:v0.9.1", 1]);
       expect(cluster.operator.exists("talos/manifests.before-rollout")).toBe(false);
     },
   );
@@ -130,8 +132,11 @@ describe("a cluster without a record of its manifests", () => {
     cluster.answers.push(["get extramanifestsconfig", refusal("no route to host")]);
     await remember();
     cluster.answers.pop();
-    ship("v0.9.1");
-    expect([(await roll()).failure, running()[0]]).toEqual([undefined, "example.org/metrics:v0.9.1"]);
+    setManifest("v0.9.1");
+    expect([(await rollOutManifests()).failure, getImageAndReplicas()[0]]).toEqual([
+      undefined,
+      "example.org/metrics:v0.9.1",
+    ]);
   });
 
   test.each([
@@ -142,25 +147,28 @@ describe("a cluster without a record of its manifests", () => {
     ["shop", "cannot read it; 'talosctl logs controller-runtime' says why"],
   ])("the manifest %s, which Talos has never loaded, fails the apply", async (name, reason) => {
     cluster.urls = [name];
-    expect((await roll()).failure).toContain(`does not follow its manifest: control planes ${reason}`);
+    expect((await rollOutManifests()).failure).toContain(`does not follow its manifest: control planes ${reason}`);
   });
 });
 
 describe("an object that Talos before 1.13 has created or updated", () => {
-  const entry = (manager: string, operation: string, fieldsV1: object) => ({
-    ...{ manager, operation, apiVersion: "apps/v1", fieldsV1 },
+  const buildManagedFields = (manager: string, operation: string, fieldsV1: object) => ({
+    manager,
+    operation,
+    apiVersion: "apps/v1",
+    fieldsV1,
   });
-  const EDIT = entry("kubectl", "Update", { "f:replicas": {} });
+  const EDIT = buildManagedFields("kubectl", "Update", { "f:replicas": {} });
   beforeEach(async () => {
-    await roll();
+    await rollOutManifests();
     const managedFields = [
-      entry("talos", "Update", { "f:hostNetwork": {}, "f:env": {} }),
-      entry("talosctl-linux-amd64", "Update", { "f:image": {} }),
-      entry("talos", "Apply", { "f:env": { "f:a": {} } }),
+      buildManagedFields("talos", "Update", { "f:hostNetwork": {}, "f:env": {} }),
+      buildManagedFields("talosctl-linux-amd64", "Update", { "f:image": {} }),
+      buildManagedFields("talos", "Apply", { "f:env": { "f:a": {} } }),
       EDIT,
     ];
     Object.assign(cluster.object("deployment", "metrics")?.metadata ?? {}, { managedFields });
-    ship("v0.9.1");
+    setManifest("v0.9.1");
   });
 
   test("fields that Talos before 1.13 set by Update are migrated to Apply before the object is applied", async () => {
@@ -169,63 +177,69 @@ describe("an object that Talos before 1.13 has created or updated", () => {
       before = cluster.object("deployment", "metrics")?.metadata;
       return undefined;
     };
-    expect((await roll()).failure).toBeUndefined();
+    expect((await rollOutManifests()).failure).toBeUndefined();
     const fields = { "f:hostNetwork": {}, "f:image": {}, "f:env": { ".": {}, "f:a": {} } };
-    expect(before).toHaveProperty("managedFields", [EDIT, entry("talos", "Apply", fields)]);
+    expect(before).toHaveProperty("managedFields", [EDIT, buildManagedFields("talos", "Apply", fields)]);
   });
 
-  test.each(["get Deployment.apps", "patch Deployment.apps"])("an object created by Talos before 1.13 is not applied while %s fails", async (words) => {
-    cluster.answers.push([words, refusal("connection refused")]);
-    expect([(await roll()).failure, applied()]).toEqual([expect.stringContaining("refused. Resolve that"), []]);
-  });
+  test.each(["get Deployment.apps", "patch Deployment.apps"])(
+    "an object created by Talos before 1.13 is not applied while %s fails",
+    async (command) => {
+      cluster.answers.push([command, refusal("connection refused")]);
+      expect([(await rollOutManifests()).failure, listApplyCalls()]).toEqual([
+        expect.stringContaining("refused. Resolve that"),
+        [],
+      ]);
+    },
+  );
 });
 
 describe("objects edited in Kubernetes", () => {
   /** Simulates kubectl scale, and the conflict that a later apply reports. */
   const scale = (replicas: number) => {
-    const live = deployment("v0.9.0", replicas);
+    const live = buildDeployment("v0.9.0", replicas);
     cluster.objects.splice(0, 1, live);
-    cluster.refusals["metrics"] = (wanted, isForced) => {
-      const value = fieldOf(wanted, ".spec.replicas");
+    cluster.refusals["metrics"] = (desired, isForced) => {
+      const value = getField(desired, ".spec.replicas");
       if (isForced || value === undefined || isDeepStrictEqual(value, replicas)) return undefined;
       return `error: Apply failed with 1 conflict: conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas\nPlease review the fields above--they currently have other managers.`;
     };
   };
 
   test("an edit made in Kubernetes is kept while the object's manifest is unchanged", async () => {
-    await roll();
+    await rollOutManifests();
     scale(2);
-    await roll();
-    expect([running()[1], applied()]).toEqual([2, []]);
+    await rollOutManifests();
+    expect([getImageAndReplicas()[1], listApplyCalls()]).toEqual([2, []]);
   });
 
   test("an edit made in Kubernetes is kept when another field of the manifest changes", async () => {
-    await roll();
+    await rollOutManifests();
     scale(2);
-    ship("v0.9.1");
-    const { said, failure } = await roll();
+    setManifest("v0.9.1");
+    const { output, failure } = await rollOutManifests();
     expect(failure).toBeUndefined();
-    expect(said).toContain(`${NAME} keeps what was edited in Kubernetes: .spec.replicas`);
+    expect(output).toContain(`${NAME} keeps what was edited in Kubernetes: .spec.replicas`);
     // Without the field, Kubernetes keeps its value.
-    expect(running()).toEqual(["example.org/metrics:v0.9.1", undefined]);
+    expect(getImageAndReplicas()).toEqual(["example.org/metrics:v0.9.1", undefined]);
   });
 
   test("an edit that conflicts with a manifest change is overwritten only with FORCE_MANIFESTS", async () => {
-    await roll();
+    await rollOutManifests();
     scale(2);
-    ship("v0.9.0", 3);
-    cluster.manifests["99-other"] = [object("v1", "ConfigMap", "other")];
-    expect((await roll()).failure).toBe(
+    setManifest("v0.9.0", 3);
+    cluster.manifests["99-other"] = [buildObject("v1", "ConfigMap", "other")];
+    expect((await rollOutManifests()).failure).toBe(
       `${NAME} does not follow its manifest: it was edited in Kubernetes where the manifest has changed: .spec.replicas (by kubectl). To lose the edit: FORCE_MANIFESTS="${NAME}" tofu apply; to keep it, see docs/changes.md`,
     );
-    expect([running()[1], cluster.object("configmap", "other")]).toEqual([2, expect.anything()]);
+    expect([getImageAndReplicas()[1], cluster.object("configmap", "other")]).toEqual([2, expect.anything()]);
     cluster.operator.export({ FORCE_MANIFESTS: NAME });
-    expect([(await roll()).failure, running()[1]]).toEqual([undefined, 3]);
+    expect([(await rollOutManifests()).failure, getImageAndReplicas()[1]]).toEqual([undefined, 3]);
   });
 });
 
 describe("a manifest that cannot be applied", () => {
-  beforeEach(() => roll());
+  beforeEach(() => rollOutManifests());
 
   test.each([
     [
@@ -236,13 +250,16 @@ describe("a manifest that cannot be applied", () => {
       'Error from server (NotFound): namespaces "nowhere" not found',
       'Error from server (NotFound): namespaces "nowhere" not found. Correct the manifest, then apply again',
     ],
-  ])("a rejected manifest fails with its reason, and the next apply retries it: %s", async (answer, reason) => {
-    cluster.refusals["metrics"] = ({ kind }) => (kind === "Deployment" ? answer : undefined);
-    ship("v0.9.1");
-    expect((await roll()).failure).toBe(`${NAME} does not follow its manifest: ${reason}`);
+  ])("a rejected manifest fails with its reason, and the next apply retries it: %s", async (result, reason) => {
+    cluster.refusals["metrics"] = ({ kind }) => (kind === "Deployment" ? result : undefined);
+    setManifest("v0.9.1");
+    expect((await rollOutManifests()).failure).toBe(`${NAME} does not follow its manifest: ${reason}`);
     // It is not forgotten.
     cluster.refusals["metrics"] = () => undefined;
-    expect([(await roll()).failure, running()[0]]).toEqual([undefined, "example.org/metrics:v0.9.1"]);
+    expect([(await rollOutManifests()).failure, getImageAndReplicas()[0]]).toEqual([
+      undefined,
+      "example.org/metrics:v0.9.1",
+    ]);
   });
 
   test.each([
@@ -260,29 +277,29 @@ describe("a manifest that cannot be applied", () => {
       'admission webhook "gate" denied the request',
     ],
     ["Error from server (BadRequest): hunter2 is no quantity", "(BadRequest)"],
-  ])("a rejected manifest is reported without the value, which may be secret: %s", async (answer, kept) => {
-    cluster.refusals["metrics"] = ({ kind }) => (kind === "Deployment" ? answer : undefined);
-    ship("v0.9.1");
-    const { failure = "", said } = await roll();
+  ])("a rejected manifest is reported without the value, which may be secret: %s", async (result, kept) => {
+    cluster.refusals["metrics"] = ({ kind }) => (kind === "Deployment" ? result : undefined);
+    setManifest("v0.9.1");
+    const { failure = "", output } = await rollOutManifests();
     expect(failure).toContain(
       `${kept} ('kubectl apply --server-side --dry-run=server' with the manifest says more). Correct`,
     );
-    expect(failure + said).not.toContain("hunter2");
+    expect(failure + output).not.toContain("hunter2");
   });
 
   test("a new manifest URL that cannot be fetched fails the apply, but a known one only warns", async () => {
     const url = "https://ci:token@example.org/v2.yaml?key=secret";
     cluster.urls = [url];
-    ship("v0.9.1");
-    expect((await roll()).failure).toMatch(
+    setManifest("v0.9.1");
+    expect((await rollOutManifests()).failure).toMatch(
       /^example\.org\/v2\.yaml does not follow its manifest: control planes cannot fetch it; .* says why\. Correct manifests\.extra/,
     );
-    expect(running()[0]).toBe("example.org/metrics:v0.9.1");
+    expect(getImageAndReplicas()[0]).toBe("example.org/metrics:v0.9.1");
     cluster.manifests[`99-${url}`] = [];
-    expect((await roll()).failure).toBeUndefined();
+    expect((await rollOutManifests()).failure).toBeUndefined();
     Reflect.deleteProperty(cluster.manifests, `99-${url}`);
-    const { said, failure } = await roll();
-    expect([failure, said]).toEqual([
+    const { output, failure } = await rollOutManifests();
+    expect([failure, output]).toEqual([
       undefined,
       expect.stringContaining("warning: what example.org/v2.yaml installs may be missing or outdated, since"),
     ]);
@@ -290,10 +307,10 @@ describe("a manifest that cannot be applied", () => {
 
   test("an object of a kind that the cluster does not know yet is left to Talos, which tries again", async () => {
     cluster.refusals["thing"] = () => 'error: no matches for kind "Thing" in version "example.org/v1"';
-    cluster.manifests["99-new"] = [object("example.org/v1", "Thing", "thing")];
-    expect(await roll()).toEqual({
+    cluster.manifests["99-new"] = [buildObject("example.org/v1", "Thing", "thing")];
+    expect(await rollOutManifests()).toEqual({
       failure: undefined,
-      said: expect.stringContaining("is created by Talos as soon as the cluster knows its kind") as string,
+      output: expect.stringContaining("is created by Talos as soon as the cluster knows its kind") as string,
     });
   });
 
@@ -303,10 +320,10 @@ describe("a manifest that cannot be applied", () => {
     ["that is new, of a kind that has other versions", "networking.k8s.io/v1beta1", "Ingress", "new"],
   ])("an object %s fails every apply if its apiVersion is not served", async (_, apiVersion, kind, name) => {
     cluster.refusals[name] = () => `error: no matches for kind "${kind}" in version "${apiVersion}"`;
-    cluster.manifests["99-metrics"] = [object(apiVersion, kind, name)];
-    for (const { said, failure } of [await roll(), await roll()]) {
+    cluster.manifests["99-metrics"] = [buildObject(apiVersion, kind, name)];
+    for (const { output, failure } of [await rollOutManifests(), await rollOutManifests()]) {
       expect(failure).toContain(`the cluster has no ${kind} in ${apiVersion}. Correct the manifest`);
-      expect(said).not.toContain("applied: ");
+      expect(output).not.toContain("applied: ");
     }
   });
 
@@ -315,7 +332,7 @@ describe("a manifest that cannot be applied", () => {
       'Error from server (InternalError): Internal error occurred: failed calling webhook "check.example.org": failed to call webhook: Post "https://none.default.svc:443/?timeout=10s": service "none" not found';
     const downFor = (seconds: number) => {
       const end = cluster.operator.seconds + seconds;
-      const objects = ["Namespace", "ConfigMap", "Service"].map((kind) => object("v1", kind, "new"));
+      const objects = ["Namespace", "ConfigMap", "Service"].map((kind) => buildObject("v1", kind, "new"));
       cluster.manifests["99-new"] = objects;
       cluster.refusals["new"] = () => (cluster.operator.seconds < end ? DOWN : undefined);
     };
@@ -323,7 +340,7 @@ describe("a manifest that cannot be applied", () => {
     test("a broken admission webhook is waited for once for all objects, and is named in the error", async () => {
       const start = cluster.operator.seconds;
       downFor(1000);
-      expect((await roll()).failure).toMatch(
+      expect((await rollOutManifests()).failure).toMatch(
         /new do not follow their manifests: .* Repair the admission webhook "check\.example\.org", or remove/,
       );
       expect(cluster.operator.seconds - start).toBeLessThan(150);
@@ -331,19 +348,24 @@ describe("a manifest that cannot be applied", () => {
 
     test("the apply succeeds if a broken admission webhook recovers in time", async () => {
       downFor(60);
-      expect([(await roll()).failure, cluster.object("service", "new")]).toEqual([undefined, expect.anything()]);
+      expect([(await rollOutManifests()).failure, cluster.object("service", "new")]).toEqual([
+        undefined,
+        expect.anything(),
+      ]);
     });
   });
 
   test("a CRD that is never established fails the apply", async () => {
     cluster.answers.push(["condition=Established", refusal("error: timed out waiting for the condition")]);
-    cluster.manifests["99-new"] = [object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "a.example.org")];
-    expect((await roll()).failure).toContain("See 'kubectl describe crd a.example.org'");
+    cluster.manifests["99-new"] = [buildObject("apiextensions.k8s.io/v1", "CustomResourceDefinition", "a.example.org")];
+    expect((await rollOutManifests()).failure).toContain("See 'kubectl describe crd a.example.org'");
   });
 
   test("the apply fails if the record of applied manifests cannot be read", async () => {
     cluster.answers.push(["get secret", refusal("connection refused")]);
-    expect((await roll()).failure).toMatch(/^the manifests that were applied last cannot be read: connection refused/);
+    expect((await rollOutManifests()).failure).toMatch(
+      /^the manifests that were applied last cannot be read: connection refused/,
+    );
   });
 });
 
@@ -351,59 +373,62 @@ describe("a manifest removed from the cluster file", () => {
   const INVENTORY = "talos-bootstrap-manifests-inventory";
 
   test("objects of a removed manifest stay and are handed to kubectl's field manager, so Flux can adopt them", async () => {
-    const entry = (manager: string, subresource?: string) => ({
-      ...{ manager, operation: "Apply", apiVersion: "apps/v1", fieldsV1: {} },
+    const buildManagedFields = (manager: string, subresource?: string) => ({
+      manager,
+      operation: "Apply",
+      apiVersion: "apps/v1",
+      fieldsV1: {},
       ...(subresource === undefined ? {} : { subresource }),
     });
-    const live = deployment("v0.9.0");
-    const managedFields = [entry("talos"), entry("kube-controller-manager", "status")];
+    const live = buildDeployment("v0.9.0");
+    const managedFields = [buildManagedFields("talos"), buildManagedFields("kube-controller-manager", "status")];
     const annotations = { "config.k8s.io/owning-inventory": INVENTORY, a: "b" };
     cluster.objects.splice(0, 1, { ...live, metadata: { ...live.metadata, annotations, managedFields } } as FakeObject);
     const data = { "kube-system_metrics_apps_Deployment": "", "kube-system_coredns__ConfigMap": "" };
-    cluster.objects.push(object("v1", "ConfigMap", INVENTORY, { data }));
-    await roll();
+    cluster.objects.push(buildObject("v1", "ConfigMap", INVENTORY, { data }));
+    await rollOutManifests();
     Reflect.deleteProperty(cluster.manifests, "99-metrics");
-    const { said, failure } = await roll();
+    const { output, failure } = await rollOutManifests();
     expect(failure).toBeUndefined();
-    expect(said).toContain("delete them if you do not need them: Deployment.apps/kube-system/metrics\n");
+    expect(output).toContain("delete them if you do not need them: Deployment.apps/kube-system/metrics\n");
     expect(cluster.object("configmap", INVENTORY)).toMatchObject({ data: { "kube-system_coredns__ConfigMap": "" } });
     expect(cluster.object("deployment", "metrics")?.metadata).toMatchObject({
       annotations: { a: "b" },
-      managedFields: [entry("kube-controller-manager", "status"), entry("kubectl")],
+      managedFields: [buildManagedFields("kube-controller-manager", "status"), buildManagedFields("kubectl")],
     });
-    expect((await roll()).said).not.toContain("delete them");
+    expect((await rollOutManifests()).output).not.toContain("delete them");
   });
 });
 
 describe("a change of Cilium's values or version", () => {
   const JOB = "cilium-install-0a1b2c3d";
-  const job = (type: string) =>
-    object("batch/v1", "Job", JOB, {
+  const buildJob = (type: string) =>
+    buildObject("batch/v1", "Job", JOB, {
       status: { conditions: [{ type, status: "True" }] },
     });
   /** Control planes have a new Job, which ends like this; the agents have started then. */
   const install = async (type: string, started: string, agents: object = {}) => {
-    await roll();
-    const daemonSet = object("apps/v1", "DaemonSet", "cilium", {
+    await rollOutManifests();
+    const daemonSet = buildObject("apps/v1", "DaemonSet", "cilium", {
       status: { observedGeneration: 2, desiredNumberScheduled: 6, updatedNumberScheduled: 6, ...agents },
     });
     Object.assign(daemonSet.metadata, { generation: 2 });
     const managedFields = ["2026-12-22T10:00:00Z", "2026-12-01T00:00:00Z"].map((time) => ({ manager: "helm", time }));
-    const options = object("v1", "ConfigMap", "cilium-config");
+    const options = buildObject("v1", "ConfigMap", "cilium-config");
     cluster.objects.push(daemonSet, { ...options, metadata: { ...options.metadata, managedFields } } as FakeObject);
-    cluster.manifests["99-cilium-install"] = [job(type)];
+    cluster.manifests["99-cilium-install"] = [buildJob(type)];
     const status = { startTime: started };
     cluster.answers.push(["k8s-app=cilium", JSON.stringify({ items: [{ metadata: { name: "cilium-a" }, status }] })]);
     cluster.answers.push([`logs job/${JOB}`, "Error: UPGRADE FAILED: values don't meet the specifications\n"]);
-    return await roll();
+    return await rollOutManifests();
   };
-  const restarts = () => cluster.operator.calls.filter((call) => call.includes("rollout restart")).length;
+  const countRestarts = () => cluster.operator.calls.filter((call) => call.includes("rollout restart")).length;
 
   test.each([
     ["restart if they are older than their config", "2026-12-22T09:00:00Z", 1],
     ["do not restart if they started after their config changed", "2026-12-22T10:00:09Z", 0],
   ])("after a Cilium change, the agents %s", async (_, started, count) => {
-    expect([(await install("Complete", started)).failure, restarts()]).toEqual([undefined, count]);
+    expect([(await install("Complete", started)).failure, countRestarts()]).toEqual([undefined, count]);
   });
 
   test.each([{ updatedNumberScheduled: 5 }, { numberUnavailable: 1 }])(
@@ -412,7 +437,7 @@ describe("a change of Cilium's values or version", () => {
       const { failure } = await install("Complete", "2026-12-22T10:00:09Z", agents);
       expect(failure).toContain("5 of 6 agents of Cilium are new and ready. See 'kubectl -n kube-system get pods");
       cluster.node("w-2").ready = ["Unknown"];
-      expect((await roll()).failure).toBeUndefined();
+      expect((await rollOutManifests()).failure).toBeUndefined();
     },
   );
 
@@ -420,6 +445,6 @@ describe("a change of Cilium's values or version", () => {
     expect((await install("Failed", "2026-12-22T09:00:00Z")).failure).toBe(
       `Job.batch/kube-system/${JOB} does not follow its manifest: Error: UPGRADE FAILED: values don't meet the specifications. Correct cni.cilium, then apply again`,
     );
-    expect(restarts()).toBe(0);
+    expect(countRestarts()).toBe(0);
   });
 });

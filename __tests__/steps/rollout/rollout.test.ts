@@ -1,14 +1,14 @@
-import { FakeCluster, type FakeNode, ILL, WELL } from "../../support/fake-cluster";
+import { FakeCluster, type FakeNode, UNHEALTHY_SERVICE, HEALTHY_SERVICE } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import {
-  changedNodes,
-  illFor,
-  leaveChanged,
+  readChangedNodes,
+  makeUnhealthyFor,
+  recordFailedNodes,
   MARK,
-  noteTouched,
+  trackTouchedNodes,
   type RolloutChanges,
   runRollout,
-  unavailable,
+  listUnavailableNodes,
 } from "../../support/rollout";
 
 const APPLIED = "talos-openstack/applied";
@@ -24,10 +24,11 @@ afterEach(() => {
 });
 
 const apply = (changes?: RolloutChanges) => runRollout(cluster, changes);
-const marks = () => cluster.nodes.flatMap(({ name, annotations }) => (annotations[APPLIED] === MARK ? [name] : []));
+const listMarkedNodes = () =>
+  cluster.nodes.flatMap(({ name, annotations }) => (annotations[APPLIED] === MARK ? [name] : []));
 
 /** Adds workers up to the given count. */
-function withWorkers(count: number): void {
+function addWorkers(count: number): void {
   for (let n = 3; n < count; n++) {
     const { services, annotations, labels, ...others } = cluster.node("w-0");
     const own = { services: { ...services }, annotations: { ...annotations }, labels: { ...labels } };
@@ -37,77 +38,77 @@ function withWorkers(count: number): void {
 
 test("a rollout changes control planes before workers, each node after the previous one is healthy", async () => {
   const before: (readonly string[])[] = [];
-  const touched = noteTouched(cluster, (node) => {
-    before.push(unavailable(cluster));
-    illFor(cluster, node, 25);
+  const touched = trackTouchedNodes(cluster, (node) => {
+    before.push(listUnavailableNodes(cluster));
+    makeUnhealthyFor(cluster, node, 25);
   });
   expect((await apply()).failure).toBeUndefined();
   expect(touched).toEqual(["cp-0", "cp-1", "cp-2", "w-0", "w-1", "w-2"]);
   expect(before.flat()).toEqual([]);
-  expect([marks(), changedNodes(cluster)]).toEqual([[...touched], []]);
+  expect([listMarkedNodes(), readChangedNodes(cluster)]).toEqual([[...touched], []]);
 });
 
 describe("which nodes are compared", () => {
   test("a rollout skips nodes whose annotation shows that they are up to date", async () => {
     for (const { name, annotations } of cluster.nodes) if (name !== "w-1") annotations[APPLIED] = MARK;
     cluster.node("w-0").isDown = true;
-    const touched = noteTouched(cluster);
+    const touched = trackTouchedNodes(cluster);
     expect((await apply()).failure).toBeUndefined();
     expect(touched).toEqual(["w-1"]);
-    expect(marks()).toHaveLength(6);
+    expect(listMarkedNodes()).toHaveLength(6);
   });
 
   test("a rollout compares all nodes if every annotation matches, as after a manual -replace", async () => {
     for (const { annotations } of cluster.nodes) annotations[APPLIED] = MARK;
     cluster.node("w-2").config = CHANGED;
-    const touched = noteTouched(cluster);
+    const touched = trackTouchedNodes(cluster);
     expect((await apply()).failure).toBeUndefined();
     expect(touched).toEqual(["cp-0", "cp-1", "cp-2", "w-0", "w-1"]);
   });
 
   test("a rollout changes a node that an earlier apply left unhealthy, even if its annotation matches", async () => {
     for (const { annotations } of cluster.nodes) annotations[APPLIED] = MARK;
-    leaveChanged(cluster, "w-1");
-    const touched = noteTouched(cluster);
+    recordFailedNodes(cluster, "w-1");
+    const touched = trackTouchedNodes(cluster);
     expect((await apply()).failure).toBeUndefined();
-    expect([touched, changedNodes(cluster)]).toEqual([["w-1"], []]);
+    expect([touched, readChangedNodes(cluster)]).toEqual([["w-1"], []]);
   });
 });
 
 test("a node that is already up to date is annotated and otherwise left alone", async () => {
   cluster.node("w-0").config = CHANGED;
-  const touched = noteTouched(cluster);
-  expect((await apply({ only: ["w-0"] })).said).toContain("w-0 has this machine config already");
-  expect([touched, marks(), cluster.changes]).toEqual([[], ["w-0"], []]);
+  const touched = trackTouchedNodes(cluster);
+  expect((await apply({ only: ["w-0"] })).output).toContain("w-0 has this machine config already");
+  expect([touched, listMarkedNodes(), cluster.changes]).toEqual([[], ["w-0"], []]);
 });
 
 test("a node that cannot be annotated does not fail the apply, and is compared again next time", async () => {
   cluster.answers.push([`annotate node w-0 --overwrite ${APPLIED}=${MARK}`, refusal("connection refused")]);
-  const { failure, said } = await apply({ only: ["w-0"] });
-  expect([failure, said]).toEqual([
+  const { failure, output } = await apply({ only: ["w-0"] });
+  expect([failure, output]).toEqual([
     undefined,
     expect.stringContaining("w-0 cannot be annotated, so the next apply compares it again"),
   ]);
 });
 
 describe("no node is touched if one of them cannot get its settings", () => {
-  const refuses = (...addresses: readonly string[]) => {
+  const rejectConfigOn = (...addresses: readonly string[]) => {
     for (const address of addresses) {
       cluster.answers.push([`--nodes ${address} apply-config`, refusal("error: unknown keys found")]);
     }
   };
 
   test("if the last node rejects its config, no node is changed and its reason is the error", async () => {
-    refuses("10.0.0.22");
-    const touched = noteTouched(cluster);
+    rejectConfigOn("10.0.0.22");
+    const touched = trackTouchedNodes(cluster);
     expect((await apply()).failure).toBe("w-2 refuses its machine config: error: unknown keys found");
     expect([touched, cluster.changes, cluster.objects]).toEqual([[], [], []]);
   });
 
   test("if several nodes reject their config, no node is changed and each reason is logged", async () => {
-    refuses("10.0.0.20", "10.0.0.22");
-    const { said, failure } = await apply();
-    expect(said.match(/error: w-\d refuses .*/g)).toHaveLength(2);
+    rejectConfigOn("10.0.0.20", "10.0.0.22");
+    const { output, failure } = await apply();
+    expect(output.match(/error: w-\d refuses .*/g)).toHaveLength(2);
     expect(failure).toMatch(/^2 nodes have failed, see above/);
     expect(cluster.changes).toEqual([]);
   });
@@ -123,41 +124,41 @@ describe("workers of a pool", () => {
   /** The largest number of nodes that were unhealthy or drained at once. */
   const most = async (changes: RolloutChanges) => {
     const counts: number[] = [];
-    const touched = noteTouched(cluster, (node) => {
-      if (node.machineType === "worker") counts.push(new Set([...unavailable(cluster), node.name]).size);
-      illFor(cluster, node, 25);
+    const touched = trackTouchedNodes(cluster, (node) => {
+      if (node.machineType === "worker") counts.push(new Set([...listUnavailableNodes(cluster), node.name]).size);
+      makeUnhealthyFor(cluster, node, 25);
     });
     const { failure } = await apply(changes);
     return { failure, touched, most: Math.max(...counts) };
   };
 
   test.each([1, 2, 3])("workers of a pool are changed in parallel, up to maxUnavailable: %i", async (atOnce) => {
-    withWorkers(5);
+    addWorkers(5);
     expect(await most({ maxUnavailable: { w: atOnce } })).toMatchObject({ failure: undefined, most: atOnce });
     expect(cluster.nodes.map(({ config }) => config)).toEqual(cluster.nodes.map(() => CHANGED));
   });
 
-  const failing = async (...names: readonly string[]) => {
-    withWorkers(6);
-    const touched = noteTouched(cluster, (node: FakeNode) => {
-      illFor(cluster, node, names.includes(node.name) ? Infinity : 35);
+  const applyWithFailures = async (...names: readonly string[]) => {
+    addWorkers(6);
+    const touched = trackTouchedNodes(cluster, (node: FakeNode) => {
+      makeUnhealthyFor(cluster, node, names.includes(node.name) ? Infinity : 35);
     });
     const { failure } = await apply({ maxUnavailable: { w: 2 } });
     return { failure, touched: touched.filter((name) => name.startsWith("w")) };
   };
 
   test("with maxUnavailable 2, a rollout continues after one worker has failed", async () => {
-    const { failure, touched } = await failing("w-1");
+    const { failure, touched } = await applyWithFailures("w-1");
     expect(failure).toMatch(/^w-1 is not healthy after 60s/);
     expect([...touched].sort()).toEqual(["w-0", "w-1", "w-2", "w-3", "w-4", "w-5"]);
-    expect([marks().includes("w-1"), changedNodes(cluster)]).toEqual([false, [["w-1", true]]]);
+    expect([listMarkedNodes().includes("w-1"), readChangedNodes(cluster)]).toEqual([false, [["w-1", true]]]);
   });
 
   test("with maxUnavailable 2, a rollout stops after two workers have failed", async () => {
-    const { failure, touched } = await failing("w-1", "w-2");
+    const { failure, touched } = await applyWithFailures("w-1", "w-2");
     expect(failure).toMatch(/^2 nodes have failed, see above/);
     expect(touched).not.toContain("w-5");
-    expect(changedNodes(cluster)).toEqual([
+    expect(readChangedNodes(cluster)).toEqual([
       ["w-1", true],
       ["w-2", true],
     ]);
@@ -166,24 +167,24 @@ describe("workers of a pool", () => {
 
 describe("a node that an earlier apply has left unhealthy", () => {
   beforeEach(() => {
-    leaveChanged(cluster, "w-2");
-    cluster.node("w-2").services["kubelet"] = ILL;
+    recordFailedNodes(cluster, "w-2");
+    cluster.node("w-2").services["kubelet"] = UNHEALTHY_SERVICE;
   });
 
   test("a worker that an earlier apply left unhealthy is repaired before any other worker is changed", async () => {
-    const touched = noteTouched(cluster, ({ services }) => {
-      services["kubelet"] = WELL;
+    const touched = trackTouchedNodes(cluster, ({ services }) => {
+      services["kubelet"] = HEALTHY_SERVICE;
     });
     expect((await apply()).failure).toBeUndefined();
     expect(touched).toEqual(["cp-0", "cp-1", "cp-2", "w-2", "w-0", "w-1"]);
   });
 
   test("a worker that stays unhealthy blocks the other workers and fails every apply", async () => {
-    const touched = noteTouched(cluster);
+    const touched = trackTouchedNodes(cluster);
     const failures = [await apply(), await apply(), await apply()].map(({ failure }) => failure);
     expect(failures).toEqual(failures.map(() => expect.stringMatching(/^w-2 is not healthy after 60s/) as string));
     expect(touched.filter((name) => name.startsWith("w"))).toEqual(["w-2"]);
-    expect(changedNodes(cluster)).toEqual([["w-2", true]]);
+    expect(readChangedNodes(cluster)).toEqual([["w-2", true]]);
   });
 });
 

@@ -1,7 +1,15 @@
 import { clock } from "../../../runtime/wait";
-import { CONFIG, FakeCluster, fakeNode, ILL } from "../../support/fake-cluster";
+import { CONFIG, FakeCluster, createFakeNode, UNHEALTHY_SERVICE } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
-import { changedNodes, leaveChanged, MARK, noteTouched, putLease, runRollout, withBackup } from "../../support/rollout";
+import {
+  readChangedNodes,
+  recordFailedNodes,
+  MARK,
+  trackTouchedNodes,
+  putLease,
+  runRollout,
+  enableBackup,
+} from "../../support/rollout";
 
 const UPGRADE = { version: "v1.13.10" };
 const WORKERS = ["w-0", "w-1", "w-2"];
@@ -15,11 +23,11 @@ afterEach(() => {
   cluster.operator.leave();
 });
 
-const rebooted = () => cluster.nodes.flatMap(({ name, boots }) => (boots > 0 ? [name] : []));
-const upgrade = (...only: readonly string[]) => runRollout(cluster, { only, wanted: UPGRADE });
-const during = (words: string, happen: () => void) => {
+const listRebootedNodes = () => cluster.nodes.flatMap(({ name, boots }) => (boots > 0 ? [name] : []));
+const upgrade = (...only: readonly string[]) => runRollout(cluster, { only, desired: UPGRADE });
+const onCall = (pattern: string, action: () => void) => {
   cluster.operator.before = (call) => {
-    if (call.includes(words)) happen();
+    if (call.includes(pattern)) action();
   };
 };
 
@@ -33,7 +41,7 @@ describe("a disruption budget that allows no eviction", () => {
       "listing nodes fails once after the image pull",
       () => {
         const failures: ReturnType<typeof refusal>[] = [];
-        during("image pull", () => failures.push(refusal("Error from server (TooManyRequests)")));
+        onCall("image pull", () => failures.push(refusal("Error from server (TooManyRequests)")));
         cluster.answers.push(["get node", () => failures.pop()]);
       },
     ],
@@ -41,13 +49,10 @@ describe("a disruption budget that allows no eviction", () => {
       "every pool has a taint",
       () => WORKERS.map((name) => Object.assign(cluster.node(name), { taints: ["NoSchedule"] })),
     ],
-    [
-      "the other workers are cordoned",
-      () => ["w-1", "w-2"].map((name) => (cluster.node(name).unschedulable = true)),
-    ],
+    ["the other workers are cordoned", () => ["w-1", "w-2"].map((name) => (cluster.node(name).unschedulable = true))],
   ])("a disruption budget keeps a worker from rebooting even if %s", async (_, arrange) => {
     arrange();
-    expect([(await upgrade("w-0")).failure, rebooted()]).toEqual([
+    expect([(await upgrade("w-0")).failure, listRebootedNodes()]).toEqual([
       expect.stringContaining("a disruption budget keeps shop/db-0"),
       [],
     ]);
@@ -56,40 +61,46 @@ describe("a disruption budget that allows no eviction", () => {
 
 describe("etcd's quorum before a reboot", () => {
   beforeEach(() => {
-    withBackup(cluster);
+    enableBackup(cluster);
   });
 
   test("a control plane does not reboot while etcd has a stale member, and the error says how to remove it", async () => {
     cluster.members = [...cluster.members, ["10.0.0.99"]];
-    expect([(await upgrade("cp-0")).failure, rebooted()]).toEqual([
+    expect([(await upgrade("cp-0")).failure, listRebootedNodes()]).toEqual([
       expect.stringContaining("talosctl etcd remove-member id-10.0.0.99"),
       [],
     ]);
   });
 
   test("a control plane does not reboot if another etcd member fails during its drain", async () => {
-    during(" drain ", () => (cluster.node("cp-1").services["etcd"] = ILL));
-    expect([(await upgrade("cp-0")).failure, rebooted()]).toEqual([expect.stringContaining("etcd on 10.0.0.11"), []]);
+    onCall(" drain ", () => (cluster.node("cp-1").services["etcd"] = UNHEALTHY_SERVICE));
+    expect([(await upgrade("cp-0")).failure, listRebootedNodes()]).toEqual([
+      expect.stringContaining("etcd on 10.0.0.11"),
+      [],
+    ]);
   });
 
   test("a control plane does not reboot while etcd has two members, even if the cluster file has one", async () => {
     cluster.members = cluster.members.slice(0, 2);
     const nodes = cluster.input.nodes.filter(({ name }) => !["cp-1", "cp-2"].includes(name));
-    const { failure } = await runRollout(cluster, { only: ["cp-0"], wanted: UPGRADE, nodes });
-    expect([failure, rebooted()]).toEqual([expect.stringContaining("etcd has 2 members, and no majority"), []]);
+    const { failure } = await runRollout(cluster, { only: ["cp-0"], desired: UPGRADE, nodes });
+    expect([failure, listRebootedNodes()]).toEqual([
+      expect.stringContaining("etcd has 2 members, and no majority"),
+      [],
+    ]);
   });
 });
 
 test("a node does not reboot after another apply has taken its lock over during the drain", async () => {
   cluster.rendered = CHANGED;
   cluster.dryRun = "Applied configuration with a reboot\n";
-  during(" drain ", () => {
+  onCall(" drain ", () => {
     putLease(cluster, {
       "talos-openstack/nodes": JSON.stringify([{ node: "w-0", apply: "another", hasFailed: false }]),
     });
   });
   const { failure } = await runRollout(cluster, { only: ["w-0"], allowReboots: true });
-  expect([failure, rebooted(), cluster.node("w-0").staged]).toEqual([
+  expect([failure, listRebootedNodes(), cluster.node("w-0").staged]).toEqual([
     expect.stringContaining("took the lock over"),
     [],
     undefined,
@@ -100,7 +111,10 @@ test("a control plane with a pending data volume does not count as broken, and w
   cluster.rendered = CHANGED;
   cluster.node("cp-0").unmounted["data"] = "not configured yet";
   cluster.node("cp-1").isApiBroken = true;
-  const { failure } = await runRollout(cluster, { only: ["cp-0"], wanted: { volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e" }] } });
+  const { failure } = await runRollout(cluster, {
+    only: ["cp-0"],
+    desired: { volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e" }] },
+  });
   expect([failure, cluster.node("cp-0").config]).toEqual([expect.stringMatching(/^cp-0 is not touched/), CONFIG]);
 });
 
@@ -123,7 +137,7 @@ test.each([
 });
 
 test("an apply that loses its lock while it waits for the end of a boot does not uncordon the node", async () => {
-  during("get machinestatus", () => {
+  onCall("get machinestatus", () => {
     if (cluster.node("w-0").boots > 0) putLease(cluster, {});
   });
   expect([(await upgrade("w-0")).failure, cluster.node("w-0").unschedulable]).toEqual([
@@ -137,7 +151,7 @@ test("applying the old cluster file clears a config staged by a killed apply, ev
   cluster.rendered = CHANGED;
   cluster.dryRun = "Applied configuration with a reboot\n";
   cluster.node("w-0").unschedulable = true;
-  during(" reboot ", () => {
+  onCall(" reboot ", () => {
     throw new Error("killed");
   });
   await runRollout(cluster, { changes: [{ node: "w-0", machineType: "worker", mark: "new" }], allowReboots: true });
@@ -149,9 +163,9 @@ test("applying the old cluster file clears a config staged by a killed apply, ev
 
 test("of two nodes in the Lease, the one whose pod network has failed is changed first", async () => {
   cluster.rendered = CHANGED;
-  leaveChanged(cluster, "cp-0", "cp-1");
+  recordFailedNodes(cluster, "cp-0", "cp-1");
   cluster.node("cp-1").agent = "crashes";
-  const touched = noteTouched(cluster, (node) => (node.agent = "runs"));
+  const touched = trackTouchedNodes(cluster, (node) => (node.agent = "runs"));
   expect([(await runRollout(cluster, { only: ["cp-0", "cp-1"] })).failure, touched]).toEqual([
     undefined,
     ["cp-1", "cp-0"],
@@ -165,13 +179,13 @@ describe("a change that breaks nodes", () => {
     for (const { failure } of [await upgrade(...WORKERS), await upgrade(...WORKERS)]) {
       expect(failure).toContain("the pod of the DaemonSet kube-system/kube-flannel on w-0 is not Ready");
     }
-    expect(rebooted()).toEqual(["w-0"]);
+    expect(listRebootedNodes()).toEqual(["w-0"]);
   });
 
   test("if the pod network was already crashing, a rollout changes all nodes and fails only at the end", async () => {
     for (const name of WORKERS) cluster.node(name).agent = "crashes";
     const { failure } = await upgrade(...WORKERS);
-    expect([failure, rebooted()]).toEqual([expect.stringMatching(/^the pod network does not run/), WORKERS]);
+    expect([failure, listRebootedNodes()]).toEqual([expect.stringMatching(/^the pod network does not run/), WORKERS]);
   });
 
   test("a rollout stops at a worker whose pod network was starting before the change and crashes after it", async () => {
@@ -179,12 +193,12 @@ describe("a change that breaks nodes", () => {
     cluster.later(8, () => (cluster.node("w-0").agent = "runs"));
     cluster.after = (node) => (node.agent = "crashes");
     expect((await upgrade(...WORKERS)).failure).toContain("kube-system/kube-flannel on w-0 is not Ready");
-    expect(rebooted()).toEqual(["w-0"]);
+    expect(listRebootedNodes()).toEqual(["w-0"]);
   });
 
   test("a rollout stops at the first worker that becomes NotReady 50 seconds after its change", async () => {
     cluster.rendered = CHANGED;
-    const touched = noteTouched(cluster, (node) => {
+    const touched = trackTouchedNodes(cluster, (node) => {
       cluster.later(50, () => (node.ready = ["Unknown"]));
     });
     expect([(await runRollout(cluster, { only: WORKERS })).failure, touched]).toEqual([
@@ -196,13 +210,13 @@ describe("a change that breaks nodes", () => {
   test("a node that becomes unhealthy after its change has finished fails the apply and is locked again", async () => {
     cluster.rendered = CHANGED;
     cluster.node("w-0").agent = "runs";
-    noteTouched(cluster, ({ name }) => {
+    trackTouchedNodes(cluster, ({ name }) => {
       if (name === "w-2") cluster.node("w-0").agent = "crashes";
     });
     expect((await runRollout(cluster, { only: WORKERS })).failure).toMatch(
       /^w-0 has become unhealthy since its change/,
     );
-    expect(changedNodes(cluster)).toEqual([["w-0", true]]);
+    expect(readChangedNodes(cluster)).toEqual([["w-0", true]]);
   });
 });
 
@@ -212,14 +226,14 @@ describe("a worker that is NotReady", () => {
   });
 
   test("a NotReady worker is changed first, and counts against maxUnavailable", async () => {
-    expect([(await upgrade(...WORKERS)).failure, rebooted()]).toEqual([
+    expect([(await upgrade(...WORKERS)).failure, listRebootedNodes()]).toEqual([
       expect.stringMatching(/^w-2 is not healthy/),
       ["w-2"],
     ]);
   });
 
   test("a NotReady worker counts against maxUnavailable even if it needs no change", async () => {
-    expect([(await upgrade("w-0")).failure, rebooted()]).toEqual([
+    expect([(await upgrade("w-0")).failure, listRebootedNodes()]).toEqual([
       expect.stringMatching(/^w-0 is not touched, since maxUnavailable .*: w-2\. /),
       [],
     ]);
@@ -227,32 +241,32 @@ describe("a worker that is NotReady", () => {
 });
 
 describe("in a large pool", () => {
-  const withWorkers = (count: number) => {
-    for (let n = 3; n < count; n++) cluster.nodes.push(fakeNode(`w-${n}`, "worker", `10.0.1.${n}`));
+  const addWorkers = (count: number) => {
+    for (let n = 3; n < count; n++) cluster.nodes.push(createFakeNode(`w-${n}`, "worker", `10.0.1.${n}`));
     return cluster.nodes.flatMap(({ name, machineType }) => (machineType === "worker" ? [name] : []));
   };
 
   test("a worker that dies during a rollout stops it before the next worker is changed", async () => {
-    const names = withWorkers(30);
-    noteTouched(cluster, ({ name }) => {
+    const names = addWorkers(30);
+    trackTouchedNodes(cluster, ({ name }) => {
       if (name === "w-2") cluster.miss(cluster.node("w-25"));
     });
-    expect([(await upgrade(...names)).failure, rebooted()]).toEqual([
+    expect([(await upgrade(...names)).failure, listRebootedNodes()]).toEqual([
       expect.stringMatching(/^w-3 is not touched, .*: w-25\. /),
       WORKERS,
     ]);
   });
 
   test("a rollout reads a fixed number of Node objects for each worker", async () => {
-    const names = withWorkers(120);
+    const names = addWorkers(120);
     expect((await upgrade(...names)).failure).toBeUndefined();
     expect(cluster.nodesRead / names.length).toBeLessThan(45);
   });
 });
 
 test("a Kubernetes version that skips a minor is refused before any node reboots", async () => {
-  const { failure } = await runRollout(cluster, { only: WORKERS, wanted: UPGRADE, kubernetes: "v1.37.3" });
-  expect([failure, rebooted()]).toEqual([expect.stringMatching(/Nothing is touched$/), []]);
+  const { failure } = await runRollout(cluster, { only: WORKERS, desired: UPGRADE, kubernetes: "v1.37.3" });
+  expect([failure, listRebootedNodes()]).toEqual([expect.stringMatching(/Nothing is touched$/), []]);
 });
 
 describe("while a machine config keeps every API server from starting", () => {
@@ -263,7 +277,7 @@ describe("while a machine config keeps every API server from starting", () => {
   });
 
   test("if no API server starts, the rollout fails within two minutes and suggests FORCE_NODES", async () => {
-    const { failure } = await runRollout(cluster, { seconds: 1200 });
+    const { failure } = await runRollout(cluster, { timeoutSeconds: 1200 });
     expect([clock.now(), failure]).toEqual([120, expect.stringMatching(/FORCE_NODES="cp-0 cp-1 cp-2" tofu apply$/)]);
   });
 
@@ -283,8 +297,11 @@ describe("a node that the cloud has rebuilt", () => {
 
   test("a rebuilt node is upgraded again, although its annotation says that it is up to date", async () => {
     cluster.node("w-0").release = ["v1.13.2", "old"];
-    const { said } = await runRollout(cluster, { wanted: { version: "v1.13.9" } });
-    expect([said, rebooted()]).toEqual([expect.stringContaining("w-0 is not as the last apply left it"), ["w-0"]]);
+    const { output } = await runRollout(cluster, { desired: { version: "v1.13.9" } });
+    expect([output, listRebootedNodes()]).toEqual([
+      expect.stringContaining("w-0 is not as the last apply left it"),
+      ["w-0"],
+    ]);
   });
 
   test("a rebuilt node gets its config again, although its versions are unchanged", async () => {
@@ -296,20 +313,23 @@ describe("a node that the cloud has rebuilt", () => {
 
 test("a node whose data volume is not mounted after a reboot stays cordoned and blocks the next node", async () => {
   cluster.after = ({ unmounted }) => (unmounted["data"] = "no disks matched selector for volume");
-  const wanted = { ...UPGRADE, volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" }] };
-  expect((await runRollout(cluster, { only: ["w-0"], wanted })).failure).toContain("is not mounted");
+  const desired = {
+    ...UPGRADE,
+    volumes: [{ name: "data", filesystem: "xfs", id: "6f0f4b3e-5d0c-4a51-9d0e-2b8b6b9a7c11" }],
+  };
+  expect((await runRollout(cluster, { only: ["w-0"], desired })).failure).toContain("is not mounted");
   expect((await upgrade("w-1")).failure).toMatch(/^w-1 is not touched/);
   expect(cluster.node("w-0").unschedulable).toBe(true);
 });
 
 describe("after a Talos installation whose result was lost", () => {
-  const installations = () => cluster.changes.filter((change) => change.startsWith("upgrade ")).length;
+  const countInstallations = () => cluster.changes.filter((change) => change.startsWith("upgrade ")).length;
   beforeEach(async () => {
     cluster.answers.push([" upgrade ", refusal("rpc error: code = Unavailable desc = error reading from server: EOF")]);
     await upgrade("w-0");
     cluster.answers.pop();
     cluster.node("w-0").installed = ["v1.13.10", "old"];
-    cluster.after = ({ services }) => (services["kubelet"] = ILL);
+    cluster.after = ({ services }) => (services["kubelet"] = UNHEALTHY_SERVICE);
   });
 
   test("a node whose log shows a completed installation is not reinstalled, and is offered a rollback", async () => {
@@ -317,14 +337,14 @@ describe("after a Talos installation whose result was lost", () => {
       'starting upgrade {"installer_image": "factory.talos.dev/openstack-installer/old:v1.13.10", "disk": "/dev/vda"}',
       'upgrade completed {"exit_code": 0}',
     ];
-    expect([(await upgrade("w-0")).failure, installations()]).toEqual([
+    expect([(await upgrade("w-0")).failure, countInstallations()]).toEqual([
       expect.stringContaining("rollback', and revert"),
       1,
     ]);
   });
 
   test("a node whose log shows no completed installation is reinstalled, and is not offered a rollback", async () => {
-    expect([(await upgrade("w-0")).failure, installations()]).toEqual([
+    expect([(await upgrade("w-0")).failure, countInstallations()]).toEqual([
       expect.stringContaining("revert the change and replace the node"),
       2,
     ]);

@@ -4,17 +4,17 @@ import { join } from "node:path";
 import { clock } from "../../../runtime/wait";
 import { rollOut } from "../../../steps/rollout/rollout";
 import { CONFIG, FakeCluster } from "../../support/fake-cluster";
-import { illFor, noteTouched, rolloutInput, unavailable } from "../../support/rollout";
+import { makeUnhealthyFor, trackTouchedNodes, buildRolloutInput, listUnavailableNodes } from "../../support/rollout";
 
 /** The apply that a step belongs to. */
 const mockApply = new AsyncLocalStorage<string>();
 jest.mock("../../../runtime/supervisor", () => ({
-  applyName: () => mockApply.getStore(),
-  needOpentofu: () => Promise.resolve(),
+  getApplyName: () => mockApply.getStore(),
+  requireOpentofu: () => Promise.resolve(),
 }));
 jest.mock("../../../runtime/files", () => ({
   ...jest.requireActual<object>("../../../runtime/files"),
-  workBeside: () => {
+  ensureWorkDir: () => {
     const work = join("talos", mockApply.getStore() ?? "");
     mkdirSync(work, { recursive: true });
     return work;
@@ -22,7 +22,7 @@ jest.mock("../../../runtime/files", () => ({
 }));
 
 /** Numbers from 0 to 1 that are the same for the same seed. */
-function random(seed: number): () => number {
+function createRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
@@ -35,7 +35,7 @@ test.each([1, 2, 3, 4, 5])(
   async (seed) => {
     const cluster = new FakeCluster();
     try {
-      const next = random(seed);
+      const next = createRandom(seed);
       const atOnce = 1 + (seed % 2);
       // The first control planes are where two applies meet, unless there is nothing for them.
       const only = cluster.nodes.flatMap(({ name, machineType }) =>
@@ -46,15 +46,17 @@ test.each([1, 2, 3, 4, 5])(
       // Pods take a while to leave; the node is healthy meanwhile, and the other apply may go on.
       cluster.operator.before = (call) => clock.sleep(next() * (call.includes(" drain ") ? 60 : 0.5));
       const tooMany: (readonly string[])[] = [];
-      noteTouched(cluster, (node) => {
-        illFor(cluster, node, 15 + next() * 30);
-        const alike = unavailable(cluster).filter((name) => cluster.node(name).machineType === node.machineType);
+      trackTouchedNodes(cluster, (node) => {
+        makeUnhealthyFor(cluster, node, 15 + next() * 30);
+        const alike = listUnavailableNodes(cluster).filter(
+          (name) => cluster.node(name).machineType === node.machineType,
+        );
         if (alike.length > (node.machineType === "worker" ? atOnce : 1)) tooMany.push(alike);
       });
       const apply = (name: string, after: number) =>
         mockApply.run(name, async () => {
           await clock.sleep(after);
-          await rollOut(rolloutInput(cluster, { only, allowReboots: true, maxUnavailable: { w: atOnce } }));
+          await rollOut(buildRolloutInput(cluster, { only, allowReboots: true, maxUnavailable: { w: atOnce } }));
         });
       await cluster.operator.run(async () => {
         await Promise.allSettled([apply("one", 0), apply("another", next() * 60)]);

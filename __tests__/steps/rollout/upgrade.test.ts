@@ -1,14 +1,14 @@
 import { schematicId } from "../../../constructs/machine/schematic";
-import type { WantedNode } from "../../../runtime/node/spec";
-import { CONFIG, FakeCluster, ILL } from "../../support/fake-cluster";
+import type { NodeSpec } from "../../../runtime/node/spec";
+import { CONFIG, FakeCluster, UNHEALTHY_SERVICE } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import {
-  changedNodes,
-  leaveChanged,
-  noteTouched,
+  readChangedNodes,
+  recordFailedNodes,
+  trackTouchedNodes,
   type RolloutChanges,
   runRollout,
-  withBackup,
+  enableBackup,
 } from "../../support/rollout";
 
 let cluster: FakeCluster;
@@ -21,35 +21,39 @@ afterEach(() => {
 
 /** An apply whose file names another Talos for one node. */
 const apply = (
-  wanted: Partial<WantedNode> = {},
+  desired: Partial<NodeSpec> = {},
   { node = "w-0", ...changes }: RolloutChanges & { node?: string } = {},
-) => runRollout(cluster, { only: [node], wanted: { version: "v1.13.10", ...wanted }, ...changes });
-const worker = () => cluster.node("w-0");
+) => runRollout(cluster, { only: [node], desired: { version: "v1.13.10", ...desired }, ...changes });
+const getWorker = () => cluster.node("w-0");
 /** What was done to nodes, in order: the first words of the commands. */
-const done = () => cluster.changes.map((change) => /^(image pull|[\w-]+)/.exec(change)?.[0]);
+const listActions = () => cluster.changes.map((change) => /^(image pull|[\w-]+)/.exec(change)?.[0]);
 
-const EMPTIED = ["cordon", "drain"];
-const UPGRADED = ["image pull", ...EMPTIED, "upgrade", "reboot"];
+const DRAINED = ["cordon", "drain"];
+const UPGRADED = ["image pull", ...DRAINED, "upgrade", "reboot"];
 const FINISHED = ["apply-config", "uncordon"];
 
 test("a Talos upgrade drains the node, installs the new version, reboots and uncordons it", async () => {
   expect((await apply()).failure).toBeUndefined();
-  expect([done(), worker().release]).toEqual([
+  expect([listActions(), getWorker().release]).toEqual([
     [...UPGRADED, ...FINISHED],
     ["v1.13.10", "old"],
   ]);
-  expect([worker().unschedulable, changedNodes(cluster)]).toEqual([false, []]);
+  expect([getWorker().unschedulable, readChangedNodes(cluster)]).toEqual([false, []]);
 });
 
 test("a node on Talos before 1.13 reboots by itself during an upgrade, without a reboot command", async () => {
-  worker().release = ["v1.12.11", "old"];
+  getWorker().release = ["v1.12.11", "old"];
   expect((await apply()).failure).toBeUndefined();
-  expect([worker().release, worker().boots, done().includes("reboot")]).toEqual([["v1.13.10", "old"], 1, false]);
+  expect([getWorker().release, getWorker().boots, listActions().includes("reboot")]).toEqual([
+    ["v1.13.10", "old"],
+    1,
+    false,
+  ]);
 });
 
 describe("a snapshot of etcd is stored before a control plane is upgraded", () => {
   test("the cluster's etcd backup runs before a control plane is drained for an upgrade", async () => {
-    withBackup(cluster);
+    enableBackup(cluster);
     expect((await apply({}, { node: "cp-0" })).failure).toBeUndefined();
     const { calls } = cluster.operator;
     const backup = calls.findIndex((call) => call.includes("get job now-"));
@@ -62,54 +66,54 @@ describe("a snapshot of etcd is stored before a control plane is upgraded", () =
     expect((await apply({}, { node: "cp-1" })).failure).toMatch(
       /^there is no snapshot of etcd after 60s: no space left/,
     );
-    expect(done()).toEqual(["image pull"]);
+    expect(listActions()).toEqual(["image pull"]);
   });
 });
 
 test("changing only the schematic keeps the running Talos version", async () => {
   expect((await apply({ version: "", schematic: "new" })).failure).toBeUndefined();
-  expect(worker().release).toEqual(["v1.13.9", "new"]);
+  expect(getWorker().release).toEqual(["v1.13.9", "new"]);
 });
 
 describe("a custom installer image", () => {
-  const elsewhere = (installer: string) => apply({ installer, imageSchematic: "" });
+  const applyWithInstaller = (installer: string) => apply({ installer, imageSchematic: "" });
   const installed = () => cluster.changes.flatMap((change) => /upgrade --image (\S+)/.exec(change)?.[1] ?? []);
 
   test("a custom installer image gets the version as its tag, and no schematic in its name", async () => {
-    worker().release = ["v1.13.9", ""];
+    getWorker().release = ["v1.13.9", ""];
     cluster.operator.export({ FORCE_INSTALLER: "" });
-    await elsewhere("registry.example.org/installer");
+    await applyWithInstaller("registry.example.org/installer");
     expect(installed()).toEqual(["registry.example.org/installer:v1.13.10"]);
   });
 
   test("a custom installer must name the node's schematic, or the node would lose its extensions", async () => {
-    expect((await elsewhere("registry.example.org/installer")).failure).toMatch(
+    expect((await applyWithInstaller("registry.example.org/installer")).failure).toMatch(
       /^w-0 has extensions .* schematic old, and would lose them .* The node is not touched$/,
     );
-    expect([done(), cluster.objects]).toEqual([[], []]);
-    await elsewhere("registry.example.org/openstack-installer/old");
+    expect([listActions(), cluster.objects]).toEqual([[], []]);
+    await applyWithInstaller("registry.example.org/openstack-installer/old");
     expect(installed()).toEqual(["registry.example.org/openstack-installer/old:v1.13.10"]);
   });
 
   test("FORCE_INSTALLER, but not FORCE_NODES, allows a custom installer that does not name the schematic", async () => {
     cluster.operator.export({ FORCE_NODES: "w-0" });
-    expect((await elsewhere("registry.example.org/installer")).failure).toMatch(/^w-0 has extensions/);
+    expect((await applyWithInstaller("registry.example.org/installer")).failure).toMatch(/^w-0 has extensions/);
     cluster.operator.export({ FORCE_INSTALLER: "registry.example.org/installer:v1.13.10" });
-    await elsewhere("registry.example.org/installer");
+    await applyWithInstaller("registry.example.org/installer");
     expect(installed()).toEqual(["registry.example.org/installer:v1.13.10"]);
   });
 
   test("a custom installer need not name a schematic that has no extensions", async () => {
-    worker().release = ["v1.13.9", schematicId({ extensions: [], kernelArgs: [] })];
-    await elsewhere("registry.example.org/openstack-installer");
+    getWorker().release = ["v1.13.9", schematicId({ extensions: [], kernelArgs: [] })];
+    await applyWithInstaller("registry.example.org/openstack-installer");
     expect(installed()).toEqual(["registry.example.org/openstack-installer:v1.13.10"]);
   });
 
   test.each(["ghcr.io/siderolabs/installer", "factory.talos.dev/metal-installer/old"])(
     "an installer for bare metal is refused: %s",
     async (installer) => {
-      expect((await elsewhere(installer)).failure).toMatch(/ is for bare metal, .* The node is not touched$/);
-      expect(done()).toEqual([]);
+      expect((await applyWithInstaller(installer)).failure).toMatch(/ is for bare metal, .* The node is not touched$/);
+      expect(listActions()).toEqual([]);
     },
   );
 });
@@ -117,39 +121,42 @@ describe("a custom installer image", () => {
 test.each([
   ["already has the desired version and schematic", { version: "v1.13.9", schematic: "old" }],
   ["has no desired version or schematic", { version: "" }],
-])("a node that %s is not upgraded", async (_, wanted) => {
-  expect((await apply(wanted)).failure).toBeUndefined();
-  expect([done(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
+])("a node that %s is not upgraded", async (_, desired) => {
+  expect((await apply(desired)).failure).toBeUndefined();
+  expect([listActions(), cluster.object("lease", "talos-openstack-turn")]).toEqual([[], undefined]);
 });
 
 test("a new machine config is applied after the Talos upgrade, since it may need the new version", async () => {
   cluster.rendered = `${CONFIG}  sysctls: {}\n`;
   cluster.dryRun = "Applied configuration with a reboot\n";
   expect((await apply()).failure).toBeUndefined();
-  expect(done()).toEqual([...UPGRADED, "drain", "apply-config", "reboot", "uncordon"]);
-  expect([worker().release, worker().config]).toEqual([["v1.13.10", "old"], cluster.rendered]);
+  expect(listActions()).toEqual([...UPGRADED, "drain", "apply-config", "reboot", "uncordon"]);
+  expect([getWorker().release, getWorker().config]).toEqual([["v1.13.10", "old"], cluster.rendered]);
 });
 
 test("the only node that can run pods is upgraded without a drain", async () => {
   cluster.nodes.splice(4, 2);
-  expect((await apply()).said).toContain("the pods of w-0 stay there");
-  expect(done()).toEqual(["image pull", "upgrade", "reboot", "apply-config"]);
+  expect((await apply()).output).toContain("the pods of w-0 stay there");
+  expect(listActions()).toEqual(["image pull", "upgrade", "reboot", "apply-config"]);
 });
 
 describe("an upgrade that is refused", () => {
   test.each([
     ["v1.15.1", /runs Talos v1\.13\.9, and talos\.version is v1\.15\.1: .* Write the newest v1\.14 first/],
     ["v1.12.3", /talos\.version is v1\.12\.3, an older minor: .* Write v1\.13\.9 or newer/],
-  ])("a Talos version that skips a minor or goes back one is refused before any change: %s", async (version, said) => {
-    expect((await apply({ version })).failure).toMatch(said);
-    expect([done(), cluster.objects]).toEqual([[], []]);
-  });
+  ])(
+    "a Talos version that skips a minor or goes back one is refused before any change: %s",
+    async (version, output) => {
+      expect((await apply({ version })).failure).toMatch(output);
+      expect([listActions(), cluster.objects]).toEqual([[], []]);
+    },
+  );
 
   test("a Talos upgrade is refused if the new version does not support the running Kubernetes", async () => {
     expect((await apply({ oldestKubernetes: 36 })).failure).toMatch(
       /runs Kubernetes v1\.35\.9, and Talos v1\.13\.10 needs v1\.36/,
     );
-    expect(done()).toEqual([]);
+    expect(listActions()).toEqual([]);
   });
 
   test("a node is neither drained nor upgraded if the installer cannot be pulled", async () => {
@@ -157,26 +164,26 @@ describe("an upgrade that is refused", () => {
     expect((await apply()).failure).toMatch(
       /^w-0 cannot pull factory\S+v1\.13\.10: not found\. The node is not touched\./,
     );
-    expect(new Set(done())).toEqual(new Set(["image pull"]));
+    expect(new Set(listActions())).toEqual(new Set(["image pull"]));
   });
 
   test("a node whose drain fails is not upgraded, and is uncordoned", async () => {
     cluster.answers.push([" drain ", refusal("connection refused")]);
     expect((await apply()).failure).toMatch(/^w-0 is not touched, its pods have not moved/);
-    expect([done().includes("upgrade"), worker().unschedulable]).toEqual([false, false]);
+    expect([listActions().includes("upgrade"), getWorker().unschedulable]).toEqual([false, false]);
   });
 
   test("a worker is not upgraded while the control plane is unhealthy", async () => {
-    cluster.node("cp-2").services["etcd"] = ILL;
+    cluster.node("cp-2").services["etcd"] = UNHEALTHY_SERVICE;
     expect((await apply()).failure).toMatch(/^w-0 is not touched while the control plane is not healthy/);
-    expect(done()).toEqual([]);
+    expect(listActions()).toEqual([]);
   });
 });
 
 test("the rollback advice starts with an etcd downgrade if the Talos upgrade changed etcd's version", async () => {
-  withBackup(cluster);
-  noteTouched(cluster, ({ services }) => {
-    services["kubelet"] = ILL;
+  enableBackup(cluster);
+  trackTouchedNodes(cluster, ({ services }) => {
+    services["kubelet"] = UNHEALTHY_SERVICE;
   });
   expect((await apply({ version: "v1.14.1" }, { node: "cp-0" })).failure).toMatch(
     /'talosctl -n 10\.0\.0\.10 etcd downgrade enable 3\.6'; then 'talosctl -n 10\.0\.0\.10 rollback'/,
@@ -185,21 +192,21 @@ test("the rollback advice starts with an etcd downgrade if the Talos upgrade cha
 
 describe("a node whose upgrade fails stays locked", () => {
   afterEach(() => {
-    expect(changedNodes(cluster)).toEqual([["w-0", true]]);
+    expect(readChangedNodes(cluster)).toEqual([["w-0", true]]);
   });
 
   test("a node that is unhealthy after its upgrade stays cordoned, and the error says how to roll back", async () => {
-    noteTouched(cluster, ({ services }) => {
-      services["kubelet"] = ILL;
+    trackTouchedNodes(cluster, ({ services }) => {
+      services["kubelet"] = UNHEALTHY_SERVICE;
     });
     expect((await apply()).failure).toMatch(
       /^w-0 is not healthy after 60s with Talos v1\.13\.10: .*talosctl -n 10\.0\.0\.20 rollback/,
     );
-    expect(worker().unschedulable).toBe(true);
+    expect(getWorker().unschedulable).toBe(true);
   });
 
   test("an upgrade fails, and the node stays locked, if Talos rolls back by itself", async () => {
-    noteTouched(cluster, (node) => {
+    trackTouchedNodes(cluster, (node) => {
       node.release = ["v1.13.9", "old"];
     });
     expect((await apply()).failure).toMatch(
@@ -212,7 +219,7 @@ describe("a node whose upgrade fails stays locked", () => {
     expect((await apply()).failure).toMatch(
       /^w-0 cannot install factory\S+: exit code 1\. It keeps its current version/,
     );
-    expect(worker()).toMatchObject({ unschedulable: false, release: ["v1.13.9", "old"] });
+    expect(getWorker()).toMatchObject({ unschedulable: false, release: ["v1.13.9", "old"] });
   });
 });
 
@@ -220,23 +227,23 @@ describe("resuming a killed upgrade", () => {
   const INSTALLED = "talos-openstack/installed";
   /** Simulates a finished installation: the node boots this version next. */
   const install = (version: string) => {
-    worker().installed = [version, "old"];
-    worker().annotations[INSTALLED] = `boot-0 factory.talos.dev/openstack-installer/old:${version}`;
+    getWorker().installed = [version, "old"];
+    getWorker().annotations[INSTALLED] = `boot-0 factory.talos.dev/openstack-installer/old:${version}`;
   };
 
   beforeEach(() => {
-    leaveChanged(cluster, "w-0");
-    worker().unschedulable = true;
-    worker().annotations["talos-openstack/cordoned"] = "yes";
+    recordFailedNodes(cluster, "w-0");
+    getWorker().unschedulable = true;
+    getWorker().annotations["talos-openstack/cordoned"] = "yes";
   });
   afterEach(() => {
-    expect([worker().unschedulable, changedNodes(cluster)]).toEqual([false, []]);
+    expect([getWorker().unschedulable, readChangedNodes(cluster)]).toEqual([false, []]);
   });
 
   test("an upgrade killed after the installation resumes with a reboot, without installing again", async () => {
     install("v1.13.10");
     expect((await apply()).failure).toBeUndefined();
-    expect([done(), worker().release]).toEqual([
+    expect([listActions(), getWorker().release]).toEqual([
       ["image pull", "drain", "reboot", ...FINISHED],
       ["v1.13.10", "old"],
     ]);
@@ -245,14 +252,14 @@ describe("resuming a killed upgrade", () => {
   test("if a killed upgrade installed another version, the next apply installs the desired one", async () => {
     install("v1.13.11");
     expect((await apply()).failure).toBeUndefined();
-    expect([done().includes("upgrade"), worker().release]).toEqual([true, ["v1.13.10", "old"]]);
+    expect([listActions().includes("upgrade"), getWorker().release]).toEqual([true, ["v1.13.10", "old"]]);
   });
 
   test("if a killed upgrade is reverted in the cluster file, the old version is reinstalled without a reboot", async () => {
     install("v1.13.10");
     expect((await apply({ version: "v1.13.9" })).failure).toBeUndefined();
-    expect([worker().boots, worker().installed]).toEqual([0, ["v1.13.9", "old"]]);
-    expect(worker().annotations[INSTALLED]).toBeUndefined();
+    expect([getWorker().boots, getWorker().installed]).toEqual([0, ["v1.13.9", "old"]]);
+    expect(getWorker().annotations[INSTALLED]).toBeUndefined();
   });
 
   test("if an installation timed out and is reverted, the old version is reinstalled without a reboot", async () => {
@@ -260,13 +267,13 @@ describe("resuming a killed upgrade", () => {
     expect((await apply()).failure).toMatch(/^w-0 cannot install /);
     cluster.answers.pop();
     expect((await apply({ version: "v1.13.9" })).failure).toBeUndefined();
-    expect([worker().boots, worker().installed]).toEqual([0, ["v1.13.9", "old"]]);
+    expect([getWorker().boots, getWorker().installed]).toEqual([0, ["v1.13.9", "old"]]);
   });
 
   test("an upgrade killed after the reboot resumes by only applying the config and uncordoning the node", async () => {
-    worker().release = ["v1.13.10", "old"];
+    getWorker().release = ["v1.13.10", "old"];
     expect((await apply()).failure).toBeUndefined();
-    expect([done(), worker().boots]).toEqual([FINISHED, 0]);
+    expect([listActions(), getWorker().boots]).toEqual([FINISHED, 0]);
   });
 });
 

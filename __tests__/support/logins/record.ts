@@ -25,7 +25,7 @@ export const RECORDING = join(ROOT, "__tests__", "fixtures", "logins.json");
 export const readRecording = (): Recording => JSON.parse(readFileSync(RECORDING, "utf8")) as Recording;
 
 /** A case that is laid out: a cloud, and a directory like that of a stack. */
-export interface Stage {
+export interface LoginSetup {
   readonly directory: string;
   readonly variables: Readonly<Record<string, string>>;
   /** What the cloud has seen, without what differs from run to run. */
@@ -33,9 +33,9 @@ export interface Stage {
 }
 
 /** Sets up a case, runs a function in it, and cleans up. */
-export async function onStage<T>(
+export async function runLoginCase<T>(
   { files = {}, variables = {}, catalogue, isSecure }: LoginCase,
-  play: (stage: Stage) => Promise<T>,
+  action: (stage: LoginSetup) => Promise<T>,
 ): Promise<T> {
   const cloud = await new LoginCloud(catalogue, isSecure).start();
   const directory = mkdtempSync(join(tmpdir(), "login-"));
@@ -43,7 +43,7 @@ export async function onStage<T>(
   const given = Object.entries(variables).map(([name, value]) => [name, here(value)]);
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), here(text));
-    return await play({
+    return await action({
       directory,
       variables: Object.fromEntries(given) as Record<string, string>,
       seen: () => ({ ...cloud.seen, asked: [...new Set(cloud.seen.asked)].sort() }),

@@ -30,22 +30,24 @@ const SCRIPT = ["talos/in-cluster/store.sh", "talos/in-cluster/store-snapshot.sh
 
 const store = (changes: Readonly<Record<string, string>> = {}) =>
   shell.runText(SCRIPT, {
-    ...{ S3_ENDPOINT: "https://s3.example.org", S3_REGION: "site-1", S3_BUCKET: "backups", S3_PREFIX: "demo/etcd" },
-    ...{
-      S3_CREDENTIALS: "credentials",
-      ENCRYPTION_KEY: "",
-      KEEP: "2",
-      REPORT: "report",
-    },
+    S3_ENDPOINT: "https://s3.example.org",
+    S3_REGION: "site-1",
+    S3_BUCKET: "backups",
+    S3_PREFIX: "demo/etcd",
+
+    S3_CREDENTIALS: "credentials",
+    ENCRYPTION_KEY: "",
+    KEEP: "2",
+    REPORT: "report",
     ...changes,
   });
-const stored = () => shell.runText("ls store", {}).stdout.trimEnd().split("\n");
+const listStored = () => shell.runText("ls store", {}).stdout.trimEnd().split("\n");
 const NAME = /^etcd-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ\.snapshot$/;
 
 test("an etcd snapshot is stored under a timestamped name and read back", () => {
   const { status, stdout } = store();
   expect([status, stdout]).toEqual([0, expect.stringMatching(/^stored and read back etcd-\S+, +8 bytes\n$/)]);
-  expect(stored()).toEqual([expect.stringMatching(NAME), "readme.txt"]);
+  expect(listStored()).toEqual([expect.stringMatching(NAME), "readme.txt"]);
   expect(shell.read("report")).toBe(stdout);
 });
 
@@ -55,22 +57,32 @@ test("the backup script does not pass unrelated AWS and rclone variables on to r
   const foreign = Object.fromEntries([...names, ...others].map((name) => [name, "somebody else's\nAWS_X=1"]));
   expect(store(foreign).status).toBe(0);
   expect(shell.read("variables").split(/\s+/).filter(Boolean)).toEqual([
-    ...["AWS_CONFIG_FILE", "AWS_EC2_METADATA_DISABLED", "AWS_SHARED_CREDENTIALS_FILE", "RCLONE_S3_ENDPOINT"],
-    ...["RCLONE_S3_ENV_AUTH", "RCLONE_S3_NO_CHECK_BUCKET", "RCLONE_S3_PROVIDER", "RCLONE_S3_REGION"],
+    "AWS_CONFIG_FILE",
+    "AWS_EC2_METADATA_DISABLED",
+    "AWS_SHARED_CREDENTIALS_FILE",
+    "RCLONE_S3_ENDPOINT",
+    "RCLONE_S3_ENV_AUTH",
+    "RCLONE_S3_NO_CHECK_BUCKET",
+    "RCLONE_S3_PROVIDER",
+    "RCLONE_S3_REGION",
   ]);
 });
 
 test("with an encryption key, a snapshot is stored encrypted under a name ending in .encrypted", () => {
   shell.write("key", "password");
   expect(store({ ENCRYPTION_KEY: "key" }).status).toBe(0);
-  expect(stored()[0]).toMatch(/\.snapshot\.encrypted$/);
+  expect(listStored()[0]).toMatch(/\.snapshot\.encrypted$/);
 });
 
 test("pruning keeps the newest snapshots, encrypted or not, and leaves other files alone", () => {
   for (const day of ["01", "02", "03"]) shell.write(`store/etcd-2020-01-${day}T00-00-00Z.snapshot`, "");
   shell.write("store/etcd-2020-01-04T00-00-00Z.snapshot.encrypted", "");
   expect(store().status).toBe(0);
-  expect(stored()).toEqual(["etcd-2020-01-04T00-00-00Z.snapshot.encrypted", expect.stringMatching(NAME), "readme.txt"]);
+  expect(listStored()).toEqual([
+    "etcd-2020-01-04T00-00-00Z.snapshot.encrypted",
+    expect.stringMatching(NAME),
+    "readme.txt",
+  ]);
 });
 
 test("a snapshot that reads back differently fails the backup, and no older snapshot is pruned", () => {
@@ -81,8 +93,8 @@ test("a snapshot that reads back differently fails the backup, and no older snap
     1,
     expect.stringMatching(/^error: etcd-\S+ cannot be read back from backups as it was written, so it is no backup/),
   ]);
-  expect(stored()).toHaveLength(4);
-  expect(stored().filter((name) => name.startsWith("etcd-2020"))).toHaveLength(3);
+  expect(listStored()).toHaveLength(4);
+  expect(listStored().filter((name) => name.startsWith("etcd-2020"))).toHaveLength(3);
 });
 
 test("the backup fails when the store rejects the upload", () => {

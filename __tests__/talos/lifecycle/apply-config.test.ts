@@ -1,28 +1,28 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../../constructs/config/cluster";
-import { rolePatches } from "../../../constructs/machine/role-patches";
-import { talosRelease } from "../../../constructs/machine/talos-release";
+import { buildRolePatches } from "../../../constructs/machine/role-patches";
+import { resolveTalosRelease } from "../../../constructs/machine/talos-release";
 import { ApplyConfig } from "../../../constructs/talos/lifecycle/apply-config";
 import { fingerprint } from "../../../runtime/common/text";
-import { clusterApi, deprecatedMachineConfig, node } from "../../support/api";
+import { createClusterApi, deprecatedMachineConfig, createTestNode } from "../../support/api";
 import { pool } from "../../support/clusters";
-import { config, inputOf, only, synth } from "../../support/synth";
+import { config, getStepInput, only, synth } from "../../support/synth";
 
-function applied(changes: Partial<ClusterFile> = {}, allowReboots = false) {
+function synthApplyConfig(changes: Partial<ClusterFile> = {}, allowReboots = false) {
   const cluster = config({ workers: { general: pool() }, ...changes });
   const json = synth((stack) => {
-    const worker = node("general", 0);
+    const worker = createTestNode("general", 0);
     const machineConfig = deprecatedMachineConfig(stack, {
       endpointHost: "api.example.org",
       endpointAddress: "",
       kubernetesVersion: cluster.kubernetes.version,
-      rolePatchesHash: fingerprint(JSON.stringify(rolePatches(cluster, "worker"))),
+      rolePatchesHash: fingerprint(JSON.stringify(buildRolePatches(cluster, "worker"))),
     });
     new ApplyConfig(machineConfig, "applied", {
-      api: clusterApi(stack, [node("control-plane", 0), worker]),
+      api: createClusterApi(stack, [createTestNode("control-plane", 0), worker]),
       node: worker,
       machineConfig,
-      release: talosRelease(cluster, cluster.image),
+      release: resolveTalosRelease(cluster, cluster.image),
       allowReboots,
       drainSeconds: 7,
       timeoutSeconds: 5,
@@ -33,41 +33,41 @@ function applied(changes: Partial<ClusterFile> = {}, allowReboots = false) {
 }
 
 test("ApplyConfig's resource sits beside the machine config and has the given dependencies", () => {
-  expect(applied()["depends_on"]).toEqual(["null_resource.ready"]);
+  expect(synthApplyConfig()["depends_on"]).toEqual(["null_resource.ready"]);
 });
 
 test("ApplyConfig runs again only when a patch for its own node changes", () => {
   const patch = [{ machine: { env: { A: "b" } } }];
-  expect(applied({ patches: { worker: patch } })["triggers"]).not.toEqual(applied()["triggers"]);
-  expect(applied({ patches: { controlPlane: patch } })["triggers"]).toEqual(applied()["triggers"]);
+  expect(synthApplyConfig({ patches: { worker: patch } })["triggers"]).not.toEqual(synthApplyConfig()["triggers"]);
+  expect(synthApplyConfig({ patches: { controlPlane: patch } })["triggers"]).toEqual(synthApplyConfig()["triggers"]);
 });
 
 test("ApplyConfig upgrades Talos when the cluster file sets a version, not when the default changes", () => {
-  expect(Object.keys(applied()["triggers"] as object)).toEqual(["inputs", "sans", "server"]);
-  expect(applied({ talos: { version: "v1.13.8" }, image: { schematic: {} } })["triggers"]).toMatchObject({
+  expect(Object.keys(synthApplyConfig()["triggers"] as object)).toEqual(["inputs", "sans", "server"]);
+  expect(synthApplyConfig({ talos: { version: "v1.13.8" }, image: { schematic: {} } })["triggers"]).toMatchObject({
     talos: "v1.13.8",
     schematic: expect.stringMatching(/^[0-9a-f]{64}$/) as string,
   });
 });
 
 test("ApplyConfig does not run again when the Kubernetes version changes", () => {
-  const triggers = (version: string) => applied({ kubernetes: { version } })["triggers"];
+  const triggers = (version: string) => synthApplyConfig({ kubernetes: { version } })["triggers"];
   expect(triggers("v1.36.2")).toEqual(triggers("v1.36.3"));
 });
 
 test("ApplyConfig runs again when the node's server is replaced", () => {
-  expect(applied()["triggers"]).toMatchObject({ server: "demo-general-0-id" });
+  expect(synthApplyConfig()["triggers"]).toMatchObject({ server: "demo-general-0-id" });
 });
 
 test("ApplyConfig's step gets one node to change, the node table, allowReboots and the timeouts", () => {
-  expect(inputOf(applied(), "roll-out")).toMatchObject({
+  expect(getStepInput(synthApplyConfig(), "roll-out")).toMatchObject({
     // The config is rendered for the nodes' way to the API, the step takes the operator's.
     changes: [{ node: "demo-general-0", machineType: "worker", endpoint: "api.example.org", mark: "" }],
     endpoint: "demo.example.org",
     nodes: expect.stringContaining("local.nodes_") as string,
     allowReboots: false,
-    seconds: 5,
+    timeoutSeconds: 5,
     drainSeconds: 7,
   });
-  expect(inputOf(applied({}, true), "roll-out").allowReboots).toBe(true);
+  expect(getStepInput(synthApplyConfig({}, true), "roll-out").allowReboots).toBe(true);
 });

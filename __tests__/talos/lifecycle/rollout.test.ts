@@ -1,32 +1,32 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { Rollout } from "../../../constructs/talos/lifecycle/rollout";
-import { clusterApi, machineConfigs, node } from "../../support/api";
+import { createClusterApi, createMachineConfigs, createTestNode } from "../../support/api";
 import { pool } from "../../support/clusters";
-import { config, inputOf, only, synth, triggersOf } from "../../support/synth";
+import { config, getStepInput, only, synth, getTriggers } from "../../support/synth";
 
-const CONTROL_PLANES = [0, 1, 2].map((index) => node("control-plane", index));
-const NODES = [...CONTROL_PLANES, node("general", 0), node("general", 1)];
+const CONTROL_PLANES = [0, 1, 2].map((index) => createTestNode("control-plane", index));
+const NODES = [...CONTROL_PLANES, createTestNode("general", 0), createTestNode("general", 1)];
 const NAMES = NODES.map(({ name }) => name);
 
-function rollout(changes: Partial<ClusterFile> = {}) {
+function synthRollout(changes: Partial<ClusterFile> = {}) {
   const cluster = config({ workers: { general: pool() }, ...changes });
   const json = synth((stack) => {
     new Rollout(stack, "rollout", {
       config: cluster,
-      api: clusterApi(stack, NODES),
-      configs: machineConfigs(stack, cluster),
+      api: createClusterApi(stack, NODES),
+      configs: createMachineConfigs(stack, cluster),
       dependsOn: [new Resource(stack, "ready")],
     });
   });
   const body = only(json, "null_resource", "rollout");
-  return { json, body, triggers: triggersOf(json, body), told: inputOf(body, "roll-out", json) };
+  return { json, body, triggers: getTriggers(json, body), told: getStepInput(body, "roll-out", json) };
 }
-const unchanged = rollout();
+const unchanged = synthRollout();
 
 /** Names of the nodes that a plan says to change when the file is edited. */
-const changedBy = (changes: Partial<ClusterFile>) => {
-  const { triggers } = rollout(changes);
+const listChangedTriggers = (changes: Partial<ClusterFile>) => {
+  const { triggers } = synthRollout(changes);
   return Object.keys(triggers).filter((name) => triggers[name] !== unchanged.triggers[name]);
 };
 
@@ -39,7 +39,7 @@ test("the rollout is one resource with a hash trigger per node, and runs after t
 
 test("a worker patch changes the rollout triggers of workers only", () => {
   const patches = { worker: [{ machine: { env: { A: "b" } } }] };
-  expect(changedBy({ patches })).toEqual(["demo-general-0", "demo-general-1"]);
+  expect(listChangedTriggers({ patches })).toEqual(["demo-general-0", "demo-general-1"]);
 });
 
 test.each<[string, ClusterFile["manifests"]]>([
@@ -47,21 +47,21 @@ test.each<[string, ClusterFile["manifests"]]>([
   ["another checksum", { pinned: [{ url: "https://example.org/a.yaml", sha256: "0a".repeat(32) }] }],
   ["a disabled manifest", { metricsServer: false }],
 ])("a manifest change triggers the rollout for control planes only: %s", (_, manifests) => {
-  expect(changedBy({ manifests })).toEqual(NAMES.slice(0, 3));
+  expect(listChangedTriggers({ manifests })).toEqual(NAMES.slice(0, 3));
 });
 
 test("the rollout upgrades Talos when the cluster file sets a version, not when the default changes", () => {
   expect(unchanged.told.roles.worker).toMatchObject({ version: "", schematic: "" });
-  const said = { talos: { version: "v1.13.8" }, image: { schematic: {} } };
-  expect(changedBy(said)).toEqual(NAMES);
+  const output = { talos: { version: "v1.13.8" }, image: { schematic: {} } };
+  expect(listChangedTriggers(output)).toEqual(NAMES);
   const schematic = expect.stringMatching(/^[0-9a-f]{64}$/) as string;
-  expect(rollout(said).told.roles.worker).toMatchObject({ version: "v1.13.8", schematic });
+  expect(synthRollout(output).told.roles.worker).toMatchObject({ version: "v1.13.8", schematic });
 });
 
 // Nodes keep what they have of it, until all of them are upgraded together.
 test("a new Kubernetes version changes only the rollout's kubernetes trigger, not those of nodes", () => {
-  expect(changedBy({ kubernetes: { version: "v1.36.2" } })).toEqual(["kubernetes"]);
-  expect(rollout({ kubernetes: { version: "v1.36.2" } }).told.kubernetes).toBe("v1.36.2");
+  expect(listChangedTriggers({ kubernetes: { version: "v1.36.2" } })).toEqual(["kubernetes"]);
+  expect(synthRollout({ kubernetes: { version: "v1.36.2" } }).told.kubernetes).toBe("v1.36.2");
   expect(unchanged.told.kubernetes).toBe("");
 });
 
@@ -82,8 +82,17 @@ test("the rollout step gets each node's hash, and the values shared by a role on
 test("the rollout step gets allowReboots, the timeouts and each pool's maxUnavailable", () => {
   expect(unchanged.told).toMatchObject({ allowReboots: false, maxUnavailable: { general: 1 } });
   const workers = { general: pool({ count: 4, maxUnavailable: "50%" }) };
-  const { told } = rollout({ workers, talos: { allowReboots: true }, timeouts: { nodesReady: 5, drain: 7 } });
-  expect(told).toMatchObject({ allowReboots: true, maxUnavailable: { general: 2 }, seconds: 5, drainSeconds: 7 });
+  const { told: stepInput } = synthRollout({
+    workers,
+    talos: { allowReboots: true },
+    timeouts: { nodesReady: 5, drain: 7 },
+  });
+  expect(stepInput).toMatchObject({
+    allowReboots: true,
+    maxUnavailable: { general: 2 },
+    timeoutSeconds: 5,
+    drainSeconds: 7,
+  });
 });
 
 test("the per-node and Kubernetes resources of earlier releases leave the state without a destroy", () => {

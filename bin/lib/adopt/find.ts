@@ -1,14 +1,44 @@
 import type { Cloud, Row } from "../openstack/resources/cloud";
-import { idOf, type Kind, type Progress, text } from "../openstack/resources/kind";
+import { getId, getString, type Kind, type Progress } from "../openstack/resources/kind";
 import { DATA, KINDS } from "../openstack/resources/kinds";
-import { missing, type StackResource } from "../tofu/resources";
-import type { JsonObject, Stack, State } from "../tofu/stack";
+import { findMissingResources, type StackResource } from "../tofu/resources";
+import type { Json, JsonObject, Stack, State } from "../tofu/stack";
 import { KnownAttributes } from "./known-attributes";
-import { type Owner, ownerOf } from "./owner";
+
+/**
+ * Owner of a resource that matches by name: this cluster, another one, or unknown, since its type has no tags or an apply was
+ * killed before it set them.
+ */
+export type Owner = "ours" | "theirs" | "unknown";
+
+/** Evidence of an owner. */
+interface Evidence {
+  /** Tags in the stack; undefined for a type without tags. */
+  readonly tags: Json | undefined;
+  /** Attributes of the stack whose values are known. */
+  readonly desired: JsonObject;
+  readonly kind: Kind;
+  /** The resource as OpenStack lists it. */
+  readonly row: Row;
+  /** ID in OpenStack. */
+  readonly id: string;
+}
+
+/** Finds the owner by the cluster's tag, or by relations to known resources. */
+export function findOwner({ tags, desired, kind, row, id }: Evidence, known: KnownAttributes): Owner {
+  const [found, tag] = [parseTags(row["tags"]), parseTags(tags).find((one) => one.startsWith("cluster="))];
+  if (tag !== undefined && found.length > 0) return found.includes(tag) ? "ours" : "theirs";
+  const belongs = known.isMentioned(id) || known.refersToKnown(row) || (kind.belongs?.(row, desired) ?? false);
+  return belongs ? "ours" : "unknown";
+}
+
+/** Tags of a resource in OpenStack or in the stack. */
+const parseTags = (value: Json | undefined): readonly string[] =>
+  Array.isArray(value) ? (value as readonly Json[]).filter((tag) => typeof tag === "string") : [];
 
 /** A resource in OpenStack that the stack has and the state lacks. */
 export interface CloudResource {
-  readonly wanted: StackResource;
+  readonly desired: StackResource;
   readonly kind: Kind;
   /** Name in messages. */
   readonly name: string;
@@ -24,7 +54,7 @@ export interface CloudResource {
 }
 
 /** Resources in OpenStack, by how they are handled. */
-export interface Found {
+export interface AdoptionResult {
   readonly adopted: readonly CloudResource[];
   /** Resources with the same name as adopted ones, but without a relation to the cluster. */
   readonly superfluous: readonly CloudResource[];
@@ -52,7 +82,7 @@ export async function find(
   state: State | undefined,
   cloud: () => Promise<Cloud>,
   also: ReadonlySet<string> = new Set(),
-): Promise<Found> {
+): Promise<AdoptionResult> {
   const known = new KnownAttributes(state);
   const found = {
     adopted: [] as CloudResource[],
@@ -64,26 +94,26 @@ export async function find(
     failed: [] as CloudResource[],
     absent: [] as StackResource[],
   };
-  const wanted = missing(stack, state);
+  const desired = findMissingResources(stack, state);
   for (const [type, kind] of Object.entries(KINDS)) {
-    for (const one of wanted.filter((resource) => resource.type === type)) {
+    for (const one of desired.filter((resource) => resource.type === type)) {
       await addData(one, stack, known, cloud);
-      const named = await candidates(one, kind, known, await cloud());
-      const owned = (owner: Owner) => named.filter((match) => ownedBy(match, known, also) === owner);
-      const of = (progress: Progress, matches: readonly Candidate[]) =>
+      const named = await findCandidates(one, kind, known, await cloud());
+      const filterByOwner = (owner: Owner) => named.filter((match) => resolveOwner(match, known, also) === owner);
+      const filterByProgress = (progress: Progress, matches: readonly Candidate[]) =>
         matches.filter(({ row }) => (kind.progress?.(row) ?? "ready") === progress);
-      const [ours, unknown] = [owned("ours"), owned("unknown")];
+      const [ours, unknown] = [filterByOwner("ours"), filterByOwner("unknown")];
       const matches = [...ours, ...unknown];
-      const ready = mostRelated(of("ready", ours), known);
-      found.failed.push(...of("failed", matches));
-      found.unfinished.push(...of("unfinished", matches));
-      found.theirs.push(...owned("theirs"));
+      const ready = pickMostRelated(filterByProgress("ready", ours), known);
+      found.failed.push(...filterByProgress("failed", matches));
+      found.unfinished.push(...filterByProgress("unfinished", matches));
+      found.theirs.push(...filterByOwner("theirs"));
       if (ready.length > 1) found.ambiguous.push(ready);
       else if (ready[0] !== undefined) {
-        found.superfluous.push(...of("ready", matches).filter((match) => match !== ready[0]));
+        found.superfluous.push(...filterByProgress("ready", matches).filter((match) => match !== ready[0]));
         known.add(one.address, type, ready[0].attributes);
         found.adopted.push(ready[0]);
-      } else if (matches.length > 0) found.unproven.push(...of("ready", unknown));
+      } else if (matches.length > 0) found.unproven.push(...filterByProgress("ready", unknown));
       else found.absent.push(one);
     }
   }
@@ -94,7 +124,7 @@ export async function find(
 const META = new Set(["//", "connection", "count", "depends_on", "for_each", "lifecycle", "provider", "provisioner"]);
 
 /** Attributes of the stack whose values are known. */
-function attributesOf({ body }: StackResource, known: KnownAttributes): JsonObject {
+function resolveAttributes({ body }: StackResource, known: KnownAttributes): JsonObject {
   const entries = Object.entries(body)
     .filter(([key]) => !META.has(key))
     .flatMap(([key, value]) => {
@@ -108,52 +138,52 @@ interface Candidate extends CloudResource {
   readonly row: Row;
 }
 
-async function candidates(
-  wanted: StackResource,
+async function findCandidates(
+  desired: StackResource,
   kind: Kind,
   known: KnownAttributes,
   cloud: Cloud,
 ): Promise<Candidate[]> {
-  const attributes = attributesOf(wanted, known);
+  const attributes = resolveAttributes(desired, known);
   const rows = await kind.find(attributes, cloud, known);
   return rows
     .map((row) => {
-      const id = kind.id?.(row, attributes) ?? idOf(row);
+      const id = kind.id?.(row, attributes) ?? getId(row);
       return {
-        wanted,
+        desired,
         kind,
-        name: nameOf(wanted),
+        name: getResourceName(desired),
         id,
-        cloudId: idOf(row),
-        status: text(row, "status") ?? text(row, "provisioning_status"),
-        createdAt: text(row, "created_at") ?? text(row, "created"),
+        cloudId: getId(row),
+        status: getString(row, "status") ?? getString(row, "provisioning_status"),
+        createdAt: getString(row, "created_at") ?? getString(row, "created"),
         attributes: { ...attributes, ...kind.attributes?.(row), id },
         row,
       };
     })
-    .filter(({ id }) => !known.isClaimed(wanted.type, id));
+    .filter(({ id }) => !known.isClaimed(desired.type, id));
 }
 
-function ownedBy(
-  { wanted, kind, row, cloudId, attributes }: Candidate,
+function resolveOwner(
+  { desired, kind, row, cloudId, attributes }: Candidate,
   known: KnownAttributes,
   also: ReadonlySet<string>,
 ): Owner {
-  const owner = ownerOf({ tags: wanted.body["tags"], wanted: attributes, kind, row, id: cloudId }, known);
+  const owner = findOwner({ tags: desired.body["tags"], desired: attributes, kind, row, id: cloudId }, known);
   return owner === "unknown" && also.has(cloudId) ? "ours" : owner;
 }
 
 /** Name of a resource; without one, its ID in the stack. */
-function nameOf({ body, name }: StackResource): string {
-  return text(body, "name") ?? name.replace(/_[0-9A-F]{8}$/, "");
+function getResourceName({ body, name }: StackResource): string {
+  return getString(body, "name") ?? name.replace(/_[0-9A-F]{8}$/, "");
 }
 
 /** Of several matches, the one that the state refers to; otherwise the one that belongs to a known resource or is in use. */
-function mostRelated(matches: readonly Candidate[], known: KnownAttributes): readonly Candidate[] {
+function pickMostRelated(matches: readonly Candidate[], known: KnownAttributes): readonly Candidate[] {
   if (matches.length < 2) return matches;
   const relations: readonly ((match: Candidate) => boolean)[] = [
     ({ cloudId }) => known.isMentioned(cloudId),
-    ({ row }) => known.isKnownTo(row),
+    ({ row }) => known.refersToKnown(row),
     ({ kind, row }) => kind.inUse?.(row) ?? false,
   ];
   return relations.map((relation) => matches.filter(relation)).find(({ length }) => length === 1) ?? matches;
@@ -176,6 +206,6 @@ async function addData(
     const network = known.resolve(written);
     if (network === undefined) continue;
     const rows = (await DATA[type]?.({ ...source, network_id: network }, await cloud())) ?? [];
-    if (rows.length === 1 && rows[0] !== undefined) known.add(address, type, { id: idOf(rows[0]) });
+    if (rows.length === 1 && rows[0] !== undefined) known.add(address, type, { id: getId(rows[0]) });
   }
 }

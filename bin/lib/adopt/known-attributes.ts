@@ -1,6 +1,6 @@
 import { isIpv4, isIpv6 } from "../../../constructs/config/ip";
-import { IPV4_OF, IPV6_OF } from "../../../constructs/openstack/port";
-import { addressOf, type Json, type JsonObject, type State } from "../tofu/stack";
+import { IPV4_EXPRESSION, IPV6_EXPRESSION } from "../../../constructs/openstack/port";
+import { getResourceAddress, type Json, type JsonObject, type State } from "../tofu/stack";
 
 const REFERENCE = /\$\{((?:data\.)?[\w-]+\.[\w-]+)((?:\.[\w-]+|\[\d+\])+)\}/g;
 
@@ -14,8 +14,8 @@ export class KnownAttributes {
   public constructor(state: State | undefined) {
     for (const resource of state?.resources ?? []) {
       for (const { attributes } of resource.instances) {
-        this.add(addressOf(resource), resource.type, attributes);
-        for (const text of texts(attributes)) this.mentioned.add(text);
+        this.add(getResourceAddress(resource), resource.type, attributes);
+        for (const text of collectStrings(attributes)) this.mentioned.add(text);
       }
     }
   }
@@ -42,12 +42,12 @@ export class KnownAttributes {
   }
 
   /** True if the resource refers to a known one. */
-  public isKnownTo(row: JsonObject): boolean {
-    return texts(row).some((text) => this.ids.has(text));
+  public refersToKnown(row: JsonObject): boolean {
+    return collectStrings(row).some((text) => this.ids.has(text));
   }
 
   /** Attributes of the resource with this ID. */
-  public byId(id: Json | undefined): JsonObject | undefined {
+  public findById(id: Json | undefined): JsonObject | undefined {
     return [...this.attributes.values()].find((attributes) => attributes["id"] === id);
   }
 
@@ -64,19 +64,20 @@ export class KnownAttributes {
   }
 
   private resolveText(text: string): string | undefined {
-    const ofPort = (pick: (ips: string[]) => string | undefined) => (expression: string, port: string, list: string) =>
-      pick(texts(this.attributes.get(port)?.[list] ?? [])) ?? expression;
+    const createPortReplacer =
+      (pick: (ips: string[]) => string | undefined) => (expression: string, port: string, list: string) =>
+        pick(collectStrings(this.attributes.get(port)?.[list] ?? [])) ?? expression;
     const addressed = text
       .replaceAll(
-        IPV4_OF,
-        ofPort((ips) => ips.find(isIpv4)),
+        IPV4_EXPRESSION,
+        createPortReplacer((ips) => ips.find(isIpv4)),
       )
       .replaceAll(
-        IPV6_OF,
-        ofPort((ips) => ips.sort().find(isIpv6)),
+        IPV6_EXPRESSION,
+        createPortReplacer((ips) => ips.sort().find(isIpv6)),
       );
     const resolved = addressed.replaceAll(REFERENCE, (expression, address: string, path: string) => {
-      const found = at(this.attributes.get(address), path.match(/[\w-]+/g) ?? []);
+      const found = getAtPath(this.attributes.get(address), path.match(/[\w-]+/g) ?? []);
       return typeof found === "string" ? found : expression;
     });
     if (/(?<!\$)\$\{|(?<!%)%\{/.test(resolved)) return undefined;
@@ -84,7 +85,7 @@ export class KnownAttributes {
   }
 }
 
-function at(value: Json | undefined, path: readonly string[]): Json | undefined {
+function getAtPath(value: Json | undefined, path: readonly string[]): Json | undefined {
   return path.reduce<Json | undefined>(
     (inner, key) =>
       inner !== null && typeof inner === "object" ? (inner as Readonly<Record<string, Json>>)[key] : undefined,
@@ -93,7 +94,7 @@ function at(value: Json | undefined, path: readonly string[]): Json | undefined 
 }
 
 /** All strings in a value. */
-export function texts(value: Json): string[] {
+export function collectStrings(value: Json): string[] {
   if (typeof value === "string") return [value];
-  return value !== null && typeof value === "object" ? Object.values(value).flatMap(texts) : [];
+  return value !== null && typeof value === "object" ? Object.values(value).flatMap(collectStrings) : [];
 }

@@ -1,13 +1,19 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { Kubernetes, KubernetesNode } from "../../../runtime/cluster/kubernetes";
-import { messageOf } from "../../../runtime/result";
-import { clock, insist } from "../../../runtime/wait";
-import { some } from "../cli/format";
-import { attention, type CheckResult, checkTable, told, worst } from "../cluster/checks";
+import { getMessage } from "../../../runtime/result";
+import { clock, retryQuery } from "../../../runtime/wait";
+import { formatList } from "../cli/format";
+import {
+  type CheckResult,
+  createAttentionResult,
+  createResult,
+  findWorstStatus,
+  formatCheckTable,
+} from "../cluster/checks";
 import { checkLoadBalancers } from "./load-balancers";
-import { beforeSignals, TestNamespace, until } from "./namespace";
+import { cleanUpOnSignal, pollUntil, TestNamespace } from "./namespace";
 import { checkNetwork } from "./network";
-import { nodeObjects, podsOnNodes } from "./pods";
+import { buildNodeObjects, waitForNodePods } from "./pods";
 import type { Targets } from "./targets";
 import { checkVolumes } from "./volumes";
 
@@ -27,7 +33,7 @@ export interface CheckOptions {
   /** Image with busybox. */
   readonly image: string;
   /** Time limit, without the removal. */
-  readonly seconds: number;
+  readonly timeoutSeconds: number;
   /** Names of the nodes that the cluster must have. */
   readonly nodes?: readonly string[];
   /** True if the cluster must have metrics-server. */
@@ -35,7 +41,7 @@ export interface CheckOptions {
 }
 
 /** Seconds until everything has to be removed. */
-const REMOVAL = 90;
+const REMOVAL_TIMEOUT = 90;
 
 /** Uses a running cluster as people do, and removes everything that this creates. */
 export async function checkCluster(
@@ -43,71 +49,78 @@ export async function checkCluster(
   kubernetes: Kubernetes,
   options: CheckOptions,
 ): Promise<ClusterCheck> {
-  const nodes = await insist(() => kubernetes.list<KubernetesNode>(["nodes"]));
-  const checks = nodes.known ? await useCluster(config, kubernetes, nodes.value, options) : [broken(nodes.reason)];
-  return { format: 1, cluster: config.name, status: worst(checks), checks };
+  const nodes = await retryQuery(() => kubernetes.list<KubernetesNode>(["nodes"]));
+  const checks = nodes.ok ? await runChecks(config, kubernetes, nodes.value, options) : [toApiFailure(nodes.reason)];
+  return { format: 1, cluster: config.name, status: findWorstStatus(checks), checks };
 }
 
-const broken = (text: string): CheckResult =>
-  attention("Kubernetes API", [{ text, remedy: "npm run status shows whether its nodes are healthy" }]);
+const toApiFailure = (text: string): CheckResult =>
+  createAttentionResult("Kubernetes API", [{ text, remedy: "npm run status shows whether its nodes are healthy" }]);
 
-async function useCluster(
+async function runChecks(
   config: ResolvedClusterConfig,
   kubernetes: Kubernetes,
   nodes: readonly KubernetesNode[],
-  { targets, image, seconds, nodes: wanted = [], metrics = false }: CheckOptions,
+  { targets, image, timeoutSeconds, nodes: desired = [], metrics = false }: CheckOptions,
 ): Promise<readonly CheckResult[]> {
-  const end = clock.now() + seconds;
+  const end = clock.now() + timeoutSeconds;
   const namespace = new TestNamespace(kubernetes);
-  const ignoreSignals = beforeSignals(() => namespace.remove(0));
+  const ignoreSignals = cleanUpOnSignal(() => namespace.remove(0));
   const checkNodes = async () => {
     // The last third of the time is for the checks from these pods.
-    const { running, result } = await podsOnNodes(namespace, nodes, end - seconds / 3);
-    return [...missingNodes(wanted, nodes), result, ...(await checkNetwork(namespace, running, targets, end))];
+    const { running, result } = await waitForNodePods(namespace, nodes, end - timeoutSeconds / 3);
+    return [...checkMissingNodes(desired, nodes), result, ...(await checkNetwork(namespace, running, targets, end))];
   };
-  const created = await namespace.create(nodeObjects(namespace, image));
-  const checks = created.known
+  const created = await namespace.create(buildNodeObjects(namespace, image));
+  const checks = created.ok
     ? await Promise.all([
-        guarded("pods", checkNodes),
-        guarded("volumes", async () => [await checkVolumes(namespace, config, image, end)]),
-        guarded("load balancers", async () => [await checkLoadBalancers(namespace, config, end)]),
-        guarded("metrics", async () => (metrics ? [await checkMetrics(namespace, end)] : [])),
-        guarded("removal", () => namespace.removeLeft().then(() => [])),
+        runGuarded("pods", checkNodes),
+        runGuarded("volumes", async () => [await checkVolumes(namespace, config, image, end)]),
+        runGuarded("load balancers", async () => [await checkLoadBalancers(namespace, config, end)]),
+        runGuarded("metrics", async () => (metrics ? [await checkMetrics(namespace, end)] : [])),
+        runGuarded("removal", () => namespace.removeStale().then(() => [])),
       ])
-    : [[broken(created.reason)]];
-  const removed = await namespace.remove(REMOVAL);
+    : [[toApiFailure(created.reason)]];
+  const removed = await namespace.remove(REMOVAL_TIMEOUT);
   ignoreSignals();
   const remedy = `kubectl describe namespace ${namespace.name}; a later check tries to remove it again`;
-  return [...checks.flat(), ...(removed.known ? [] : [attention("removal", [{ text: removed.reason, remedy }])])];
+  return [
+    ...checks.flat(),
+    ...(removed.ok ? [] : [createAttentionResult("removal", [{ text: removed.reason, remedy }])]),
+  ];
 }
 
-function missingNodes(wanted: readonly string[], nodes: readonly KubernetesNode[]): readonly CheckResult[] {
+function checkMissingNodes(desired: readonly string[], nodes: readonly KubernetesNode[]): readonly CheckResult[] {
   const present = new Set(nodes.map(({ metadata }) => metadata.name));
-  const missing = wanted.filter((name) => !present.has(name));
-  const text = `Kubernetes does not know ${some(missing)} of the cluster file`;
+  const missing = desired.filter((name) => !present.has(name));
+  const text = `Kubernetes does not know ${formatList(missing)} of the cluster file`;
   const remedy = "apply the cluster file, or see npm run status for nodes that have not joined";
-  return missing.length === 0 ? [] : [attention("nodes", [{ text, remedy }])];
+  return missing.length === 0 ? [] : [createAttentionResult("nodes", [{ text, remedy }])];
 }
 
 async function checkMetrics(namespace: TestNamespace, end: number): Promise<CheckResult> {
-  const shown = await until(end, () => namespace.call(["top", "nodes"]));
-  if (shown.known) return told("metrics", "well", "kubectl top shows nodes");
+  const shown = await pollUntil(end, () => namespace.call(["top", "nodes"]));
+  if (shown.ok) return createResult("metrics", "well", "kubectl top shows nodes");
   const remedy =
     "see whether metrics-server runs, and read its log: kubectl -n kube-system logs -l k8s-app=metrics-server";
-  return attention("metrics", [{ text: `kubectl top fails: ${shown.reason}`, remedy }]);
+  return createAttentionResult("metrics", [{ text: `kubectl top fails: ${shown.reason}`, remedy }]);
 }
 
 /** An error makes a check unknown, so that the others and the removal go on. */
-async function guarded(name: string, check: () => Promise<readonly CheckResult[]>): Promise<readonly CheckResult[]> {
+async function runGuarded(name: string, check: () => Promise<readonly CheckResult[]>): Promise<readonly CheckResult[]> {
   try {
     return await check();
   } catch (error) {
-    return [told(name, "unknown", messageOf(error))];
+    return [createResult(name, "unknown", getMessage(error))];
   }
 }
 
-const WORDS = { well: "works", unknown: "unknown whether everything works", attention: "needs attention" } as const;
+const STATUS_LABELS = {
+  well: "works",
+  unknown: "unknown whether everything works",
+  attention: "needs attention",
+} as const;
 
 /** Formats the results for the screen. */
-export const screen = ({ cluster, status, checks }: ClusterCheck): string =>
-  `${cluster}  ${WORDS[status]}\n\n${checkTable(checks)}`;
+export const formatClusterCheck = ({ cluster, status, checks }: ClusterCheck): string =>
+  `${cluster}  ${STATUS_LABELS[status]}\n\n${formatCheckTable(checks)}`;

@@ -1,7 +1,7 @@
 import { clock } from "../../../runtime/wait";
-import { attention, type CheckResult, told } from "../cluster/checks";
+import { type CheckResult, createAttentionResult, createResult } from "../cluster/checks";
 import type { TestNamespace } from "./namespace";
-import { onNodes, PORT, type TestPod, troublesOf } from "./pods";
+import { formatNodeCount, groupProblems, PORT, type TestPod } from "./pods";
 import type { Targets } from "./targets";
 
 /**
@@ -21,16 +21,16 @@ busybox nslookup "kubernetes.default.svc.$domain" 2>&1 | mark cluster &
 wait`;
 
 /** Number of pods that are probed in parallel, and attempts for each: a new Service reaches nodes after its pods. */
-const [LANES, TRIES] = [16, 3];
+const [CONCURRENCY, MAX_ATTEMPTS] = [16, 3];
 
 /** Answer of a new kubelet whose serving certificate has not been approved yet, which may take a minute. */
 const NO_CERTIFICATE = /tls: internal error/;
 
-const KUBELET =
+const KUBELET_REMEDY =
   "let control planes reach port 10250 of the nodes; after a TLS error, see whether kubectl get csr lists pending ones, which manifests.kubeletServingCertApprover approves";
 
 // Without an IPv6 address, some name servers make nslookup fail although it has found another one.
-const hasAddress = (said: string) => /^Name:.*\nAddress/m.test(said);
+const hasAddress = (probeOutput: string) => /^Name:.*\nAddress/m.test(probeOutput);
 
 interface NetworkCheck {
   readonly name: string;
@@ -38,33 +38,42 @@ interface NetworkCheck {
   readonly does: string;
   readonly remedy: string;
   /** Name of the probe, and a test of its output. */
-  readonly probe?: readonly [question: string, isRight: (said: string) => boolean];
+  readonly probe?: readonly [question: string, isRight: (probeOutput: string) => boolean];
 }
 
-function checksOf(answer: string, targets: Targets): readonly NetworkCheck[] {
-  const isPage = (said: string) => said === answer;
+function buildChecks(expectedPage: string, targets: Targets): readonly NetworkCheck[] {
+  const isPage = (probeOutput: string) => probeOutput === expectedPage;
   return [
-    { name: "kubectl logs", does: "show their logs", remedy: KUBELET },
-    { name: "kubectl exec", does: "run commands", remedy: KUBELET },
+    { name: "kubectl logs", does: "show their logs", remedy: KUBELET_REMEDY },
+    { name: "kubectl exec", does: "run commands", remedy: KUBELET_REMEDY },
     {
-      ...{ name: "pod network", does: "reach the pod on the next node", probe: ["pod", isPage] },
+      name: "pod network",
+      does: "reach the pod on the next node",
+      probe: ["pod", isPage],
       remedy: "open the ports of the pod network between nodes (docs/network.md); if they are open, lower its MTU",
     },
     {
-      ...{ name: "Services", does: "reach a Service by its name", probe: ["service", isPage] },
+      name: "Services",
+      does: "reach a Service by its name",
+      probe: ["service", isPage],
       remedy: "if cluster DNS works, look for Cilium or kube-proxy: kubectl -n kube-system get pods -o wide",
     },
     {
-      ...{ name: "cluster DNS", does: "resolve names of the cluster", probe: ["cluster", hasAddress] },
+      name: "cluster DNS",
+      does: "resolve names of the cluster",
+      probe: ["cluster", hasAddress],
       remedy: "read the log of CoreDNS: kubectl -n kube-system logs -l k8s-app=kube-dns",
     },
     {
-      ...{ name: "outside DNS", does: `resolve ${targets.name}`, probe: ["outside", hasAddress] },
+      name: "outside DNS",
+      does: `resolve ${targets.name}`,
+      probe: ["outside", hasAddress],
       remedy: "correct the record or the name servers of the nodes' subnet, or name another one with --outside",
     },
     {
-      ...{ name: "way out", does: `connect to ${targets.host}:${targets.port}` },
-      probe: ["egress", (said) => said.endsWith("connected")],
+      name: "way out",
+      does: `connect to ${targets.host}:${targets.port}`,
+      probe: ["egress", (probeOutput) => probeOutput.endsWith("connected")],
       remedy:
         "let the nodes' network out, or name another HOST:PORT with --egress; none for a cluster without internet",
     },
@@ -81,18 +90,21 @@ export async function checkNetwork(
   targets: Targets,
   end: number,
 ): Promise<readonly CheckResult[]> {
-  const checks = checksOf(namespace.name, targets);
-  const answers: (readonly [node: string, reasons: Reasons])[] = [];
+  const checks = buildChecks(namespace.name, targets);
+  const results: (readonly [node: string, reasons: Reasons])[] = [];
   const waiting = [...pods.entries()];
-  const certified = (clock.now() + end) / 2;
-  const lane = async () => {
+  const certificateDeadline = (clock.now() + end) / 2;
+  const runWorker = async () => {
     for (let entry = waiting.shift(); entry !== undefined && clock.now() < end; entry = waiting.shift()) {
       const [i, pod] = entry;
       const next = pods[(i + 1) % pods.length] ?? pod;
-      answers.push([pod.spec.nodeName ?? "", await ask(namespace, pod, next, targets, checks, { end, certified })]);
+      results.push([
+        pod.spec.nodeName ?? "",
+        await probePod(namespace, pod, next, targets, checks, { end, certificateDeadline }),
+      ]);
     }
   };
-  await Promise.all(Array.from({ length: LANES }, lane));
+  await Promise.all(Array.from({ length: CONCURRENCY }, runWorker));
   const notes: Readonly<Record<string, string | undefined>> = {
     ...(pods.length === 1 ? { "pod network": "there is no other node" } : {}),
     ...(targets.name === "" ? { "outside DNS": "not checked" } : {}),
@@ -100,59 +112,61 @@ export async function checkNetwork(
   };
   return checks.map(({ name, does, remedy }) => {
     const note = notes[name];
-    if (note !== undefined) return told(name, "note", note);
-    const asked = answers.flatMap(([node, { [name]: reason }]) =>
+    if (note !== undefined) return createResult(name, "note", note);
+    const tested = results.flatMap(([node, { [name]: reason }]) =>
       reason === undefined ? [] : [[node, reason] as const],
     );
-    const failed = asked.filter(([, reason]) => reason !== "");
-    const text = (nodes: string, reason: string) => `pods on ${nodes} do not ${does}: ${reason}`;
-    if (failed.length > 0) return attention(name, troublesOf(failed, text, remedy));
-    if (pods.length === 0) return told(name, "unknown", "no pod runs that could be asked");
-    return asked.length === pods.length
-      ? told(name, "well", `pods on ${onNodes(pods)} ${does}`)
-      : told(name, "unknown", `only ${asked.length} of ${pods.length} pods could be asked`);
+    const failed = tested.filter(([, reason]) => reason !== "");
+    const formatFailure = (nodes: string, reason: string) => `pods on ${nodes} do not ${does}: ${reason}`;
+    if (failed.length > 0) return createAttentionResult(name, groupProblems(failed, formatFailure, remedy));
+    if (pods.length === 0) return createResult(name, "unknown", "no pod runs that could be asked");
+    return tested.length === pods.length
+      ? createResult(name, "well", `pods on ${formatNodeCount(pods)} ${does}`)
+      : createResult(name, "unknown", `only ${tested.length} of ${pods.length} pods could be asked`);
   });
 }
 
 /** Probes a pod until all checks pass. Attempts count only once its kubelet has a certificate. */
-async function ask(
+async function probePod(
   namespace: TestNamespace,
   { metadata: { name } }: TestPod,
   next: TestPod,
   { name: outside, host, port }: Targets,
   checks: readonly NetworkCheck[],
-  { end, certified }: { readonly end: number; readonly certified: number },
+  { end, certificateDeadline }: { readonly end: number; readonly certificateDeadline: number },
 ): Promise<Reasons> {
   const command = ["busybox", "sh", "-c", PROBE, "sh", next.status.podIP ?? "", outside, host, port];
   let tries = 0;
   for (;;) {
-    const [log, output] = await Promise.all([
+    const [podLog, output] = await Promise.all([
       namespace.call(["logs", name]),
       namespace.call(["exec", name, "--", ...command]),
     ]);
     const probed = checks.flatMap(({ name: check, probe }) => {
-      if (probe === undefined || !output.known) return [];
-      const [question, isRight] = probe;
-      const said = answerTo(question, output.value);
-      return [[check, isRight(said) ? "" : said.split("\n").at(-1) || "no answer in 5 seconds"] as const];
+      if (probe === undefined || !output.ok) return [];
+      const [probeName, isExpected] = probe;
+      const probeOutput = extractProbeOutput(probeName, output.value);
+      return [
+        [check, isExpected(probeOutput) ? "" : probeOutput.split("\n").at(-1) || "no answer in 5 seconds"] as const,
+      ];
     });
     const reasons: Reasons = {
-      "kubectl logs": !log.known ? log.reason : log.value.includes(namespace.name) ? "" : "the log is empty",
-      "kubectl exec": output.known ? "" : output.reason,
+      "kubectl logs": !podLog.ok ? podLog.reason : podLog.value.includes(namespace.name) ? "" : "the log is empty",
+      "kubectl exec": output.ok ? "" : output.reason,
       ...Object.fromEntries(probed),
     };
-    const given = Object.values(reasons).filter((reason) => reason !== "");
-    const isNew = clock.now() < certified && given.some((reason) => NO_CERTIFICATE.test(reason));
+    const failures = Object.values(reasons).filter((reason) => reason !== "");
+    const isNew = clock.now() < certificateDeadline && failures.some((reason) => NO_CERTIFICATE.test(reason));
     if (!isNew) tries++;
-    if (given.length === 0 || tries === TRIES || clock.now() >= end) return reasons;
+    if (failures.length === 0 || tries === MAX_ATTEMPTS || clock.now() >= end) return reasons;
     await clock.sleep(3);
   }
 }
 
 /** Lines of the output that belong to one probe. */
-const answerTo = (question: string, output: string): string =>
+const extractProbeOutput = (probeName: string, output: string): string =>
   output
     .split("\n")
-    .flatMap((line) => (line.startsWith(`${question} `) ? [line.slice(question.length + 1)] : []))
+    .flatMap((line) => (line.startsWith(`${probeName} `) ? [line.slice(probeName.length + 1)] : []))
     .join("\n")
     .trim();

@@ -1,12 +1,12 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import { allPools } from "../../../constructs/config/nodes";
+import { listPools } from "../../../constructs/config/nodes";
 import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
-import { type Answer, known, unknown } from "../../../runtime/result";
-import { insist } from "../../../runtime/wait";
-import { some } from "../cli/format";
-import { attention, type CheckResult, told } from "../cluster/checks";
-import { type TestNamespace, until } from "./namespace";
-import { podReason, podSpec, type TestPod } from "./pods";
+import { err, ok, type Result } from "../../../runtime/result";
+import { retryQuery } from "../../../runtime/wait";
+import { formatList } from "../cli/format";
+import { type CheckResult, createAttentionResult, createResult } from "../cluster/checks";
+import { pollUntil, type TestNamespace } from "./namespace";
+import { buildPodSpec, explainPodFailure, type TestPod } from "./pods";
 
 const DEFAULT = "storageclass.kubernetes.io/is-default-class";
 
@@ -15,7 +15,7 @@ const REMEDY =
 
 const REAPPLY = "tofu apply -replace=null_resource.cloud_provider creates it";
 
-const OF_CINDER =
+const CINDER_REMEDY =
   "read the log of Cinder CSI: kubectl -n cinder-csi logs -l app=controller --all-containers; npm run preflight shows the quota of volumes";
 
 /**
@@ -28,38 +28,38 @@ export async function checkVolumes(
   image: string,
   end: number,
 ): Promise<CheckResult> {
-  const classes = await insist(() => namespace.list<KubernetesObject>("storageclasses"));
-  if (!classes.known) return told("volumes", "unknown", classes.reason);
+  const classes = await retryQuery(() => namespace.list<KubernetesObject>("storageclasses"));
+  if (!classes.ok) return createResult("volumes", "unknown", classes.reason);
   const isDefault = ({ metadata }: KubernetesObject) => metadata.annotations?.[DEFAULT] === "true";
-  const promised = config.cloudProvider.volumes?.classes ?? [];
-  const troubles = promised.flatMap(({ name, default: shouldBeDefault }) => {
+  const configured = config.cloudProvider.volumes?.classes ?? [];
+  const problems = configured.flatMap(({ name, default: shouldBeDefault }) => {
     const found = classes.value.find(({ metadata }) => metadata.name === name);
     const what = `the StorageClass ${name} of cloudProvider.volumes`;
     if (found === undefined) return [{ text: `${what} is missing`, remedy: REAPPLY }];
     const remedy = `kubectl annotate storageclass ${name} ${DEFAULT}=true --overwrite`;
     return shouldBeDefault && !isDefault(found) ? [{ text: `${what} is not the default one`, remedy }] : [];
   });
-  if (troubles.length > 0) return attention("volumes", troubles);
-  const own = promised.find((one) => one.default) ?? promised[0];
+  if (problems.length > 0) return createAttentionResult("volumes", problems);
+  const own = configured.find((one) => one.default) ?? configured[0];
   const storage = own?.name ?? classes.value.find(isDefault)?.metadata.name;
   if (storage === undefined) {
-    const names = some(classes.value.map(({ metadata }) => metadata.name));
+    const names = formatList(classes.value.map(({ metadata }) => metadata.name));
     const none =
       "there is no StorageClass, and so no volumes on demand; cloudProvider.volumes brings one: docs/cloud-provider.md";
     const text = `no StorageClass is the default one; to choose from ${names}: kubectl annotate storageclass NAME ${DEFAULT}=true`;
-    return told("volumes", "note", names === "" ? none : text);
+    return createResult("volumes", "note", names === "" ? none : text);
   }
-  const names = [storage, ...promised.map(({ name }) => name).filter((name) => name !== storage)];
+  const names = [storage, ...configured.map(({ name }) => name).filter((name) => name !== storage)];
   // Only tainted nodes may be able to use a class. Cinder CSI runs on all nodes, which another driver may not do.
-  const taints = own === undefined ? [] : allPools(config).flatMap((pool) => pool.taints);
+  const taints = own === undefined ? [] : listPools(config).flatMap((pool) => pool.taints);
   const tolerations = [...new Set(taints.map(({ key }) => key))].map((key) => ({ key, operator: "Exists" }));
   const tried = await Promise.all(
     names.map((name, i) => tryClass(namespace, { image, tolerations }, name, i === 0 ? "" : `-${i}`, end)),
   );
-  const remedy = own === undefined ? REMEDY : OF_CINDER;
-  const failed = tried.flatMap((one) => (one.known ? [] : [{ text: one.reason, remedy }]));
-  if (failed.length > 0) return attention("volumes", failed);
-  return told("volumes", "well", tried.flatMap((one) => (one.known ? [one.value] : [])).join("; "));
+  const remedy = own === undefined ? REMEDY : CINDER_REMEDY;
+  const failed = tried.flatMap((one) => (one.ok ? [] : [{ text: one.reason, remedy }]));
+  if (failed.length > 0) return createAttentionResult("volumes", failed);
+  return createResult("volumes", "well", tried.flatMap((one) => (one.ok ? [one.value] : [])).join("; "));
 }
 
 /** What the pods of all classes have in common. */
@@ -75,7 +75,7 @@ async function tryClass(
   storage: string,
   suffix: string,
   end: number,
-): Promise<Answer<string>> {
+): Promise<Result<string>> {
   const claim = `check${suffix}`;
   const spec = {
     storageClassName: storage,
@@ -86,44 +86,42 @@ async function tryClass(
     { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: claim }, spec },
   ]);
   const run = (name: string, script: string, except?: string) =>
-    nodeOf(namespace, { ...pods, claim, name: `${name}${suffix}`, script }, end, except);
-  const written = claimed.known ? await run("write", 'echo "$ANSWER" >/data/check') : claimed;
-  if (!written.known) return unknown(`${storage}: no pod can write to a new volume: ${written.reason}`);
+    runPod(namespace, { ...pods, claim, name: `${name}${suffix}`, script }, end, except);
+  const written = claimed.ok ? await run("write", 'echo "$ANSWER" >/data/check') : claimed;
+  if (!written.ok) return err(`${storage}: no pod can write to a new volume: ${written.reason}`);
   const read = await run("read", 'busybox grep -x "$ANSWER" /data/check', written.value);
-  return read.known
-    ? known(`${storage}: written on ${written.value}, read on ${read.value}`)
-    : unknown(`${storage}: what was written on ${written.value} cannot be read: ${read.reason}`);
+  return read.ok
+    ? ok(`${storage}: written on ${written.value}, read on ${read.value}`)
+    : err(`${storage}: what was written on ${written.value} cannot be read: ${read.reason}`);
 }
 
 /** Runs a pod with the volume to its end, if possible not on the node `except`; returns its node. */
-async function nodeOf(
+async function runPod(
   namespace: TestNamespace,
   { image, tolerations, claim, name, script }: Pods & Readonly<Record<"claim" | "name" | "script", string>>,
   end: number,
   except?: string,
-): Promise<Answer<string>> {
+): Promise<Result<string>> {
   const preference = { matchFields: [{ key: "metadata.name", operator: "NotIn", values: [except] }] };
   const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] };
   const spec = {
-    ...podSpec(namespace, image, script, { persistentVolumeClaim: { claimName: claim } }),
+    ...buildPodSpec(namespace, image, script, { persistentVolumeClaim: { claimName: claim } }),
     ...(except === undefined ? {} : { affinity: { nodeAffinity } }),
     tolerations,
     restartPolicy: "Never",
   };
   const added = await namespace.add([{ apiVersion: "v1", kind: "Pod", metadata: { name }, spec }]);
-  if (!added.known) return added;
+  if (!added.ok) return added;
   let pod: TestPod | undefined;
-  const ended = await until(end, async () => {
+  const ended = await pollUntil(end, async () => {
     const found = await namespace.find<TestPod>("pod", name);
-    if (found.known) pod = found.value;
-    return found.known && !["Succeeded", "Failed"].includes(pod?.status.phase ?? "")
-      ? unknown("it has not ended")
-      : found;
+    if (found.ok) pod = found.value;
+    return found.ok && !["Succeeded", "Failed"].includes(pod?.status.phase ?? "") ? err("it has not ended") : found;
   });
-  if (pod === undefined) return unknown(ended.known ? "the pod was deleted" : ended.reason);
-  if (pod.status.phase === "Succeeded") return known(pod.spec.nodeName ?? "");
+  if (pod === undefined) return err(ended.ok ? "the pod was deleted" : ended.reason);
+  if (pod.status.phase === "Succeeded") return ok(pod.spec.nodeName ?? "");
   // The claim's warning explains more than that of the pod, which only waits for the claim.
-  const ofClaim =
-    pod.spec.nodeName === undefined ? await namespace.warning(`persistentvolumeclaim/${claim}`) : undefined;
-  return unknown(ofClaim ?? (await podReason(namespace, pod)));
+  const claimWarning =
+    pod.spec.nodeName === undefined ? await namespace.findLastWarning(`persistentvolumeclaim/${claim}`) : undefined;
+  return err(claimWarning ?? (await explainPodFailure(namespace, pod)));
 }

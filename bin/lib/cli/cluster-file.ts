@@ -10,15 +10,15 @@ export function chooseClusterFile(path: string | undefined): void {
 }
 
 /** The cluster file given on the command line; undefined if the environment or the default names it. */
-export const chosenClusterFile = (): string | undefined => chosen;
+export const getChosenClusterFile = (): string | undefined => chosen;
 
 /**
  * Path of the cluster file: the one of the command line, `CLUSTER_FILE`, or cluster.yaml. It is relative, so that no output
  * contains directories of this machine.
  */
-export function clusterFile(): string {
-  const given = chosen ?? process.env["CLUSTER_FILE"];
-  return relative("", given === undefined || given === "" ? "cluster.yaml" : given) || ".";
+export function getClusterFile(): string {
+  const configured = chosen ?? process.env["CLUSTER_FILE"];
+  return relative("", configured === undefined || configured === "" ? "cluster.yaml" : configured) || ".";
 }
 
 /** Help texts of the variables that name the cluster file and the output. */

@@ -1,14 +1,58 @@
+/** Ignores EPIPE, which `head` causes when it exits early: the command still completes, with its own exit status. */
+export function ignoreBrokenPipe(): void {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+  });
+}
+
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { parseArgs } from "node:util";
 import { ConfigError } from "../../../constructs/config/reader/errors";
-import { didYouMean } from "../../../runtime/common/nearest";
-import { Failure, framesOf, messageOf, UsageError } from "../../../runtime/result";
-import { type Arguments, parseArguments } from "./arguments";
-import { asCalled } from "./as-called";
-import { ignoreBrokenPipe } from "./broken-pipe";
-import { chooseClusterFile, chosenClusterFile, clusterFile } from "./cluster-file";
-import { type CommandHelp, helpText } from "./help";
-import { PACKAGE } from "./package";
+import { formatSuggestion } from "../../../runtime/common/nearest";
+import { Failure, getMessage, getStackFrames, UsageError } from "../../../runtime/result";
+import { adaptCommands } from "./adapt-commands";
+import { chooseClusterFile, getChosenClusterFile, getClusterFile } from "./cluster-file";
+import { PACKAGE } from "./commands";
+import { type CommandHelp, formatHelp } from "./help";
+
+/** Arguments of a call. */
+export interface Arguments {
+  readonly positionals: readonly string[];
+  /** Values of an option, in order; none if it was not given. A flag has the value "true". */
+  readonly option: (name: string) => readonly string[];
+}
+
+/** Options with a short form. */
+const SHORT: Readonly<Record<string, { short: string }>> = { file: { short: "f" }, help: { short: "h" } };
+
+/** Parses the command line; `values` are the names of options that take a value, `flags` of those that take none. */
+export function parseArguments(values: readonly string[], flags: readonly string[]): Arguments {
+  const names = [...values, ...flags];
+  const getOptionType = (name: string) => (flags.includes(name) ? "boolean" : "string");
+  const options = Object.fromEntries(
+    names.map((name) => [name, { type: getOptionType(name), ...SHORT[name] }] as const),
+  );
+  const { tokens } = parseArgs({ args: process.argv.slice(2), strict: false, tokens: true, options });
+  const optionTokens = tokens.filter((token) => token.kind === "option");
+  for (const { name, rawName, value, inlineValue } of optionTokens) {
+    if (!names.includes(name)) {
+      const suggestion = formatSuggestion(
+        rawName,
+        names.map((one) => `--${one}`),
+      );
+      throw new UsageError(`there is no option ${rawName}${suggestion}`);
+    }
+    // An argument that begins with a dash is the next option, not a value.
+    const hasValue = value !== undefined && (inlineValue || !/^-./.test(value));
+    if (flags.includes(name) && value !== undefined) throw new UsageError(`${rawName} takes no value; got ${value}`);
+    if (values.includes(name) && !hasValue) throw new UsageError(`${rawName} needs a value`);
+  }
+  return {
+    positionals: tokens.flatMap((token) => (token.kind === "positional" ? [token.value] : [])),
+    option: (name) => optionTokens.flatMap((token) => (token.name === name ? [token.value ?? "true"] : [])),
+  };
+}
 
 /**
  * Runs a command: `--help` only prints its help, wrong usage exits with 2, an error with 1.
@@ -21,85 +65,88 @@ export async function command(
 ): Promise<void> {
   ignoreBrokenPipe();
   try {
-    const { positionals, option } = argumentsFor(help);
-    if (option("help").length > 0) console.log(asCalled(helpText(help)));
+    const { positionals, option } = parseCommandLine(help);
+    if (option("help").length > 0) console.log(adaptCommands(formatHelp(help)));
     else {
       if (help.clusterFile !== undefined) requireClusterFile(help);
       await run(positionals, option);
     }
   } catch (error) {
-    console.error(explained(error, help));
+    console.error(formatError(error, help));
     process.exitCode = error instanceof UsageError ? 2 : 1;
   }
 }
 
 /** A command's usage without its arguments. */
-const callOf = ({ usage }: CommandHelp): string => /^(np[mx] )?\S+ [\w:-]+/.exec(usage)?.[0] ?? usage;
+const getInvocation = ({ usage }: CommandHelp): string => /^(np[mx] )?\S+ [\w:-]+/.exec(usage)?.[0] ?? usage;
 
 /** Parses the arguments, and sets the cluster file that they name. */
-function argumentsFor(help: CommandHelp): Arguments {
+function parseCommandLine(help: CommandHelp): Arguments {
   const { takes = [0, 0], options = {}, flags = {}, clusterFile: from } = help;
-  const given = parseArguments(
+  const parsed = parseArguments(
     [...Object.keys(options), ...(from === undefined ? [] : ["file"])],
     [...Object.keys(flags), "help"],
   );
-  if (given.option("help").length > 0) return given;
-  const [files, positionals] = from === "argument" ? [given.positionals, []] : [[], given.positionals];
-  const [least, most] = from === "argument" ? [0, 1] : takes;
-  if (given.positionals.length > most) {
-    const allowed = most === 0 ? "no argument" : `at most ${most} argument${most > 1 ? "s" : ""}`;
-    throw new UsageError(`takes ${allowed}; got ${given.positionals.join(" ")}`);
+  if (parsed.option("help").length > 0) return parsed;
+  const [files, positionals] = from === "argument" ? [parsed.positionals, []] : [[], parsed.positionals];
+  const [min, max] = from === "argument" ? [0, 1] : takes;
+  if (parsed.positionals.length > max) {
+    const allowed = max === 0 ? "no argument" : `at most ${max} argument${max > 1 ? "s" : ""}`;
+    throw new UsageError(`takes ${allowed}; got ${parsed.positionals.join(" ")}`);
   }
-  if (positionals.length < least) throw new UsageError(`needs ${help.usage.split(" ").at(-1) ?? ""}`);
-  const [file, ...others] = new Set([...files, ...given.option("file")]);
+  if (positionals.length < min) throw new UsageError(`needs ${help.usage.split(" ").at(-1) ?? ""}`);
+  const [file, ...others] = new Set([...files, ...parsed.option("file")]);
   if (others.length > 0) throw new UsageError(`takes one cluster file; got ${[file, ...others].join(" and ")}`);
   if (file === "") throw new UsageError("the name of the cluster file is empty");
   chooseClusterFile(file);
-  return { ...given, positionals };
+  return { ...parsed, positionals };
 }
 
 /** Fails if the cluster file does not exist, and says how to create or name one. */
 function requireClusterFile(help: CommandHelp): void {
   // npm takes options before "--" for its own settings, and passes them on as variables.
-  const { npm_config_file: kept = "" } = process.env;
-  if (!["", "true"].includes(kept)) {
-    throw new Failure(`npm has taken --file=${kept} for its own option; write: ${callOf(help)} -- --file=${kept}`);
+  const { npm_config_file: npmFile = "" } = process.env;
+  if (!["", "true"].includes(npmFile)) {
+    throw new Failure(
+      `npm has taken --file=${npmFile} for its own option; write: ${getInvocation(help)} -- --file=${npmFile}`,
+    );
   }
-  const file = clusterFile();
+  const file = getClusterFile();
   if (existsSync(file)) return;
   const directory = dirname(file);
-  const near = existsSync(directory) ? didYouMean(basename(file), readdirSync(directory)) : "";
-  if (near !== "" || chosenClusterFile() !== undefined) throw new Failure(`${file} does not exist${near}`);
+  const suggestion = existsSync(directory) ? formatSuggestion(basename(file), readdirSync(directory)) : "";
+  if (suggestion !== "" || getChosenClusterFile() !== undefined)
+    throw new Failure(`${file} does not exist${suggestion}`);
   const argument = help.clusterFile === "argument" ? "FILE" : "-f FILE";
   throw new Failure(
-    `${file} does not exist; create a cluster file: npx ${PACKAGE} init; or name yours: ${callOf(help)} -- ${argument}`,
+    `${file} does not exist; create a cluster file: npx ${PACKAGE} init; or name yours: ${getInvocation(help)} -- ${argument}`,
   );
 }
 
 /** Message of an error, for the operator. */
-function explained(error: unknown, help: CommandHelp): string {
+function formatError(error: unknown, help: CommandHelp): string {
   if (error instanceof ConfigError) return error.message;
   if (error instanceof UsageError) {
     // npm takes options before "--" for its own.
-    const more = `${callOf(help)}${help.usage.startsWith("npm ") ? " --" : ""} --help`;
-    return asCalled(`error: ${error.message}\nusage: ${help.usage}; for details: ${more}`);
+    const more = `${getInvocation(help)}${help.usage.startsWith("npm ") ? " --" : ""} --help`;
+    return adaptCommands(`error: ${error.message}\nusage: ${help.usage}; for details: ${more}`);
   }
-  if (error instanceof Failure) return asCalled(`error: ${error.message}`);
-  if (error instanceof Error && error.constructor === Error) return asCalled(`error: ${systemMessageOf(error)}`);
-  return mistakeOfThisProgram(error);
+  if (error instanceof Failure) return adaptCommands(`error: ${error.message}`);
+  if (error instanceof Error && error.constructor === Error) return adaptCommands(`error: ${formatSystemError(error)}`);
+  return formatInternalError(error);
 }
 
 /** Message of a system error; replaces Node's own text for a missing file. */
-function systemMessageOf({ code, path, syscall = "", message }: NodeJS.ErrnoException): string {
+function formatSystemError({ code, path, syscall = "", message }: NodeJS.ErrnoException): string {
   // If a program is missing, `path` is its name.
   if (path === undefined || code !== "ENOENT" || syscall.startsWith("spawn")) return message;
   return existsSync(dirname(path)) ? `${path} does not exist` : `directory ${dirname(path)} does not exist`;
 }
 
 /** Message for a bug in this program, with the stack trace only on request. */
-function mistakeOfThisProgram(error: unknown): string {
+function formatInternalError(error: unknown): string {
   const name = error instanceof Error ? error.name : "something";
-  const said = `error: a bug in this program, ${name}: ${messageOf(error).split("\n")[0] ?? ""}`;
-  if (process.env["TRACE"] === "1") return `${said}\n${framesOf(error)}`;
-  return `${said}; please report it with the cluster file, without its secrets; TRACE=1 prints the stack trace`;
+  const headline = `error: a bug in this program, ${name}: ${getMessage(error).split("\n")[0] ?? ""}`;
+  if (process.env["TRACE"] === "1") return `${headline}\n${getStackFrames(error)}`;
+  return `${headline}; please report it with the cluster file, without its secrets; TRACE=1 prints the stack trace`;
 }

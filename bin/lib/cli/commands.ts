@@ -1,3 +1,16 @@
+import { existsSync, readFileSync } from "node:fs";
+import { getAssetPath } from "../../../constructs/assets";
+
+/** Name of the package, and of the command that it installs. */
+export const PACKAGE = "talos-openstack";
+
+/** Version of this program. */
+export const readVersion = (): string =>
+  (JSON.parse(readFileSync(getAssetPath("package.json"), "utf8")) as { version: string }).version;
+
+/** True in a clone of the repository, false in an installed package. */
+export const isClone = (): boolean => existsSync(getAssetPath("bin/run.mjs"));
+
 /**
  * Commands, each with a line of description. The program of a command is `bin/<name>.ts`.
  *

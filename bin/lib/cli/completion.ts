@@ -1,6 +1,5 @@
-import { COMMANDS } from "./commands";
-import { PACKAGE } from "./package";
-import { quoted } from "./quoted";
+import { COMMANDS, PACKAGE } from "./commands";
+import { shellQuote } from "./format";
 
 const commands = Object.entries(COMMANDS);
 
@@ -8,7 +7,7 @@ const commands = Object.entries(COMMANDS);
 const bash = `_talos_openstack() {
   local word=\${COMP_WORDS[COMP_CWORD]} words=
   if [ "$COMP_CWORD" -eq 1 ]; then
-    words=${quoted(commands.map(([name]) => name).join(" "))}
+    words=${shellQuote(commands.map(([name]) => name).join(" "))}
   elif [[ $word == -* ]]; then
     words=$("\${COMP_WORDS[0]}" "\${COMP_WORDS[1]}" --help 2>/dev/null | sed -n 's/^  \\(--[a-z-]*\\) .*/\\1/p')
   fi
@@ -20,7 +19,7 @@ const zsh = `_talos_openstack() {
   local -a found
   if ((CURRENT == 2)); then
     found=(
-${commands.map((pair) => `      ${quoted(pair.join(":"))}`).join("\n")}
+${commands.map((pair) => `      ${shellQuote(pair.join(":"))}`).join("\n")}
     )
     _describe command found
   elif [[ $words[CURRENT] == -* ]]; then
@@ -36,7 +35,7 @@ const fish = `function __talos_openstack_options
   set -l words (commandline -opc)
   $words[1] $words[2] --help 2>/dev/null | string replace -rf '^  (--[a-z-]+) +(.*)' '$1'\\t'$2'
 end
-${commands.map(([name, does]) => `complete -c ${PACKAGE} -n __fish_use_subcommand -f -a ${name} -d ${quoted(does)}`).join("\n")}
+${commands.map(([name, does]) => `complete -c ${PACKAGE} -n __fish_use_subcommand -f -a ${name} -d ${shellQuote(does)}`).join("\n")}
 complete -c ${PACKAGE} -n 'not __fish_use_subcommand; and string match -q -- "-*" (commandline -ct)' -f -a '(__talos_openstack_options)'`;
 
 /** Completion scripts, by shell. */

@@ -1,5 +1,5 @@
 /** Rows of a table for people, each column as wide as its widest cell. */
-export function columns(rows: readonly (readonly string[])[]): string {
+export function formatTable(rows: readonly (readonly string[])[]): string {
   const widths = rows[0]?.map((_, column) => Math.max(...rows.map((cells) => cells[column]?.length ?? 0))) ?? [];
   return rows
     .map((cells) =>
@@ -11,8 +11,14 @@ export function columns(rows: readonly (readonly string[])[]): string {
     .join("\n");
 }
 
-const MOST = 4;
+const MAX_ITEMS = 4;
 
 /** The first few of a list, for people. */
-export const some = (texts: readonly string[]): string =>
-  texts.length <= MOST ? texts.join(", ") : `${texts.slice(0, MOST).join(", ")} and ${texts.length - MOST} more`;
+export const formatList = (texts: readonly string[]): string =>
+  texts.length <= MAX_ITEMS
+    ? texts.join(", ")
+    : `${texts.slice(0, MAX_ITEMS).join(", ")} and ${texts.length - MAX_ITEMS} more`;
+
+/** Quotes a text as one argument for bash, zsh and fish. */
+export const shellQuote = (text: string): string =>
+  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

@@ -42,7 +42,7 @@ export interface CommandHelp {
 }
 
 /** The text of `--help`, with commands as npm scripts: see `adaptCommands`. */
-export function helpText({ usage, does, example, clusterFile, options, flags, environment }: CommandHelp): string {
+export function formatHelp({ usage, does, example, clusterFile, options, flags, environment }: CommandHelp): string {
   const file = clusterFile && { file: "the cluster file, also as -f (default: what CLUSTER_FILE names)" };
   const all = { ...file, ...options, ...flags, help: "prints this help" };
   return [
@@ -52,14 +52,14 @@ export function helpText({ usage, does, example, clusterFile, options, flags, en
     "",
     "Example:",
     `  ${example}`,
-    ...table("Options", Object.fromEntries(Object.entries(all).map(([name, text]) => [`--${name}`, text]))),
-    ...table("Environment", environment),
-    ...table("Exit status", EXIT_MEANINGS),
+    ...formatHelpTable("Options", Object.fromEntries(Object.entries(all).map(([name, text]) => [`--${name}`, text]))),
+    ...formatHelpTable("Environment", environment),
+    ...formatHelpTable("Exit status", EXIT_MEANINGS),
   ].join("\n");
 }
 
 /** Lines of a table in a help text, with its title; none for an empty table. */
-export function table(title: string, texts: Readonly<Record<string, string>> = {}): string[] {
+export function formatHelpTable(title: string, texts: Readonly<Record<string, string>> = {}): string[] {
   const width = Math.max(0, ...Object.keys(texts).map((name) => name.length));
   const lines = Object.entries(texts).map(([name, text]) => `  ${name.padEnd(width)}  ${text}`);
   return lines.length === 0 ? [] : ["", `${title}:`, ...lines];

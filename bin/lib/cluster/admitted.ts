@@ -1,7 +1,7 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import { familyOf } from "../../../constructs/config/ip";
-import { firewallInputs } from "../../../constructs/openstack/firewall/inputs";
-import { firewallRules } from "../../../constructs/openstack/firewall/rules";
+import { getFamily } from "../../../constructs/config/ip";
+import { buildFirewallInputs } from "../../../constructs/openstack/firewall/inputs";
+import { buildFirewallRules } from "../../../constructs/openstack/firewall/rules";
 
 /** Range of node ports: https://kubernetes.io/docs/concepts/services-networking/service/#type-nodeport */
 const NODE_PORTS = [30000, 32767] as const;
@@ -11,7 +11,7 @@ const NODE_PORTS = [30000, 32767] as const;
  *
  * @param port - undefined for all node ports
  */
-export function admittedTo(
+export function listAllowedNetworks(
   config: ResolvedClusterConfig,
   port: number | undefined,
   protocol: "tcp" | "udp" = "tcp",
@@ -23,9 +23,9 @@ export function admittedTo(
     ...(config.workers.some(({ nodes }) => nodes.length > 0) ? [] : ["control-plane"]),
   ];
   const names: readonly unknown[] = [protocol, protocol === "tcp" ? "6" : "17"];
-  const networks = firewallRules(firewallInputs(config))
+  const networks = buildFirewallRules(buildFirewallInputs(config))
     .filter((rule) => rule.direction === "ingress" && groups.includes(rule.group) && names.includes(rule.protocol))
     .filter(({ ports }) => ports === undefined || (ports[0] <= first && last <= ports[1]))
-    .flatMap(({ remote }) => ("cidr" in remote && familyOf(remote.cidr) === 4 ? [remote.cidr] : []));
+    .flatMap(({ remote }) => ("cidr" in remote && getFamily(remote.cidr) === 4 ? [remote.cidr] : []));
   return [...new Set(networks)];
 }

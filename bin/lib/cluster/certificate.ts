@@ -2,13 +2,13 @@ import { X509Certificate } from "node:crypto";
 import { parseSecretYaml } from "../../../runtime/secret-yaml";
 
 /** Expiry of a certificate. */
-export const expiryOf = (certificate: string | Buffer): Date => new Date(new X509Certificate(certificate).validTo);
+export const parseExpiry = (certificate: string | Buffer): Date => new Date(new X509Certificate(certificate).validTo);
 
 /** Expiry of a certificate in base64, as in a talosconfig, a kubeconfig or a secrets.yaml. */
-export const expiryOfEncoded = (certificate: string): Date => expiryOf(Buffer.from(certificate, "base64"));
+export const parseEncodedExpiry = (certificate: string): Date => parseExpiry(Buffer.from(certificate, "base64"));
 
 /** Number of complete days from now. */
-export const daysUntil = (end: Date): number => Math.floor((end.getTime() - Date.now()) / 86_400_000);
+export const countDaysUntil = (end: Date): number => Math.floor((end.getTime() - Date.now()) / 86_400_000);
 
 interface Talosconfig {
   readonly context: string;
@@ -20,11 +20,13 @@ interface Kubeconfig {
 }
 
 /** Expiry of the client certificate in a talosconfig. */
-export function talosconfigExpiry(text: string): Date {
+export function parseTalosconfigExpiry(text: string): Date {
   const { context, contexts } = parseSecretYaml(text, "talosconfig") as Talosconfig;
-  return expiryOfEncoded(contexts[context]?.crt ?? "");
+  return parseEncodedExpiry(contexts[context]?.crt ?? "");
 }
 
 /** Expiry of the client certificate in a kubeconfig. */
-export const kubeconfigExpiry = (text: string): Date =>
-  expiryOfEncoded((parseSecretYaml(text, "kubeconfig") as Kubeconfig).users[0]?.user["client-certificate-data"] ?? "");
+export const parseKubeconfigExpiry = (text: string): Date =>
+  parseEncodedExpiry(
+    (parseSecretYaml(text, "kubeconfig") as Kubeconfig).users[0]?.user["client-certificate-data"] ?? "",
+  );

@@ -1,4 +1,4 @@
-import { changed, type KeyPath } from "../../../runtime/common/json";
+import { type KeyPath, updateAt } from "../../../runtime/common/json";
 import type { Json } from "../tofu/stack";
 
 /** A change of one key of the cluster file. */
@@ -15,10 +15,10 @@ export interface Change {
 }
 
 /** The data of a file after a change. */
-export function dataWith(data: unknown, { path, value, as }: Change): unknown {
-  if (as === undefined) return changed(data, path, () => value);
-  return changed(
-    changed(data, path, () => undefined),
+export function applyChange(data: unknown, { path, value, as }: Change): unknown {
+  if (as === undefined) return updateAt(data, path, () => value);
+  return updateAt(
+    updateAt(data, path, () => undefined),
     [...path.slice(0, -1), as],
     () => value,
   );

@@ -1,5 +1,26 @@
-import { columns } from "../cli/format";
-import type { Trouble } from "./trouble";
+import { formatTable } from "../cli/format";
+import type { Change } from "./change";
+
+/** A problem that would make an apply fail. */
+export interface Problem {
+  /** The problem, with the current value. */
+  readonly text: string;
+  /** What to do, with the possible values. */
+  readonly remedy: string;
+  /**
+   * Changes of the cluster file that solve the problem, if only one value can be right.
+   *
+   * @default - the operator has to decide
+   */
+  readonly changes?: readonly Change[];
+}
+
+/** Result of a check: a short text if there is no problem, otherwise all problems. */
+export type CheckOutcome = string | readonly Problem[];
+
+/** Returns the problems, or `successText` if there are none. */
+export const toOutcome = (problems: readonly Problem[], successText: string): CheckOutcome =>
+  problems.length > 0 ? problems : successText;
 
 /** Result of one check. */
 export interface CheckResult {
@@ -9,46 +30,50 @@ export interface CheckResult {
   /** A short result, or the reason why it is unknown; empty if something needs attention. */
   readonly text: string;
   /** Everything that needs attention, with remedies. */
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly Problem[];
 }
 
 /** Result without a problem to solve. */
-export const told = (name: string, status: "well" | "note" | "unknown", text: string): CheckResult => ({
-  ...{ name, status, text },
+export const createResult = (name: string, status: "well" | "note" | "unknown", text: string): CheckResult => ({
+  name,
+  status,
+  text,
   troubles: [],
 });
 
 /** Result with problems to solve. */
-export const attention = (name: string, troubles: readonly Trouble[]): CheckResult => ({
-  ...{ name, status: "attention", text: "" },
-  troubles: troubles.map((trouble) => ({ changes: [], ...trouble })),
+export const createAttentionResult = (name: string, troubles: readonly Problem[]): CheckResult => ({
+  name,
+  status: "attention",
+  text: "",
+  troubles: troubles.map((problem) => ({ changes: [], ...problem })),
 });
 
 /** Worst status of several checks; notes do not count. */
-export const worst = (checks: readonly CheckResult[]): "well" | "unknown" | "attention" =>
+export const findWorstStatus = (checks: readonly CheckResult[]): "well" | "unknown" | "attention" =>
   (["attention", "unknown"] as const).find((status) => checks.some((check) => check.status === status)) ?? "well";
 
 /** Formats checks for the screen: problems with their remedies, unknown results, then the rest. */
-export function checkTable(checks: readonly CheckResult[]): string {
-  const of = (wanted: CheckResult["status"]) => checks.filter((check) => check.status === wanted);
-  return columns([
-    ...of("attention").flatMap(({ name, troubles }) =>
+export function formatCheckTable(checks: readonly CheckResult[]): string {
+  const filterByStatus = (selected: CheckResult["status"]) => checks.filter((check) => check.status === selected);
+  return formatTable([
+    ...filterByStatus("attention").flatMap(({ name, troubles }) =>
       troubles.flatMap(({ text, remedy }) => [
         ["attention", name, text],
         ["", "", `-> ${remedy}`],
       ]),
     ),
-    ...grouped(of("unknown")).map(([text, names]) =>
+    ...groupByReason(filterByStatus("unknown")).map(([text, names]) =>
       names.length === 1
         ? ["unknown", names[0] ?? "", text]
         : ["unknown", `${names.length} checks`, `${text}: ${names.join(", ")}`],
     ),
-    ...[...of("note"), ...of("well")].map(({ name, status, text }) => [status, name, text]),
+    ...[...filterByStatus("note"), ...filterByStatus("well")].map(({ name, status, text }) => [status, name, text]),
   ]);
 }
 
 /** Unknown checks by reason, so that each reason is printed once. */
-function grouped(checks: readonly CheckResult[]): readonly (readonly [text: string, names: readonly string[]])[] {
+function groupByReason(checks: readonly CheckResult[]): readonly (readonly [text: string, names: readonly string[]])[] {
   const texts = [...new Set(checks.map(({ text }) => text))];
   return texts.map((text) => [text, checks.filter((check) => check.text === text).map(({ name }) => name)]);
 }

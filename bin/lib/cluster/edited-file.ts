@@ -15,11 +15,11 @@ import { readYaml } from "../../../constructs/config/reader/yaml";
 import { loadText } from "../../../constructs/load";
 import { formatPath } from "../../../runtime/common/json";
 import { Failure } from "../../../runtime/result";
-import { type Change, dataWith } from "./change";
-import { textWith } from "./edited-text";
+import { applyChange, type Change } from "./change";
+import { applyChangeToText } from "./edited-text";
 
 /** A cluster file with some changes. */
-export interface Edited {
+export interface EditResult {
   readonly text: string;
   /** Changed lines, for display. */
   readonly difference: readonly string[];
@@ -28,28 +28,28 @@ export interface Edited {
 }
 
 /** Changes the text of a cluster file. A change is refused if the result would not be valid, or not as intended. */
-export function edited(text: string, path: string, changes: readonly Change[]): Edited {
+export function editClusterText(text: string, path: string, changes: readonly Change[]): EditResult {
   // Several problems may have the same remedy.
   const distinct = new Map(changes.map((change) => [formatPath(change.path), change]));
-  return [...distinct].reduce<Edited>(
+  return [...distinct].reduce<EditResult>(
     (before, [key, change]) => {
-      const after = textWith(before.text, change);
-      const reason = after === undefined ? STRANGE : objection(before.text, after, path, change);
+      const after = applyChangeToText(before.text, change);
+      const reason = after === undefined ? NOT_EDITABLE : validateEdit(before.text, after, path, change);
       if (after === undefined || reason !== undefined) {
         return { ...before, refused: [...before.refused, `${key}: ${reason ?? ""}`] };
       }
-      return { ...before, text: after, difference: [...before.difference, ...differenceOf(before.text, after, path)] };
+      return { ...before, text: after, difference: [...before.difference, ...diffLines(before.text, after, path)] };
     },
     { text, difference: [], refused: [] },
   );
 }
 
-const STRANGE = "is written in a way that cannot be changed automatically; change it by hand";
+const NOT_EDITABLE = "is written in a way that cannot be changed automatically; change it by hand";
 
 /** Reason against the changed text; undefined if there is none. */
-function objection(before: string, after: string, path: string, change: Change): string | undefined {
+function validateEdit(before: string, after: string, path: string, change: Change): string | undefined {
   const [then, now] = [before, after].map((text) => readYaml(text, path).documents[0]);
-  if (!isDeepStrictEqual(now, dataWith(then, change))) return STRANGE;
+  if (!isDeepStrictEqual(now, applyChange(then, change))) return NOT_EDITABLE;
   try {
     loadText(after, path);
     return undefined;
@@ -60,29 +60,29 @@ function objection(before: string, after: string, path: string, change: Change):
 }
 
 /** Removed and added lines, below the position of the first one. */
-function differenceOf(before: string, after: string, path: string): readonly string[] {
+function diffLines(before: string, after: string, path: string): readonly string[] {
   const [old, now] = [before, after].map((text) => text.split(/\r?\n/)) as [string[], string[]];
   const first = now.findIndex((line, i) => line !== old[i]);
   let same = 0;
   while (same < Math.min(old.length, now.length) - first && old.at(-1 - same) === now.at(-1 - same)) same += 1;
-  const lines = (of: readonly string[], sign: string) =>
+  const formatLines = (of: readonly string[], sign: string) =>
     of.slice(first, of.length - same).map((line) => `${sign} ${line}`);
-  return [`${path}:${first + 1}`, ...lines(old, "-"), ...lines(now, "+")];
+  return [`${path}:${first + 1}`, ...formatLines(old, "-"), ...formatLines(now, "+")];
 }
 
 /** Replaces a file atomically; symbolic links to it, and its permissions, stay. */
 export function replaceFile(path: string, text: string): void {
-  const place = realpathSync(path);
-  const draft = `${place}.${process.pid}.new`;
+  const realPath = realpathSync(path);
+  const tempFile = `${realPath}.${process.pid}.new`;
   try {
-    const descriptor = openSync(draft, "wx", 0o600);
+    const descriptor = openSync(tempFile, "wx", 0o600);
     writeFileSync(descriptor, text);
-    fchmodSync(descriptor, statSync(place).mode);
+    fchmodSync(descriptor, statSync(realPath).mode);
     fsyncSync(descriptor);
     closeSync(descriptor);
-    renameSync(draft, place);
+    renameSync(tempFile, realPath);
   } catch (error) {
-    rmSync(draft, { force: true });
+    rmSync(tempFile, { force: true });
     throw new Failure(`${path} cannot be written, and is as it was: ${(error as Error).message}`);
   }
 }

@@ -1,10 +1,100 @@
-/** Content of a diagram, without its layout. */
+import { isDeepStrictEqual } from "node:util";
 import type { ResolvedClusterConfig, ResolvedFile } from "../../../constructs/config/cluster";
-import { allPools, type ResolvedPool } from "../../../constructs/config/nodes";
-import { addressWords } from "../../../constructs/config/sections/load-balancer";
-import { networkWords } from "../cluster/summary";
-import type { Change, Fact } from "./fact";
-import { type Traffic, trafficOf } from "./traffic";
+import { listPools, type ResolvedPool } from "../../../constructs/config/nodes";
+import { describeFloatingIp } from "../../../constructs/config/sections/load-balancer";
+import { buildFirewallInputs } from "../../../constructs/openstack/firewall/inputs";
+import {
+  buildFirewallRules,
+  type FirewallInputs,
+  type FirewallRule,
+  type GroupName,
+} from "../../../constructs/openstack/firewall/rules";
+import { describeNetwork } from "../cluster/summary";
+
+/** Change of an element between two cluster files. */
+export type Change = "added" | "removed" | "changed";
+
+/** A piece of text, with a key that identifies it in a difference. */
+export interface Fact {
+  readonly key: string;
+  readonly text: string;
+  readonly change?: Change;
+  /** Previous text of a changed fact. */
+  readonly was?: string;
+}
+
+/** Allowed traffic between networks and groups of nodes, from the rules that Neutron gets. */
+
+/** Ports of a group that a sender may use. */
+export interface Traffic {
+  readonly key: string;
+  readonly from: GroupName | "outside";
+  /** Sender: a network, or the name of a group. */
+  readonly who: string;
+  readonly to: GroupName;
+  readonly ports: readonly Fact[];
+  readonly change?: Change;
+}
+
+/** Names of groups in a picture. */
+export const GROUP_LABELS: Readonly<Record<GroupName, string>> = {
+  "load-balancer": "load balancer",
+  "control-plane": "control planes",
+  nodes: "all nodes",
+  workers: "workers",
+};
+
+/** Allowed traffic of a cluster, by sender and receiver. */
+export function listTraffic(config: ResolvedClusterConfig): readonly Traffic[] {
+  const found = new Map<string, Traffic>();
+  for (const rule of listDrawnRules(config)) {
+    const { remote, group: to } = rule;
+    const sender =
+      "cidr" in remote
+        ? { from: "outside" as const, who: remote.cidr }
+        : { from: remote.group, who: GROUP_LABELS[remote.group] };
+    const key = `${sender.who} → ${to}`;
+    const ports = found.get(key)?.ports ?? [];
+    const port = toPortFact(rule);
+    if (!ports.some((other) => other.key === port.key)) found.set(key, { key, ...sender, to, ports: [...ports, port] });
+  }
+  return [...found.values()];
+}
+
+const listIngressRules = (inputs: FirewallInputs): readonly FirewallRule[] =>
+  buildFirewallRules(inputs).filter(({ direction }) => direction === "ingress");
+
+/** Octavia and external load balancers have no security group of the cluster; they are drawn as if they had one. */
+function listDrawnRules(config: ResolvedClusterConfig): readonly FirewallRule[] {
+  const inputs = buildFirewallInputs(config);
+  const rules = listIngressRules(inputs);
+  if (inputs.loadBalancer === "security-group" || config.loadBalancer.kind === "none") return rules;
+  const { cidrs } = inputs.loadBalancer;
+  const drawn = listIngressRules({ ...inputs, loadBalancer: "security-group", access: { ...inputs.access, ssh: [] } });
+  const forwarded = drawn.filter(({ remote }) => "group" in remote && remote.group === "load-balancer");
+  const isForwarded = ({ group, name, remote }: FirewallRule) =>
+    "cidr" in remote &&
+    cidrs.includes(remote.cidr) &&
+    forwarded.some((other) => other.group === group && other.name === name);
+  return [...drawn, ...rules.filter((rule) => !isForwarded(rule))];
+}
+
+/** A port with its protocol, for example `6443/tcp`. */
+export function formatPort({ protocol, ports }: Pick<FirewallRule, "protocol" | "ports">): string {
+  if (ports === undefined) return protocol ?? "any";
+  const [first, last] = ports;
+  return `${first === last ? first : `${first}-${last}`}/${protocol ?? "any"}`;
+}
+
+/** A port with its purpose; ports that the cluster file opens by number have none. */
+function toPortFact({ name, ...rule }: FirewallRule): Fact {
+  const key = formatPort(rule);
+  if (name.startsWith("own-")) return { key, text: rule.ports === undefined ? `protocol ${key}` : key };
+  const [port, purpose] = [key.replace("/tcp", ""), name.replace(/-(tcp|udp|icmp)$/, "")];
+  return { key, text: port === purpose ? port : `${port} ${purpose}` };
+}
+
+/** Content of a diagram, without its layout. */
 
 /** A server: its key is its name, its text the address if the file has one. */
 export interface Machine extends Fact {
@@ -39,37 +129,40 @@ export interface Diagram {
 }
 
 /** The diagram of a cluster file. */
-export function diagramOf({ config }: ResolvedFile): Diagram {
+export function buildDiagram({ config }: ResolvedFile): Diagram {
   const { loadBalancer, dns, talos, kubernetes, cni } = config;
   return {
     isDifference: false,
-    name: fact("name", config.name),
+    name: createFact("name", config.name),
     facts: [
-      ...(dns.hasName ? [fact("api", `https://${config.fqdn}:6443`)] : []),
-      fact("talos", `Talos ${talos.version}`),
-      fact("kubernetes", `Kubernetes ${kubernetes.version}`),
-      fact("cni", `CNI ${cni.kind}`),
+      ...(dns.hasName ? [createFact("api", `https://${config.fqdn}:6443`)] : []),
+      createFact("talos", `Talos ${talos.version}`),
+      createFact("kubernetes", `Kubernetes ${kubernetes.version}`),
+      createFact("cni", `CNI ${cni.kind}`),
     ],
-    network: phrases(networkWords(config)),
-    loadBalancers: loadBalancer.kind === "none" ? [] : [loadBalancerOf(loadBalancer)],
+    network: splitIntoFacts(describeNetwork(config)),
+    loadBalancers: loadBalancer.kind === "none" ? [] : [buildLoadBalancerGroup(loadBalancer)],
     isInside:
       loadBalancer.kind === "octavia" || (loadBalancer.kind === "haproxy" && loadBalancer.network === undefined),
-    pools: allPools(config).map((pool) => poolOf(pool, config)),
+    pools: listPools(config).map((pool) => buildPoolGroup(pool, config)),
     ingressPool: loadBalancer.ingress?.pool,
-    traffic: trafficOf(config),
+    traffic: listTraffic(config),
   };
 }
 
-const fact = (key: string, text: string): Fact => ({ key, text });
+const createFact = (key: string, text: string): Fact => ({ key, text });
 
 /** Splits a phrase at its commas, so that a difference shows only the changed parts. */
-const phrases = (words: string): readonly Fact[] => words.split(", ").map((text) => fact(text, text));
+const splitIntoFacts = (description: string): readonly Fact[] =>
+  description.split(", ").map((text) => createFact(text, text));
 
-const loadBalancerOf = (settings: ResolvedClusterConfig["loadBalancer"]): Group => ({
+const buildLoadBalancerGroup = (settings: ResolvedClusterConfig["loadBalancer"]): Group => ({
   key: "load balancer",
   facts: [
-    ...phrases(settings.summary),
-    ...(settings.kind === "external" ? settings.sources.map((source) => fact(source, `comes from ${source}`)) : []),
+    ...splitIntoFacts(settings.summary),
+    ...(settings.kind === "external"
+      ? settings.sources.map((source) => createFact(source, `comes from ${source}`))
+      : []),
   ],
   machines:
     settings.kind === "haproxy"
@@ -77,22 +170,76 @@ const loadBalancerOf = (settings: ResolvedClusterConfig["loadBalancer"]): Group 
       : [],
 });
 
-function poolOf(pool: ResolvedPool, { loadBalancer }: ResolvedClusterConfig): Group {
+function buildPoolGroup(pool: ResolvedPool, { loadBalancer }: ResolvedClusterConfig): Group {
   const { name, nodes, flavor, rootVolume, etcdVolume, volumes, networks, machineType } = pool;
   const web = loadBalancer.ingress?.pool === name ? loadBalancer.ingress : undefined;
   return {
     key: name,
     facts: [
-      fact("nodes", `${nodes.length} × ${flavor}`),
+      createFact("nodes", `${nodes.length} × ${flavor}`),
       ...(loadBalancer.kind === "none" && machineType === "controlplane"
-        ? [fact("address", addressWords(loadBalancer))]
+        ? [createFact("address", describeFloatingIp(loadBalancer))]
         : []),
-      ...(rootVolume === undefined ? [] : [fact("root", `root volume ${rootVolume.sizeGiB} GiB`)]),
-      ...(etcdVolume === undefined ? [] : [fact("etcd", `etcd volume ${etcdVolume.sizeGiB} GiB`)]),
-      ...volumes.map((volume) => fact(`volume ${volume.name}`, `volume ${volume.name} ${volume.sizeGiB} GiB`)),
-      ...networks.map((further) => fact(`network ${further.name}`, `also in ${further.network ?? further.name}`)),
-      ...(web === undefined ? [] : [fact("web", `ports 80 and 443 at ${web.httpNodePort} and ${web.httpsNodePort}`)]),
+      ...(rootVolume === undefined ? [] : [createFact("root", `root volume ${rootVolume.sizeGiB} GiB`)]),
+      ...(etcdVolume === undefined ? [] : [createFact("etcd", `etcd volume ${etcdVolume.sizeGiB} GiB`)]),
+      ...volumes.map((volume) => createFact(`volume ${volume.name}`, `volume ${volume.name} ${volume.sizeGiB} GiB`)),
+      ...networks.map((further) => createFact(`network ${further.name}`, `also in ${further.network ?? further.name}`)),
+      ...(web === undefined
+        ? []
+        : [createFact("web", `ports 80 and 443 at ${web.httpNodePort} and ${web.httpsNodePort}`)]),
     ],
     machines: nodes.map((node) => ({ key: node.name, text: node.address ?? "", zone: node.zone })),
   };
 }
+
+/** An element with a key, and the mark of its change. */
+interface Keyed {
+  readonly key: string;
+  readonly change?: Change;
+}
+
+/** Combines the diagrams of two clusters: the new one, with removed parts, and marks for all changes. */
+export const diffDiagrams = (old: Diagram, now: Diagram): Diagram => ({
+  ...now,
+  isDifference: true,
+  name: diffFact(old.name, now.name),
+  facts: mergeByKey(old.facts, now.facts, diffFact),
+  network: mergeByKey(old.network, now.network, diffFact),
+  loadBalancers: mergeByKey(old.loadBalancers, now.loadBalancers, diffGroup),
+  pools: mergeByKey(old.pools, now.pools, diffGroup),
+  traffic: mergeByKey(old.traffic, now.traffic, diffTraffic),
+});
+
+/** New elements in their order; removed ones keep their old place. */
+function mergeByKey<T extends Keyed>(old: readonly T[], now: readonly T[], diff: (old: T, now: T) => T): readonly T[] {
+  const before = new Map(old.map((one) => [one.key, one]));
+  const all = now.map((one): T => {
+    const same = before.get(one.key);
+    return same === undefined ? { ...one, change: "added" } : diff(same, one);
+  });
+  for (const [i, one] of old.entries()) {
+    if (all.some(({ key }) => key === one.key)) continue;
+    const previous = all.findIndex(({ key }) => key === old[i - 1]?.key);
+    all.splice(previous + 1, 0, { ...one, change: "removed" });
+  }
+  return all;
+}
+
+const diffFact = (old: Fact, now: Fact): Fact =>
+  old.text === now.text ? now : { ...now, change: "changed", was: old.text };
+
+const diffMachine = (old: Machine, now: Machine): Machine =>
+  isDeepStrictEqual(old, now)
+    ? now
+    : { ...now, change: "changed", was: [old.zone, old.text].filter(Boolean).join(" ") || "not fixed" };
+
+const diffGroup = (old: Group, now: Group): Group => ({
+  ...now,
+  facts: mergeByKey(old.facts, now.facts, diffFact),
+  machines: mergeByKey(old.machines, now.machines, diffMachine),
+});
+
+const diffTraffic = (old: Traffic, now: Traffic): Traffic => ({
+  ...now,
+  ports: mergeByKey(old.ports, now.ports, diffFact),
+});

@@ -1,11 +1,79 @@
-/** Layout of a diagram. */
-import { type Arrow, arrowsOf, GUTTER } from "./arrows";
-import { type Block, type Box, boxed, type BoxLook, column, grid, inset, type Line, paragraph, space } from "./block";
+/** Arrows between boxes: on the left side from group to group, on the right side directly to nodes. */
+import {
+  type Block,
+  type Box,
+  type BoxStyle,
+  buildForwardedPorts,
+  buildGroupBlock,
+  buildInsideBlock,
+  buildOutsideBlocks,
+  createSpacer,
+  getFrontGroup,
+  inset,
+  layOutColumn,
+  layOutGrid,
+  layOutText,
+  type Line,
+  listDirectTraffic,
+  OUTSIDE,
+  wrapInBox,
+} from "./blocks";
 import type { Diagram } from "./diagram";
-import { groupBlock } from "./groups";
-import { factSpans, signed } from "./spans";
-import { GAP } from "./text";
-import { directTraffic, insideBlock, outsideBlocks, passedOn } from "./traffic-blocks";
+import { GAP, toFactSpans, toSignedSpan } from "./text";
+
+/** Points of a line that ends with an arrowhead. */
+export type Arrow = readonly (readonly [x: number, y: number])[];
+
+/** Width of the space for arrows that pass by groups. */
+export const GUTTER = 20;
+/** Distance of an arrow from the left side of the box that it leaves, and from the top of the box that it enters from the side. */
+const OFFSET = 20;
+
+/** Arrows of a diagram whose boxes have been laid out. */
+export function buildArrows(diagram: Diagram, boxes: readonly Box[]): readonly Arrow[] {
+  const find = (name: string) => boxes.filter((box) => box.name === name);
+  const pools = diagram.pools.map(({ key }) => key);
+  const [controlPlane = "", ...workers] = pools;
+  const balancer = find("load balancer");
+  const front = getFrontGroup(diagram) === "load-balancer" ? balancer : find(controlPlane);
+  const reached = new Set(
+    listDirectTraffic(diagram).flatMap(({ to }) =>
+      to === "nodes" ? pools : to === "workers" ? workers : [controlPlane],
+    ),
+  );
+  return [
+    ...connect(find(OUTSIDE.front), front, routeDown),
+    ...connect(balancer, find(controlPlane), routeDown),
+    ...connect(balancer, find(diagram.ingressPool ?? ""), routeLeft),
+    ...[...reached].flatMap((name) => connect(find(OUTSIDE.direct), find(name), routeRight)),
+  ];
+}
+
+const connect = (from: readonly Box[], to: readonly Box[], route: (from: Box, to: Box) => Arrow): readonly Arrow[] =>
+  from.flatMap((one) => to.map((other) => route(one, other)));
+
+const routeDown = (from: Box, to: Box): Arrow => [
+  [to.x + OFFSET, from.y + from.height],
+  [to.x + OFFSET, to.y],
+];
+
+const routeLeft = (from: Box, to: Box): Arrow => [
+  [from.x, from.y + from.height / 2],
+  [from.x - GUTTER / 2, from.y + from.height / 2],
+  [from.x - GUTTER / 2, to.y + OFFSET],
+  [to.x, to.y + OFFSET],
+];
+
+const routeRight = (from: Box, to: Box): Arrow => {
+  const x = to.x + to.width + GUTTER / 2;
+  return [
+    [x, from.y + from.height],
+    [x, to.y + OFFSET],
+    [to.x + to.width, to.y + OFFSET],
+  ];
+};
+
+/** Layout of a diagram. */
 
 /** Width of a picture in pixels, chosen for a README on a forge. */
 const WIDTH = 900;
@@ -24,66 +92,69 @@ export interface Drawing {
 }
 
 /** Lays a diagram out. */
-export function drawingOf(diagram: Diagram): Drawing {
+export function layOutDiagram(diagram: Diagram): Drawing {
   const { height, boxes, lines } = inset(
     MARGIN,
     MARGIN,
-    column(0, space(MARGIN), everything(diagram), space(MARGIN)),
+    layOutColumn(0, createSpacer(MARGIN), buildContent(diagram), createSpacer(MARGIN)),
   )(WIDTH);
-  return { width: WIDTH, height, boxes, lines, arrows: arrowsOf(diagram, boxes) };
+  return { width: WIDTH, height, boxes, lines, arrows: buildArrows(diagram, boxes) };
 }
 
-function everything(diagram: Diagram): Block {
+function buildContent(diagram: Diagram): Block {
   const left = diagram.ingressPool === undefined ? 0 : GUTTER;
-  const right = directTraffic(diagram).length === 0 ? 0 : GUTTER;
-  const beside = (block: Block) => inset(left, right, block);
-  const outside = outsideBlocks(diagram);
-  const balancers = balancerBlocks(diagram).map(beside);
-  return column(
+  const right = listDirectTraffic(diagram).length === 0 ? 0 : GUTTER;
+  const addGutters = (block: Block) => inset(left, right, block);
+  const outside = buildOutsideBlocks(diagram);
+  const balancers = buildBalancerBlocks(diagram).map(addGutters);
+  return layOutColumn(
     18,
-    heading(diagram),
-    inset(FRAME + left, FRAME, grid(outside.length, 12, outside)),
+    buildHeading(diagram),
+    inset(FRAME + left, FRAME, layOutGrid(outside.length, 12, outside)),
     ...(diagram.isInside ? [] : balancers.map((block) => inset(FRAME, FRAME, block))),
-    boxed(
-      { look: "network" },
+    wrapInBox(
+      { style: "network" },
       FRAME,
-      column(
+      layOutColumn(
         10,
-        beside(beneathArrow([signed("network", "strong"), GAP, ...factSpans(diagram.network)])),
+        addGutters(indentPastArrow([toSignedSpan("network", "strong"), GAP, ...toFactSpans(diagram.network)])),
         ...(diagram.isInside ? balancers : []),
-        ...poolBlocks(diagram).map(beside),
+        ...buildPoolBlocks(diagram).map(addGutters),
       ),
     ),
-    inset(FRAME, FRAME, insideBlock(diagram)),
-    ...(diagram.isDifference ? [inset(FRAME, FRAME, paragraph(LEGEND))] : []),
+    inset(FRAME, FRAME, buildInsideBlock(diagram)),
+    ...(diagram.isDifference ? [inset(FRAME, FRAME, layOutText(LEGEND))] : []),
   );
 }
 
-const LEGEND = (["added", "removed", "changed"] as const).flatMap((change) => [signed(change, "strong", change), GAP]);
+const LEGEND = (["added", "removed", "changed"] as const).flatMap((change) => [
+  toSignedSpan(change, "strong", change),
+  GAP,
+]);
 
-const beneathArrow = (spans: Parameters<typeof paragraph>[0]): Block => inset(BESIDE_ARROW, 0, paragraph(spans));
+const indentPastArrow = (spans: Parameters<typeof layOutText>[0]): Block => inset(BESIDE_ARROW, 0, layOutText(spans));
 
-const heading = ({ name, facts }: Diagram): Block =>
-  column(4, paragraph(factSpans([name], "strong"), 22), paragraph(factSpans(facts), 14));
+const buildHeading = ({ name, facts }: Diagram): Block =>
+  layOutColumn(4, layOutText(toFactSpans([name], "strong"), 22), layOutText(toFactSpans(facts), 14));
 
-const balancerBlocks = (diagram: Diagram): readonly Block[] =>
+const buildBalancerBlocks = (diagram: Diagram): readonly Block[] =>
   diagram.loadBalancers.map((group) =>
-    column(
+    layOutColumn(
       10,
-      groupBlock(group, lookOf(diagram, "balancer"), zonesOf(diagram)),
-      inset(BESIDE_ARROW, 0, passedOn(diagram)),
+      buildGroupBlock(group, chooseStyle(diagram, "balancer"), listZones(diagram)),
+      inset(BESIDE_ARROW, 0, buildForwardedPorts(diagram)),
     ),
   );
 
-const poolBlocks = (diagram: Diagram): readonly Block[] =>
+const buildPoolBlocks = (diagram: Diagram): readonly Block[] =>
   diagram.pools.map((pool, i) =>
-    groupBlock(pool, lookOf(diagram, i === 0 ? "control-plane" : "worker"), zonesOf(diagram)),
+    buildGroupBlock(pool, chooseStyle(diagram, i === 0 ? "control-plane" : "worker"), listZones(diagram)),
   );
 
 /** Look of a box; in a difference, colours mark changes only. */
-const lookOf = ({ isDifference }: Diagram, look: BoxLook): BoxLook => (isDifference ? "outside" : look);
+const chooseStyle = ({ isDifference }: Diagram, look: BoxStyle): BoxStyle => (isDifference ? "outside" : look);
 
 /** Every zone of the cluster, so that its columns stand below each other. */
-const zonesOf = ({ loadBalancers, pools }: Diagram): readonly string[] => [
+const listZones = ({ loadBalancers, pools }: Diagram): readonly string[] => [
   ...new Set([...loadBalancers, ...pools].flatMap(({ machines }) => machines.flatMap(({ zone }) => zone ?? []))),
 ];

@@ -1,10 +1,10 @@
 /** Width of text. The reader's font is unknown, so text is measured in the widest of the usual ones. */
-import type { Change } from "./fact";
+import type { Change, Fact } from "./diagram";
 
 /** A piece of a line with the same style. */
 export interface Span {
   readonly text: string;
-  readonly look: "strong" | "plain" | "muted";
+  readonly style: "strong" | "plain" | "muted";
   readonly change?: Change | undefined;
 }
 
@@ -20,43 +20,45 @@ const WIDTHS: readonly (readonly [characters: string, width: number])[] = [
   ["mMW@%…", 1],
 ];
 /** Width of every other character; some are as wide as two letters. */
-const OTHERS = 1.3;
+const DEFAULT_WIDTH = 1.3;
 /** Maximum ratio of bold to regular letters. */
 const BOLD = 1.2;
-const widthOf = new Map(
+const CHARACTER_WIDTHS = new Map(
   WIDTHS.flatMap(([characters, width]) => Array.from(characters, (one) => [one, width] as const)),
 );
 
 /** Maximum width of a text. */
-export const textWidth = ({ text, look }: Span, size: number): number =>
-  Array.from(text).reduce((sum, one) => sum + (widthOf.get(one) ?? OTHERS), 0) * size * (look === "strong" ? BOLD : 1);
+export const measureText = ({ text, style }: Span, size: number): number =>
+  Array.from(text).reduce((sum, one) => sum + (CHARACTER_WIDTHS.get(one) ?? DEFAULT_WIDTH), 0) *
+  size *
+  (style === "strong" ? BOLD : 1);
 
 /** Shortens a text to a width by leaving out its middle, since names differ at their ends. */
-function fitting(span: Span, size: number, width: number): Span {
-  if (textWidth(span, size) <= width) return span;
+function truncateToFit(span: Span, size: number, width: number): Span {
+  if (measureText(span, size) <= width) return span;
   const characters = Array.from(span.text);
   for (let kept = Math.floor((characters.length - 1) / 2); kept > 0; kept -= 1) {
     const text = `${characters.slice(0, kept).join("")}…${characters.slice(-kept).join("")}`;
-    if (textWidth({ ...span, text }, size) <= width) return { ...span, text };
+    if (measureText({ ...span, text }, size) <= width) return { ...span, text };
   }
   return { ...span, text: "…" };
 }
 
 /** Space between a name and its description. */
-export const GAP: Span = { text: "   ", look: "muted" };
+export const GAP: Span = { text: "   ", style: "muted" };
 
 /** Separator of two pieces, which is dropped at the beginning and end of a line. */
 export const DOT = " · ";
 
 /** Breaks pieces into lines of a maximum width: between pieces, and within those that are wider. */
-export function wrapped(spans: readonly Span[], size: number, width: number): readonly (readonly Span[])[] {
+export function wrapSpans(spans: readonly Span[], size: number, width: number): readonly (readonly Span[])[] {
   const lines: Span[][] = [[]];
   let used = 0;
   const pieces = spans.flatMap((span) =>
-    textWidth(span, size) <= width ? [span] : span.text.split(/(?<= )/).map((text) => ({ ...span, text })),
+    measureText(span, size) <= width ? [span] : span.text.split(/(?<= )/).map((text) => ({ ...span, text })),
   );
-  for (const piece of pieces.map((one) => fitting(one, size, width))) {
-    const needed = textWidth(piece, size);
+  for (const piece of pieces.map((one) => truncateToFit(one, size, width))) {
+    const needed = measureText(piece, size);
     if (used > 0 && used + needed > width) {
       if (lines.at(-1)?.at(-1)?.text === DOT) lines.at(-1)?.pop();
       lines.push([]);
@@ -66,14 +68,31 @@ export function wrapped(spans: readonly Span[], size: number, width: number): re
     lines.at(-1)?.push(piece);
     used += needed;
   }
-  return lines.map(joined);
+  return lines.map(mergeSpans);
 }
 
 /** Merges adjacent words of the same style. */
-const joined = (words: readonly Span[]): readonly Span[] =>
+const mergeSpans = (words: readonly Span[]): readonly Span[] =>
   words.reduce<readonly Span[]>((line, word) => {
     const last = line.at(-1);
-    return last !== undefined && last.look === word.look && last.change === word.change
+    return last !== undefined && last.style === word.style && last.change === word.change
       ? [...line.slice(0, -1), { ...last, text: last.text + word.text }]
       : [...line, word];
   }, []);
+
+/** Signs of changes, as in a plan of OpenTofu. */
+export const SIGNS: Readonly<Record<Change, string>> = { added: "+", removed: "−", changed: "~" };
+
+/** A text with the sign of its change. */
+export const toSignedSpan = (text: string, style: Span["style"], change?: Change): Span => ({
+  text: change === undefined ? text : `${SIGNS[change]} ${text}`,
+  style,
+  change,
+});
+
+/** Facts in a row, separated by dots. */
+export const toFactSpans = (facts: readonly Fact[], style: Span["style"] = "muted"): readonly Span[] =>
+  facts.flatMap(({ text, was, change }, i) => [
+    ...(i === 0 ? [] : [{ text: DOT, style }]),
+    toSignedSpan(was === undefined ? text : `${was} → ${text}`, style, change),
+  ]);

@@ -1,4 +1,4 @@
-import { didYouMean } from "../../../runtime/common/nearest";
+import { formatSuggestion } from "../../../runtime/common/nearest";
 import type { Flavor } from "../openstack/lists";
 import type { Offer, OfferedNetwork } from "./offer";
 
@@ -10,41 +10,41 @@ export interface Choice {
 }
 
 /** Makes a choice. */
-export const choice = (value: string, about = ""): Choice => ({ value, about });
+export const createChoice = (value: string, about = ""): Choice => ({ value, about });
 
 /** Error for an answer that is not among the choices. */
-export function notAmong(choices: readonly Choice[], answer: string): readonly string[] {
+export function validateChoice(choices: readonly Choice[], reply: string): readonly string[] {
   const values = choices.map(({ value }) => value);
-  return values.includes(answer) ? [] : [`there is no ${answer}${didYouMean(answer, values)}`];
+  return values.includes(reply) ? [] : [`there is no ${reply}${formatSuggestion(reply, values)}`];
 }
 
 /** Defaults without a cloud, the same as in the shipped cluster file. */
-const GUESS = { network: "public", flavor: "m1.large", small: "m1.small", image: "debian-12", keyPair: "demo" };
+const FALLBACKS = { network: "public", flavor: "m1.large", small: "m1.small", image: "debian-12", keyPair: "demo" };
 
-const orGuess = (choices: readonly Choice[], guess: string): readonly Choice[] =>
-  choices.length > 0 ? choices : [choice(guess)];
+const applyFallback = (choices: readonly Choice[], fallback: string): readonly Choice[] =>
+  choices.length > 0 ? choices : [createChoice(fallback)];
 
 /** Name of a network in a cluster file; its ID if another one has the same name. */
-export const nameOf = ({ id, name }: OfferedNetwork, { networks = [] }: Offer): string =>
+export const getNetworkReference = ({ id, name }: OfferedNetwork, { networks = [] }: Offer): string =>
   name !== "" && networks.filter((network) => network.name === name).length === 1 ? name : id;
 
 /** Network of an answer; undefined if the cloud was not queried. */
-export const networkCalled = (text: string, offer: Offer): OfferedNetwork | undefined =>
-  offer.networks?.find((network) => nameOf(network, offer) === text);
+export const findNetwork = (text: string, offer: Offer): OfferedNetwork | undefined =>
+  offer.networks?.find((network) => getNetworkReference(network, offer) === text);
 
 /** True for a network with floating IPs. */
 export const isExternal = (network: OfferedNetwork): boolean => network["router:external"] === true;
 
 /** External networks first, since a new network for the cluster causes the fewest problems. */
-export function networkChoices(offer: Offer): readonly Choice[] {
+export function listNetworkChoices(offer: Offer): readonly Choice[] {
   const { networks = [] } = offer;
   const external = networks
     .filter(isExternal)
-    .map((one) => choice(nameOf(one, offer), "a new network, with a router to this external one"));
+    .map((one) => createChoice(getNetworkReference(one, offer), "a new network, with a router to this external one"));
   const existing = networks
     .filter((one) => !isExternal(one) && one.cidrs.length > 0)
-    .map((one) => choice(nameOf(one, offer), `this existing network, ${one.cidrs.join(" ")}`));
-  return orGuess([...external, ...existing], GUESS.network);
+    .map((one) => createChoice(getNetworkReference(one, offer), `this existing network, ${one.cidrs.join(" ")}`));
+  return applyFallback([...external, ...existing], FALLBACKS.network);
 }
 
 /** Minimum size of a flavor, memory in MiB, disk in GiB. Flavors of 4 GB have slightly less on some clouds. */
@@ -52,81 +52,89 @@ const NODE = { ram: 3800, vcpus: 2, disk: 10 };
 const SMALL = { ram: 900, vcpus: 1, disk: 5 };
 
 /** All flavors: first those that are large enough, by size. */
-function flavorsFor({ flavors = [], volumeZones = [] }: Offer, least: typeof NODE): readonly Flavor[] {
+function rankFlavors({ flavors = [], volumeZones = [] }: Offer, minimum: typeof NODE): readonly Flavor[] {
   // A flavor without a disk boots from a volume, which needs Cinder.
-  const hasDisk = ({ disk }: Flavor) => disk >= least.disk || (disk === 0 && volumeZones.length > 0);
-  const fits = (one: Flavor) => one.ram >= least.ram && one.vcpus >= least.vcpus && hasDisk(one);
+  const hasDisk = ({ disk }: Flavor) => disk >= minimum.disk || (disk === 0 && volumeZones.length > 0);
+  const fits = (one: Flavor) => one.ram >= minimum.ram && one.vcpus >= minimum.vcpus && hasDisk(one);
   const sorted = [...flavors].sort(
     (a, b) => a.ram - b.ram || a.vcpus - b.vcpus || Number(a.disk === 0) - Number(b.disk === 0) || a.disk - b.disk,
   );
   return [...sorted.filter(fits), ...sorted.filter((one) => !fits(one)).reverse()];
 }
 
-const sizeOf = ({ vcpus, ram, disk }: Flavor): string =>
+const describeFlavor = ({ vcpus, ram, disk }: Flavor): string =>
   `${vcpus} vCPU, ${Math.round(ram / 102.4) / 10} GiB, ${disk === 0 ? "no disk: boots from a volume" : `disk of ${disk} GiB`}`;
 
 /** Flavors of nodes. */
-export const flavorChoices = (offer: Offer): readonly Choice[] =>
-  orGuess(
-    flavorsFor(offer, NODE).map((flavor) => choice(flavor.name, sizeOf(flavor))),
-    GUESS.flavor,
+export const listFlavorChoices = (offer: Offer): readonly Choice[] =>
+  applyFallback(
+    rankFlavors(offer, NODE).map((flavor) => createChoice(flavor.name, describeFlavor(flavor))),
+    FALLBACKS.flavor,
   );
 
 /** Flavor of the load balancer: the smallest one that is large enough for Debian. */
-export const smallFlavor = (offer: Offer): string => flavorsFor(offer, SMALL)[0]?.name ?? GUESS.small;
+export const pickSmallFlavor = (offer: Offer): string => rankFlavors(offer, SMALL)[0]?.name ?? FALLBACKS.small;
 
 /** True if servers of a flavor must boot from a volume. */
 export const isDiskless = (flavor: string, { flavors = [] }: Offer): boolean =>
   flavors.some(({ name, disk }) => name === flavor && disk === 0);
 
 /** Images for the load balancer, which needs cloud-init and apt: Debian and Ubuntu first, the newest release before older ones. */
-export function imageChoices({ images = [] }: Offer): readonly Choice[] {
-  const of = (system: string) =>
-    images.filter((name) => systemOf(name) === system).sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
-  return orGuess(
+export function listImageChoices({ images = [] }: Offer): readonly Choice[] {
+  const filterByDistribution = (system: string) =>
+    images
+      .filter((name) => detectDistribution(name) === system)
+      .sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
+  return applyFallback(
     // Images of Talos are for nodes.
-    [...of("debian"), ...of("ubuntu"), ...of("").filter((name) => !/talos/i.test(name))].map((name) => choice(name)),
-    GUESS.image,
+    [
+      ...filterByDistribution("debian"),
+      ...filterByDistribution("ubuntu"),
+      ...filterByDistribution("").filter((name) => !/talos/i.test(name)),
+    ].map((name) => createChoice(name)),
+    FALLBACKS.image,
   );
 }
 
 /** Distribution of an image by its name, which is also the user that its cloud-init creates; empty for others. */
-export const systemOf = (image: string): string => /debian|ubuntu/.exec(image.toLowerCase())?.[0] ?? "";
+export const detectDistribution = (image: string): string => /debian|ubuntu/.exec(image.toLowerCase())?.[0] ?? "";
 
 /** Key pairs of the user. */
-export const keyPairChoices = ({ keyPairs = [] }: Offer): readonly Choice[] =>
-  orGuess(
-    keyPairs.map((name) => choice(name)),
-    GUESS.keyPair,
+export const listKeyPairChoices = ({ keyPairs = [] }: Offer): readonly Choice[] =>
+  applyFallback(
+    keyPairs.map((name) => createChoice(name)),
+    FALLBACKS.keyPair,
   );
 
 /** Missing prerequisites of HAProxy, and how to create them. */
-export const missingForHaproxy = ({ images, keyPairs }: Offer): readonly string[] => [
-  ...(images?.some((name) => systemOf(name) !== "") === false ? ["an image of Debian or Ubuntu: upload one"] : []),
+export const findMissingForHaproxy = ({ images, keyPairs }: Offer): readonly string[] => [
+  ...(images?.some((name) => detectDistribution(name) !== "") === false
+    ? ["an image of Debian or Ubuntu: upload one"]
+    : []),
   ...(keyPairs?.length === 0 ? ["a key pair: openstack keypair create --public-key ~/.ssh/id_ed25519.pub demo"] : []),
 ];
 
 /** Kinds of load balancers that this cloud supports. */
-export function balancerChoices(offer: Offer): readonly Choice[] {
+export function listBalancerChoices(offer: Offer): readonly Choice[] {
   const { balancers = [] } = offer;
   return [
-    ...(missingForHaproxy(offer).length === 0
-      ? [choice("haproxy", "HAProxy on a server of the cluster, which this machine reaches by SSH")]
+    ...(findMissingForHaproxy(offer).length === 0
+      ? [createChoice("haproxy", "HAProxy on a server of the cluster, which this machine reaches by SSH")]
       : []),
-    ...(balancers.length > 0 ? [choice("octavia", "the cloud's own load balancer")] : []),
-    choice("none", "no load balancer: a single control plane"),
+    ...(balancers.length > 0 ? [createChoice("octavia", "the cloud's own load balancer")] : []),
+    createChoice("none", "no load balancer: a single control plane"),
   ];
 }
 
 /** Zones to spread servers over. Servers that boot from volumes need zones that exist in Cinder too. */
-export function zoneChoices(offer: Offer, flavor: string): readonly Choice[] {
+export function listZoneChoices(offer: Offer, flavor: string): readonly Choice[] {
   const { zones = [], volumeZones = [] } = offer;
   const usable = isDiskless(flavor, offer) ? zones.filter((zone) => volumeZones.includes(zone)) : zones;
   return usable.length < 2
     ? []
     : [
-        choice(usable.join(","), "spread evenly over these"),
-        choice(ANY_ZONE, "chosen by the cloud, which may use one zone for all"),
+        createChoice(usable.join(","), "spread evenly over these"),
+        createChoice(ANY_ZONE, "chosen by the cloud, which may use one zone for all"),
       ];
 }
 
@@ -137,20 +145,20 @@ export const ANY_ZONE = "any";
 export const NO_DOMAIN = "none";
 
 /** Domains in which the apply can create records. */
-export const domainChoices = ({ domains = [] }: Offer): readonly Choice[] => [
-  ...domains.map((name) => choice(name, "the apply creates the record in Designate")),
-  choice(NO_DOMAIN, "the API has only an address; enter another domain if you create its record yourself"),
+export const listDomainChoices = ({ domains = [] }: Offer): readonly Choice[] => [
+  ...domains.map((name) => createChoice(name, "the apply creates the record in Designate")),
+  createChoice(NO_DOMAIN, "the API has only an address; enter another domain if you create its record yourself"),
 ];
 
 /** A documentation network, which allows no client; a synth warns about it. */
-export const NOBODY = "192.0.2.0/24";
+export const PLACEHOLDER_CIDR = "192.0.2.0/24";
 
 /** Networks that may use the APIs: this machine, if its public address is known. */
-export const accessChoices = ({ address }: Offer): readonly Choice[] => [
+export const listAccessChoices = ({ address }: Offer): readonly Choice[] => [
   address === undefined
-    ? choice(
-        NOBODY,
+    ? createChoice(
+        PLACEHOLDER_CIDR,
         "the default allows no client; curl -4 https://ifconfig.me usually prints the address that the cloud sees",
       )
-    : choice(address, "the default is the address by which this machine reaches the cloud"),
+    : createChoice(address, "the default is the address by which this machine reaches the cloud"),
 ];

@@ -1,26 +1,58 @@
+import { createSocket } from "node:dgram";
+import { lookup } from "node:dns/promises";
+import { findReservedNetworks, isPrivate } from "../../../constructs/config/ip";
 import { OpenStack } from "../../../runtime/openstack/client";
-import { type CloudChoice, cloudNames, credentials, isCloudGiven } from "../../../runtime/openstack/clouds";
-import { Failure, messageOf } from "../../../runtime/result";
-import { choice, notAmong } from "./choices";
-import { answerTo } from "./interview";
-import { type Offer, offerOf } from "./offer";
-import { ownAddress } from "./own-address";
+import {
+  type CloudChoice,
+  isCloudSelected,
+  listCloudNames,
+  resolveCredentials,
+} from "../../../runtime/openstack/clouds";
+import { Failure, getMessage } from "../../../runtime/result";
+import { createChoice, validateChoice } from "./choices";
+import { promptUntilValid } from "./interview";
+import { fetchOffer, type Offer } from "./offer";
 import type { Terminal } from "./terminal";
 
+/**
+ * Address of this machine from the cloud's point of view, in CIDR notation; undefined behind NAT, where only an outside server could
+ * tell it.
+ */
+export async function detectOwnAddress(url: string): Promise<string | undefined> {
+  const { address: cloud } = await lookup(new URL(url).hostname, 4);
+  const own = await findSourceAddress(cloud);
+  const isKnown = findReservedNetworks(`${own}/32`).length === 0 && (!isPrivate(own) || isPrivate(cloud));
+  return isKnown ? `${own}/32` : undefined;
+}
+
+/** Source address of packets to another address; no packet is sent. */
+async function findSourceAddress(address: string): Promise<string> {
+  const socket = createSocket("udp4");
+  try {
+    await new Promise<void>((resolve, reject) => {
+      socket.on("error", reject);
+      socket.connect(443, address, resolve);
+    });
+    return socket.address().address;
+  } finally {
+    socket.close();
+  }
+}
+
 /** Entry of clouds.yaml for the cluster file; undefined if the environment selects the cloud. */
-export async function cloudToName(given: string | undefined, terminal?: Terminal): Promise<string | undefined> {
-  if (given !== undefined || isCloudGiven()) return given;
-  const names = cloudNames();
+export async function selectCloud(provided: string | undefined, terminal?: Terminal): Promise<string | undefined> {
+  if (provided !== undefined || isCloudSelected()) return provided;
+  const names = listCloudNames();
   if (names.length < 2) return names[0];
   if (terminal === undefined) {
     throw new Failure(`clouds.yaml has several clouds: ${names.join(", ")}; select one with --cloud or OS_CLOUD`);
   }
-  const choices = names.map((name) => choice(name));
-  return answerTo(terminal, "Cloud", choices, (answer) => notAmong(choices, answer));
+  const choices = names.map((name) => createChoice(name));
+  return promptUntilValid(terminal, "Cloud", choices, (reply) => validateChoice(choices, reply));
 }
 
 /** Offer of a cloud, and the region for the cluster file. */
-export interface AskedCloud {
+export interface DiscoveredCloud {
   readonly offer: Offer;
   readonly region: string | undefined;
 }
@@ -30,37 +62,39 @@ export interface AskedCloud {
  *
  * @throws if the login fails, since a file without the cloud's names would be of little use.
  */
-export async function askCloud(
-  wanted: CloudChoice,
+export async function discoverCloud(
+  selection: CloudChoice,
   note: (text: string) => void,
   terminal?: Terminal,
-): Promise<AskedCloud> {
-  const first = await login(wanted);
-  const region = wanted.region ?? (await regionToName(first, terminal));
-  const openStack = region === wanted.region ? first : await login({ ...wanted, region });
+): Promise<DiscoveredCloud> {
+  const first = await login(selection);
+  const region = selection.region ?? (await selectRegion(first, terminal));
+  const openStack = region === selection.region ? first : await login({ ...selection, region });
   const [offer, address] = await Promise.all([
-    offerOf(openStack, note),
-    ownAddress(openStack.credentials.url).catch(() => undefined),
+    fetchOffer(openStack, note),
+    detectOwnAddress(openStack.credentials.url).catch(() => undefined),
   ]);
   return { offer: { ...offer, address }, region };
 }
 
-async function login(wanted: CloudChoice): Promise<OpenStack> {
+async function login(selection: CloudChoice): Promise<OpenStack> {
   try {
-    return await OpenStack.login(credentials(wanted));
+    return await OpenStack.login(resolveCredentials(selection));
   } catch (error) {
-    const reason = messageOf(error);
-    throw new Failure(`the cloud cannot be queried: ${reason}\n--offline works without it, and writes examples of names`);
+    const reason = getMessage(error);
+    throw new Failure(
+      `the cloud cannot be queried: ${reason}\n--offline works without it, and writes examples of names`,
+    );
   }
 }
 
 /** Region for the cluster file. Without one, ports and servers may be created in different regions. */
-async function regionToName(cloud: OpenStack, terminal?: Terminal): Promise<string | undefined> {
-  const regions = cloud.region === undefined ? [...cloud.regionsOf("compute")].sort() : [];
+async function selectRegion(cloud: OpenStack, terminal?: Terminal): Promise<string | undefined> {
+  const regions = cloud.region === undefined ? [...cloud.listRegions("compute")].sort() : [];
   if (regions.length < 2) return undefined;
   if (terminal === undefined) {
     throw new Failure(`the cloud has the regions ${regions.join(", ")}; select one with --region or OS_REGION_NAME`);
   }
-  const choices = regions.map((name) => choice(name));
-  return answerTo(terminal, "Region", choices, (answer) => notAmong(choices, answer));
+  const choices = regions.map((name) => createChoice(name));
+  return promptUntilValid(terminal, "Region", choices, (reply) => validateChoice(choices, reply));
 }

@@ -1,17 +1,17 @@
-import { hostNetwork, isIpv6 } from "../../../constructs/config/ip";
+import { isIpv6, toHostNetwork } from "../../../constructs/config/ip";
 import { NEW_CLUSTERS } from "../../../constructs/config/releases";
 import { isUuid } from "../../../constructs/config/texts";
-import { inline } from "../cluster/edited-text";
+import { toInlineYaml } from "../cluster/edited-text";
 import {
   ANY_ZONE,
+  detectDistribution,
+  findNetwork,
+  getNetworkReference,
   isDiskless,
   isExternal,
-  nameOf,
-  networkCalled,
   NO_DOMAIN,
-  NOBODY,
-  smallFlavor,
-  systemOf,
+  pickSmallFlavor,
+  PLACEHOLDER_CIDR,
 } from "./choices";
 import type { Offer } from "./offer";
 import type { Answers } from "./questions";
@@ -27,23 +27,23 @@ export interface FileContext {
 }
 
 /** Text of a cluster file with the answers and comments, without defaults. */
-export function clusterText(answers: Answers, offer: Offer, { root, cloud, region }: FileContext): string {
+export function renderClusterFile(answers: Answers, offer: Offer, { root, cloud, region }: FileContext): string {
   const sections = [
     [
       ...(cloud === undefined && region === undefined ? [] : ["openstack:"]),
-      ...(cloud === undefined ? [] : [`  cloud: ${inline(cloud)} # the entry of clouds.yaml`]),
-      ...(region === undefined ? [] : [`  region: ${inline(region)}`]),
+      ...(cloud === undefined ? [] : [`  cloud: ${toInlineYaml(cloud)} # the entry of clouds.yaml`]),
+      ...(region === undefined ? [] : [`  region: ${toInlineYaml(region)}`]),
     ],
-    networkLines(answers, offer),
-    balancerLines(answers, offer),
-    dnsLines(answers, offer),
-    ...poolLines(answers, offer),
-    accessLines(answers),
+    renderNetwork(answers, offer),
+    renderBalancer(answers, offer),
+    renderDns(answers, offer),
+    ...renderPools(answers, offer),
+    renderAccess(answers),
   ];
   return `# yaml-language-server: $schema=${root}/cluster.schema.json
 # One file, one cluster. All other keys have defaults: ${root}/docs/cluster-file.md
-name: ${inline(answers.name)}
-${answers.domain === NO_DOMAIN ? "" : `domain: ${inline(answers.domain)} # the API will be https://${answers.name}.${answers.domain}:6443\n`}talos: { version: ${NEW_CLUSTERS.talos} } # the next apply upgrades nodes to the version that you write here
+name: ${toInlineYaml(answers.name)}
+${answers.domain === NO_DOMAIN ? "" : `domain: ${toInlineYaml(answers.domain)} # the API will be https://${answers.name}.${answers.domain}:6443\n`}talos: { version: ${NEW_CLUSTERS.talos} } # the next apply upgrades nodes to the version that you write here
 kubernetes: { version: ${NEW_CLUSTERS.kubernetes} }
 
 ${sections
@@ -53,100 +53,108 @@ ${sections
 }
 
 /** Converts a comma-separated text to a list on one line. */
-const listOf = (text: string): string => {
-  const items = text.split(",").map((item) => inline(item.trim()));
+const toYamlList = (text: string): string => {
+  const items = text.split(",").map((item) => toInlineYaml(item.trim()));
   return `[${items.join(", ")}]`;
 };
 
 /** Pool of floating IPs for an existing network of this project; others cannot get a router to it. */
-function poolOf({ network }: Answers, offer: Offer): string | undefined {
-  const found = networkCalled(network, offer);
+function findFloatingIpPool({ network }: Answers, offer: Offer): string | undefined {
+  const found = findNetwork(network, offer);
   const external = offer.networks?.find(isExternal);
-  return found?.isOwn === true && !isExternal(found) && external !== undefined ? nameOf(external, offer) : undefined;
+  return found?.isOwn === true && !isExternal(found) && external !== undefined
+    ? getNetworkReference(external, offer)
+    : undefined;
 }
 
-function networkLines({ network }: Answers, offer: Offer): readonly string[] {
-  const found = networkCalled(network, offer);
+function renderNetwork({ network }: Answers, offer: Offer): readonly string[] {
+  const found = findNetwork(network, offer);
   if (found === undefined || isExternal(found)) {
     return [
       "network:",
       "  create:",
-      `    externalNetwork: ${inline(network)} # for floating IPs and access to the internet`,
+      `    externalNetwork: ${toInlineYaml(network)} # for floating IPs and access to the internet`,
     ];
   }
   const [cidr, ...others] = found.cidrs;
   return [
     "network:",
-    `  ${isUuid(network) ? "id" : "name"}: ${inline(network)}`,
-    ...(cidr === undefined || others.length > 0 ? [] : [`  cidr: ${inline(cidr)}`]),
+    `  ${isUuid(network) ? "id" : "name"}: ${toInlineYaml(network)}`,
+    ...(cidr === undefined || others.length > 0 ? [] : [`  cidr: ${toInlineYaml(cidr)}`]),
   ];
 }
 
-function balancerLines(answers: Answers, offer: Offer): readonly string[] {
+function renderBalancer(answers: Answers, offer: Offer): readonly string[] {
   const { "load-balancer": kind, image, "key-pair": keyPair } = answers;
-  const pool = poolOf(answers, offer);
-  const address = pool === undefined ? [] : [`  floatingIpPool: ${inline(pool)} # source of the APIs' public address`];
+  const pool = findFloatingIpPool(answers, offer);
+  const address =
+    pool === undefined ? [] : [`  floatingIpPool: ${toInlineYaml(pool)} # source of the APIs' public address`];
   if (kind !== "haproxy") {
     const isOvn = kind === "octavia" && offer.balancers?.includes("amphora") === false;
-    return ["loadBalancer:", `  kind: ${inline(kind)}`, ...(isOvn ? ["  provider: ovn"] : []), ...address];
+    return ["loadBalancer:", `  kind: ${toInlineYaml(kind)}`, ...(isOvn ? ["  provider: ovn"] : []), ...address];
   }
-  const flavor = smallFlavor(offer);
+  const flavor = pickSmallFlavor(offer);
   return [
     "loadBalancer: # a server with HAProxy, in front of the APIs",
-    `  flavor: ${inline(flavor)}`,
-    ...rootVolume(flavor, offer, "  "),
-    `  image: ${inline(image)}`,
-    ...(systemOf(image) === "ubuntu" ? ["  sshUser: ubuntu"] : []),
-    `  keyPair: ${inline(keyPair)} # put its private key into the SSH agent, or add sshPrivateKeyFile`,
-    ...(networksIn(answers.access).some(isIpv6) ? ["  ipv6: true # for the IPv6 networks of access"] : []),
+    `  flavor: ${toInlineYaml(flavor)}`,
+    ...renderRootVolume(flavor, offer, "  "),
+    `  image: ${toInlineYaml(image)}`,
+    ...(detectDistribution(image) === "ubuntu" ? ["  sshUser: ubuntu"] : []),
+    `  keyPair: ${toInlineYaml(keyPair)} # put its private key into the SSH agent, or add sshPrivateKeyFile`,
+    ...(parseNetworks(answers.access).some(isIpv6) ? ["  ipv6: true # for the IPv6 networks of access"] : []),
     ...address,
   ];
 }
 
-const rootVolume = (flavor: string, offer: Offer, indent: string): readonly string[] =>
+const renderRootVolume = (flavor: string, offer: Offer, indent: string): readonly string[] =>
   isDiskless(flavor, offer) ? [`${indent}rootVolume: { sizeGiB: 20 } # the flavor has no disk`] : [];
 
-function dnsLines({ domain }: Answers, { domains = [] }: Offer): readonly string[] {
+function renderDns({ domain }: Answers, { domains = [] }: Offer): readonly string[] {
   if (domain === NO_DOMAIN) return ["dns:", "  kind: none # the API has only an address"];
   const [zone] = domains.filter((one) => `.${domain}`.endsWith(`.${one}`)).sort((a, b) => b.length - a.length);
   if (zone === undefined)
     return ["dns:", "  kind: external # you create the record; the apply prints it, and waits for it"];
-  return ["dns:", "  kind: designate", ...(zone === domain ? [] : [`  zone: ${inline(zone)}`])];
+  return ["dns:", "  kind: designate", ...(zone === domain ? [] : [`  zone: ${toInlineYaml(zone)}`])];
 }
 
-function poolLines(answers: Answers, offer: Offer): readonly (readonly string[])[] {
+function renderPools(answers: Answers, offer: Offer): readonly (readonly string[])[] {
   const { flavor, zones, workers, "load-balancer": balancer } = answers;
   const count = balancer === "none" ? "1" : answers["control-planes"];
-  const machine = (indent: string) => [
-    `${indent}flavor: ${inline(flavor)}`,
-    ...rootVolume(flavor, offer, indent),
-    ...(zones === "" || zones === ANY_ZONE ? [] : [`${indent}zones: ${listOf(zones)}`]),
+  const renderMachine = (indent: string) => [
+    `${indent}flavor: ${toInlineYaml(flavor)}`,
+    ...renderRootVolume(flavor, offer, indent),
+    ...(zones === "" || zones === ANY_ZONE ? [] : [`${indent}zones: ${toYamlList(zones)}`]),
   ];
   const hasWorkers = workers !== "0";
   return [
     [
       `controlPlane:${count === "3" ? " # three nodes" : ""}`,
-      ...(count === "3" ? [] : [`  count: ${number(count)}`]),
-      ...machine("  "),
+      ...(count === "3" ? [] : [`  count: ${toYamlNumber(count)}`]),
+      ...renderMachine("  "),
       ...(hasWorkers ? [] : ["  schedulable: true # pods run here, since there are no workers"]),
     ],
     hasWorkers
-      ? ["workers:", "  general: # a pool; add others beside it", `    count: ${number(workers)}`, ...machine("    ")]
+      ? [
+          "workers:",
+          "  general: # a pool; add others beside it",
+          `    count: ${toYamlNumber(workers)}`,
+          ...renderMachine("    "),
+        ]
       : [],
   ];
 }
 
 /** Converts a numeric text to a number; the schema refuses anything else. */
-const number = (text: string): string => inline(/^\d+$/.test(text) ? Number(text) : text);
+const toYamlNumber = (text: string): string => toInlineYaml(/^\d+$/.test(text) ? Number(text) : text);
 
 /** Networks of an answer. A single address is accepted too, as services such as ifconfig.me return it. */
-const networksIn = (access: string): readonly string[] =>
-  access.split(/[\s,]+/).flatMap((text) => (text === "" ? [] : (hostNetwork(text) ?? text)));
+const parseNetworks = (access: string): readonly string[] =>
+  access.split(/[\s,]+/).flatMap((text) => (text === "" ? [] : (toHostNetwork(text) ?? text)));
 
-function accessLines({ access }: Answers): readonly string[] {
-  const list = listOf(networksIn(access).join());
+function renderAccess({ access }: Answers): readonly string[] {
+  const list = toYamlList(parseNetworks(access).join());
   return [
-    `access: # who may use the APIs${access === NOBODY ? "; replace this documentation network with yours" : ""}`,
+    `access: # who may use the APIs${access === PLACEHOLDER_CIDR ? "; replace this documentation network with yours" : ""}`,
     `  kubernetesApi: ${list}`,
     `  talosApi: ${list}`,
   ];

@@ -1,7 +1,7 @@
 import type { OpenStack } from "../../../runtime/openstack/client";
-import { offersOf } from "../../../runtime/openstack/octavia";
-import { messageOf } from "../../../runtime/result";
-import { type Flavor, flavorsOf, type Network, networksOf, zonesOf } from "../openstack/lists";
+import { listOffers } from "../../../runtime/openstack/octavia";
+import { getMessage } from "../../../runtime/result";
+import { type Flavor, listFlavors, listNetworks, listZones, type Network } from "../openstack/lists";
 
 /** Names and sizes that a cloud offers for a cluster file; undefined for failed queries. */
 export interface Offer {
@@ -33,31 +33,31 @@ export interface OfferedNetwork extends Network {
 }
 
 /** Queries the complete offer of a cloud in parallel; `note` gets the failures. */
-export async function offerOf(cloud: OpenStack, note: (text: string) => void): Promise<Offer> {
-  const unless = <T>(what: string, answer: Promise<T>): Promise<T | undefined> =>
-    answer.catch((error: unknown) => {
-      note(`the cloud did not list its ${what}: ${messageOf(error)}`);
+export async function fetchOffer(cloud: OpenStack, note: (text: string) => void): Promise<Offer> {
+  const catchAndNote = <T>(what: string, pending: Promise<T>): Promise<T | undefined> =>
+    pending.catch((error: unknown) => {
+      note(`the cloud did not list its ${what}: ${getMessage(error)}`);
       return undefined;
     });
-  const of = <T>(service: string, ask: () => Promise<readonly T[]>) =>
-    cloud.has(service) ? ask() : Promise.resolve([]);
+  const listIfAvailable = <T>(service: string, query: () => Promise<readonly T[]>) =>
+    cloud.has(service) ? query() : Promise.resolve([]);
   const [flavors, networks, images, keyPairs, zones, volumeZones, balancers, domains] = await Promise.all([
-    unless("flavors", flavorsOf(cloud)),
-    unless("networks", offeredNetworks(cloud)),
-    unless("images", cloud.list<{ name: string | null }>("image", "/v2/images?status=active", "images")),
-    unless("key pairs", cloud.list<{ keypair: { name: string } }>("compute", "/os-keypairs", "keypairs")),
-    unless("zones", zonesOf(cloud, "compute")),
-    unless(
+    catchAndNote("flavors", listFlavors(cloud)),
+    catchAndNote("networks", listOfferedNetworks(cloud)),
+    catchAndNote("images", cloud.list<{ name: string | null }>("image", "/v2/images?status=active", "images")),
+    catchAndNote("key pairs", cloud.list<{ keypair: { name: string } }>("compute", "/os-keypairs", "keypairs")),
+    catchAndNote("zones", listZones(cloud, "compute")),
+    catchAndNote(
       "volume zones",
-      of("volumev3", () => zonesOf(cloud, "volumev3")),
+      listIfAvailable("volumev3", () => listZones(cloud, "volumev3")),
     ),
-    unless(
+    catchAndNote(
       "load balancers",
-      of("load-balancer", async () => (await offersOf(cloud, "providers", "providers")) ?? []),
+      listIfAvailable("load-balancer", async () => (await listOffers(cloud, "providers", "providers")) ?? []),
     ),
-    unless(
+    catchAndNote(
       "DNS zones",
-      of("dns", () => cloud.list<{ name: string }>("dns", "/v2/zones", "zones")),
+      listIfAvailable("dns", () => cloud.list<{ name: string }>("dns", "/v2/zones", "zones")),
     ),
   ]);
   return {
@@ -73,9 +73,9 @@ export async function offerOf(cloud: OpenStack, note: (text: string) => void): P
   };
 }
 
-async function offeredNetworks(cloud: OpenStack): Promise<readonly OfferedNetwork[]> {
+async function listOfferedNetworks(cloud: OpenStack): Promise<readonly OfferedNetwork[]> {
   const [networks, subnets] = await Promise.all([
-    networksOf(cloud),
+    listNetworks(cloud),
     cloud.list<{ network_id: string; ip_version: number; cidr: string }>("network", "/v2.0/subnets", "subnets"),
   ]);
   return networks.map((network) => ({

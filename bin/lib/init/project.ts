@@ -1,10 +1,9 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { asset } from "../../../constructs/assets";
+import { getAssetPath } from "../../../constructs/assets";
 import { readIfExists } from "../../../runtime/files";
 import { Failure } from "../../../runtime/result";
-import { COMMANDS } from "../cli/commands";
-import { isClone, PACKAGE, version } from "../cli/package";
+import { COMMANDS, isClone, PACKAGE, readVersion } from "../cli/commands";
 
 /** Entries of .gitignore: secrets first, then generated files. */
 const IGNORED = [
@@ -34,21 +33,21 @@ const isInstalledHere = (): boolean => existsSync(join("node_modules", PACKAGE))
  * Directory in which a cluster's commands are run: the current one if the package is installed here, otherwise that of the cluster
  * file, which becomes a new npm project.
  */
-export const projectOf = (file: string): string => (isClone() || isInstalledHere() ? "." : dirname(file));
+export const resolveProjectDirectory = (file: string): string => (isClone() || isInstalledHere() ? "." : dirname(file));
 
 /** True if the package must be installed first. */
 export const isNew = (): boolean => !isClone() && !isInstalledHere();
 
 /** Path of the package from a cluster file. */
-export function packageFrom(file: string): string {
-  const root = isClone() ? asset("") : join(projectOf(file), "node_modules", PACKAGE);
+export function resolvePackagePath(file: string): string {
+  const root = isClone() ? getAssetPath("") : join(resolveProjectDirectory(file), "node_modules", PACKAGE);
   const path = relative(dirname(file), root) || ".";
   return path.startsWith(".") ? path : `./${path}`;
 }
 
 /** Writes package.json and .gitignore; returns a message for each changed file. */
 export function prepareProject(file: string, name: string): readonly string[] {
-  const project = projectOf(file);
+  const project = resolveProjectDirectory(file);
   const isOutside = relative(project, file).startsWith("..");
   return [
     isClone() ? undefined : writePackage(project, name),
@@ -80,7 +79,7 @@ interface PackageJson {
 export function writePackage(directory: string, name: string): string | undefined {
   const file = join(directory, "package.json");
   const text = readIfExists(file);
-  const present: PackageJson = text === undefined ? { name, private: true } : packageIn(text, file);
+  const present: PackageJson = text === undefined ? { name, private: true } : parsePackageJson(text, file);
   const { scripts = {}, dependencies = {}, devDependencies = {} } = present;
   const missing = Object.entries(SCRIPTS).filter(([script]) => scripts[script] === undefined);
   const isDependency = PACKAGE in { ...dependencies, ...devDependencies };
@@ -88,14 +87,14 @@ export function writePackage(directory: string, name: string): string | undefine
   const content = {
     ...present,
     scripts: { ...scripts, ...Object.fromEntries(missing) },
-    ...(isDependency ? {} : { dependencies: { ...dependencies, [PACKAGE]: version() } }),
+    ...(isDependency ? {} : { dependencies: { ...dependencies, [PACKAGE]: readVersion() } }),
   };
   writeFileSync(file, `${JSON.stringify(content, undefined, /^[ \t]+/m.exec(text ?? "")?.[0] ?? 2)}\n`);
   if (text === undefined) return `${file} is written`;
   return `added to ${file}: ${[...missing.map(([script]) => script), ...(isDependency ? [] : [PACKAGE])].join(", ")}`;
 }
 
-function packageIn(text: string, file: string): PackageJson {
+function parsePackageJson(text: string, file: string): PackageJson {
   try {
     return JSON.parse(text) as PackageJson;
   } catch {

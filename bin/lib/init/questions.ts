@@ -1,17 +1,17 @@
 import {
-  accessChoices,
   ANY_ZONE,
-  balancerChoices,
   type Choice,
-  choice,
-  domainChoices,
-  flavorChoices,
-  imageChoices,
-  keyPairChoices,
-  networkChoices,
+  createChoice,
+  listAccessChoices,
+  listBalancerChoices,
+  listDomainChoices,
+  listFlavorChoices,
+  listImageChoices,
+  listKeyPairChoices,
+  listNetworkChoices,
+  listZoneChoices,
   NO_DOMAIN,
-  notAmong,
-  zoneChoices,
+  validateChoice,
 } from "./choices";
 import type { Offer } from "./offer";
 
@@ -56,53 +56,56 @@ const hasHaproxy = (answers: Answers) => answers["load-balancer"] === "haproxy";
 
 /** The questions, in their order. */
 export const QUESTIONS: Readonly<Record<Name, Question>> = {
-  name: { text: "Name of the cluster, which cannot change later", choices: ({ name = "demo" }) => [choice(name)] },
-  network: { text: "Network of the nodes", list: "networks", choices: networkChoices },
+  name: {
+    text: "Name of the cluster, which cannot change later",
+    choices: ({ name = "demo" }) => [createChoice(name)],
+  },
+  network: { text: "Network of the nodes", list: "networks", choices: listNetworkChoices },
   "load-balancer": {
     text: "Load balancer for the APIs",
     takes: "haproxy, octavia or none",
     list: "balancers",
-    choices: balancerChoices,
+    choices: listBalancerChoices,
   },
   image: {
     text: "Image of the load balancer, with cloud-init and apt",
     list: "images",
-    choices: (offer, answers) => (hasHaproxy(answers) ? imageChoices(offer) : []),
+    choices: (offer, answers) => (hasHaproxy(answers) ? listImageChoices(offer) : []),
   },
   "key-pair": {
     text: "Key pair of the load balancer; its private key is on this machine",
     list: "keyPairs",
-    choices: (offer, answers) => (hasHaproxy(answers) ? keyPairChoices(offer) : []),
+    choices: (offer, answers) => (hasHaproxy(answers) ? listKeyPairChoices(offer) : []),
   },
   "control-planes": {
     text: "Number of control planes; with 3, the cluster survives the loss of one",
-    choices: (_, answers) => (answers["load-balancer"] === "none" ? [] : [choice("3")]),
+    choices: (_, answers) => (answers["load-balancer"] === "none" ? [] : [createChoice("3")]),
   },
-  workers: { text: "Number of workers", choices: () => [choice("2")] },
-  flavor: { text: "Flavor of the nodes", list: "flavors", choices: flavorChoices },
+  workers: { text: "Number of workers", choices: () => [createChoice("2")] },
+  flavor: { text: "Flavor of the nodes", list: "flavors", choices: listFlavorChoices },
   zones: {
     text: "Availability zones of the nodes",
     takes: `separated by commas, or ${ANY_ZONE}`,
-    choices: (offer, { flavor }) => zoneChoices(offer, flavor),
+    choices: (offer, { flavor }) => listZoneChoices(offer, flavor),
   },
   domain: {
     text: "Domain of the cluster, which cannot change later",
     takes: `${NO_DOMAIN} if the API needs no DNS name`,
-    choices: domainChoices,
+    choices: listDomainChoices,
   },
   access: {
     text: "Networks that may use the APIs, including yours",
     takes: "in CIDR notation or as single addresses, separated by commas",
-    choices: accessChoices,
+    choices: listAccessChoices,
   },
 };
 
 /** Completes the given answers with defaults. */
-export const complete = (given: Partial<Answers>, offer: Offer): Answers =>
+export const complete = (provided: Partial<Answers>, offer: Offer): Answers =>
   NAMES.reduce<Answers>(
     (answers, name) => ({
       ...answers,
-      [name]: given[name] ?? QUESTIONS[name].choices(offer, answers)[0]?.value ?? "",
+      [name]: provided[name] ?? QUESTIONS[name].choices(offer, answers)[0]?.value ?? "",
     }),
     Object.fromEntries(NAMES.map((name) => [name, ""])) as Answers,
   );
@@ -114,10 +117,10 @@ export const isOpen = (name: keyof Answers, offer: Offer): boolean => {
 };
 
 /** Errors for answers that are not in the cloud's lists. */
-export const unknownAnswers = (given: Partial<Answers>, offer: Offer): readonly string[] =>
+export const validateAnswersAgainstOffer = (provided: Partial<Answers>, offer: Offer): readonly string[] =>
   NAMES.flatMap((name) => {
-    const [answer, choices] = [given[name], QUESTIONS[name].choices(offer, complete(given, offer))];
-    return answer === undefined || isOpen(name, offer) || choices.length === 0
+    const [reply, choices] = [provided[name], QUESTIONS[name].choices(offer, complete(provided, offer))];
+    return reply === undefined || isOpen(name, offer) || choices.length === 0
       ? []
-      : notAmong(choices, answer).map((trouble) => `--${name}: ${trouble}`);
+      : validateChoice(choices, reply).map((problem) => `--${name}: ${problem}`);
   });

@@ -14,13 +14,13 @@ export class Terminal {
     });
     // readline receives Ctrl-C as a key and not as a signal; by default it would only cancel the question.
     this.reader.on("SIGINT", () => {
-      this.say("");
+      this.print("");
       process.exit(INTERRUPTED);
     });
   }
 
   /** Prints a message to stderr; results of a command go to stdout. */
-  public say(text: string): void {
+  public print(text: string): void {
     console.error(text);
   }
 
@@ -29,14 +29,14 @@ export class Terminal {
    *
    * @throws at the end of the input
    */
-  public async ask(question: string): Promise<string> {
+  public async prompt(question: string): Promise<string> {
     if (this.isOpen) {
       this.reader.setPrompt(`${question} `);
       this.reader.prompt();
     }
     const line = await this.lines.next();
     if (line.done !== true) return line.value.trim();
-    this.say("");
+    this.print("");
     throw new Failure("the input has ended before the last answer, so nothing is written; --yes accepts all defaults");
   }
 

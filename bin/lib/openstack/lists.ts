@@ -11,7 +11,7 @@ export interface Flavor {
 }
 
 /** All flavors that the project may use. */
-export const flavorsOf = (cloud: OpenStack): Promise<readonly Flavor[]> =>
+export const listFlavors = (cloud: OpenStack): Promise<readonly Flavor[]> =>
   cloud.list<Flavor>("compute", "/flavors/detail", "flavors");
 
 /** A network, as Neutron describes it. */
@@ -27,7 +27,7 @@ export interface Network {
 }
 
 /** All networks that the project can see. */
-export async function networksOf(cloud: OpenStack): Promise<readonly Network[]> {
+export async function listNetworks(cloud: OpenStack): Promise<readonly Network[]> {
   const list = (query = "") => cloud.list<Network>("network", `/v2.0/networks${query}`, "networks");
   const networks = await list();
   if (networks.every((one) => one["router:external"] !== undefined)) return networks;
@@ -42,7 +42,7 @@ interface Zone {
 }
 
 /** Available zones of `compute` or `volumev3`. */
-export async function zonesOf(cloud: OpenStack, service: string): Promise<readonly string[]> {
+export async function listZones(cloud: OpenStack, service: string): Promise<readonly string[]> {
   const { availabilityZoneInfo: zones } = await cloud.get<{ availabilityZoneInfo: readonly Zone[] }>(
     service,
     "/os-availability-zone",

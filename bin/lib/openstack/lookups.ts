@@ -1,7 +1,7 @@
 /** Existing resources of Neutron, found with the requests of the provider's data sources. */
 import type { JsonObject } from "../tofu/stack";
 import type { Cloud, Row } from "./resources/cloud";
-import { neutron } from "./resources/networking";
+import { listNeutron } from "./resources/networking";
 
 /** List of each data source, and its filters by argument. */
 const SOURCES: Readonly<Record<string, readonly [list: string, filters: Readonly<Record<string, string>>]>> = {
@@ -15,16 +15,18 @@ const SOURCES: Readonly<Record<string, readonly [list: string, filters: Readonly
 export const LOOKUPS = Object.keys(SOURCES);
 
 /** Everything that a data source with these arguments finds; the provider fails unless it is exactly one. */
-export async function lookUp(type: string, wanted: JsonObject, cloud: Pick<Cloud, "list">): Promise<readonly Row[]> {
+export async function lookUp(type: string, desired: JsonObject, cloud: Pick<Cloud, "list">): Promise<readonly Row[]> {
   const [list = "", filters = {}] = SOURCES[type] ?? [];
-  const asked = Object.entries({ name: "name", ...filters }).flatMap(([argument, filter]) => {
-    const value = wanted[argument];
+  const criteria = Object.entries({ name: "name", ...filters }).flatMap(([argument, filter]) => {
+    const value = desired[argument];
     return typeof value === "string" || value === true ? [[filter, String(value)] as const] : [];
   });
-  const rows = await neutron(cloud, list, Object.fromEntries(asked));
+  const rows = await listNeutron(cloud, list, Object.fromEntries(criteria));
   // Most of Neutron's databases ignore the case, so only Neutron knows whether Public finds public.
-  const lower = (value: unknown) => String(value).toLowerCase();
+  const toLowerCase = (value: unknown) => String(value).toLowerCase();
   // A policy may hide whether a network is external, though Neutron has filtered by it.
-  const shown = (row: Row, filter: string) => row[filter] ?? (filter === "router:external" || undefined);
-  return rows.filter((row) => asked.every(([filter, value]) => lower(shown(row, filter)) === lower(value)));
+  const getFieldValue = (row: Row, filter: string) => row[filter] ?? (filter === "router:external" || undefined);
+  return rows.filter((row) =>
+    criteria.every(([filter, value]) => toLowerCase(getFieldValue(row, filter)) === toLowerCase(value)),
+  );
 }

@@ -1,27 +1,20 @@
-import { addressesCheck } from "./addresses";
 import { backupCheck } from "./backup";
-import { balancerQuota } from "./balancer-quota";
 import type { Check, CloudCheck } from "./check";
 import { cloudProviderCheck } from "./cloud-provider";
 import { credentialsCheck, timeCheck } from "./credentials";
 import { factoryCheck } from "./factory";
-import { filesCheck } from "./files";
-import { flavorsCheck } from "./flavors";
+import { flavorsCheck, keyPairCheck } from "./flavors";
 import { floatingIpCheck } from "./floating-ip";
-import { guestAgentCheck } from "./guest-agent";
-import { imagesCheck, uploadCheck } from "./images";
-import { keyPairCheck } from "./key-pair";
+import { guestAgentCheck, imagesCheck, uploadCheck } from "./images";
 import { leftoversCheck } from "./leftovers";
-import { roomCheck, toolsCheck } from "./machine";
-import { networkQuota } from "./network-quota";
+import { diskSpaceCheck, filesCheck, toolsCheck, upgradeCheck } from "./machine";
 import { networksCheck } from "./networks";
 import { octaviaCheck } from "./octavia";
 import { patchesCheck } from "./patches";
-import { portsCheck } from "./ports";
-import { computeQuota, volumeQuota } from "./quota";
+import { addressesCheck, portsCheck } from "./ports";
+import { balancerQuota, computeQuota, networkQuota, volumeQuota } from "./quota";
 import { designateCheck, nameServerCheck } from "./records";
 import { stateCheck } from "./state";
-import { upgradeCheck } from "./upgrade";
 import { computeZones, volumeTypes, volumeZones } from "./zones";
 
 /** Checks that query OpenStack, in the order of the output. */
@@ -60,5 +53,5 @@ export const OTHER_CHECKS: readonly Check[] = [
   filesCheck,
   patchesCheck,
   toolsCheck,
-  roomCheck,
+  diskSpaceCheck,
 ];

@@ -1,26 +1,26 @@
 import { rootCertificates } from "node:tls";
-import { bundleOf } from "../../../constructs/machine/system-patches";
+import { bundleCertificates } from "../../../constructs/machine/system-patches";
 import { hasProxy } from "../../../runtime/http";
-import { applicationCredentials, type Consumer } from "../../../runtime/openstack/application-credentials";
+import { ignoreDenied } from "../../../runtime/openstack/api-error";
+import { type Consumer, listApplicationCredentials } from "../../../runtime/openstack/application-credentials";
 import { OpenStack } from "../../../runtime/openstack/client";
 import {
-  adminRoleOf,
-  askForRoles,
-  denialOf,
-  grantableRoles,
-  UnfitCredential,
+  adviseRoles,
+  findAdminRole,
+  findDeniedRequest,
+  getGrantableRoles,
+  UnusableCredentialError,
 } from "../../../runtime/openstack/consumers";
 import { tryCredentialsFile } from "../../../runtime/openstack/credentials-file";
 import { isUntrusted } from "../../../runtime/openstack/keystone";
 import { LoginError } from "../../../runtime/openstack/login";
-import { ports } from "../../../runtime/openstack/made-by-kubernetes";
-import { livingClusters, NOWHERE, takenBalancers } from "../../../runtime/openstack/ownership";
-import { unlessDenied } from "../../../runtime/openstack/refusal";
+import { listPorts } from "../../../runtime/openstack/made-by-kubernetes";
+import { EMPTY_FOOTPRINT, listForeignBalancers, listLiveClusters } from "../../../runtime/openstack/ownership";
 import { Failure } from "../../../runtime/result";
-import { some } from "../cli/format";
-import { type Trouble, verdict } from "../cluster/trouble";
+import { formatList } from "../cli/format";
+import { type Problem, toOutcome } from "../cluster/checks";
 import type { CheckContext, CloudCheck } from "./check";
-import { balancerNames, classNames, uselessClasses } from "./cloud-provider-names";
+import { checkBalancerNames, checkClassNames, findUnusableClasses } from "./cloud-provider-names";
 
 const PARTS = [
   {
@@ -36,19 +36,19 @@ const PARTS = [
 /** Checks that the cloud has what `cloudProvider` needs, that its programs can get credentials, and that the cluster's name is free. */
 export const cloudProviderCheck: CloudCheck = {
   name: "Kubernetes",
-  needed: ({ config: { cloudProvider } }) => (cloudProvider.loadBalancers ?? cloudProvider.volumes) !== undefined,
-  ask: async (context, cloud) => {
+  isNeeded: ({ config: { cloudProvider } }) => (cloudProvider.loadBalancers ?? cloudProvider.volumes) !== undefined,
+  run: async (context, cloud) => {
     const parts = PARTS.filter(({ key }) => context.config.cloudProvider[key] !== undefined);
-    const troubles = await Promise.all(parts.map((part) => troublesOf(part, context, cloud).catch(asTrouble)));
+    const problems = await Promise.all(parts.map((part) => checkPart(part, context, cloud).catch(toProblems)));
     // A later query that fails must not hide these problems.
-    if (troubles.flat().length > 0) return troubles.flat();
-    const useless = await uselessClasses(cloud, context.config);
-    if (useless.length > 0 && !mayBeInstalled(context)) return useless;
-    const warnings = useless.map(
+    if (problems.flat().length > 0) return problems.flat();
+    const unusable = await findUnusableClasses(cloud, context.config);
+    if (unusable.length > 0 && !mayBeInstalled(context)) return unusable;
+    const warnings = unusable.map(
       ({ text, remedy }) => `; warning: ${text}, and the apply refuses the class unless it is installed: ${remedy}`,
     );
-    const well = `can create ${parts.map(({ what }) => what).join(" and ")}${warnings.join("")}`;
-    return verdict(await withoutTrust(context, cloud), well);
+    const successText = `can create ${parts.map(({ what }) => what).join(" and ")}${warnings.join("")}`;
+    return toOutcome(await checkPodTls(context, cloud), successText);
   },
 };
 
@@ -56,16 +56,16 @@ export const cloudProviderCheck: CloudCheck = {
 const mayBeInstalled = ({ state }: CheckContext): boolean =>
   state !== undefined && ("reason" in state || state.resources.some(({ name }) => name === "cloud_provider"));
 
-function asTrouble(error: unknown): readonly Trouble[] {
-  if (error instanceof UnfitCredential) return [{ text: error.text, remedy: error.remedy }];
+function toProblems(error: unknown): readonly Problem[] {
+  if (error instanceof UnusableCredentialError) return [{ text: error.text, remedy: error.remedy }];
   throw error;
 }
 
-async function troublesOf(
+async function checkPart(
   { key, consumer, service, name }: (typeof PARTS)[number],
   context: CheckContext,
   cloud: OpenStack,
-): Promise<readonly Trouble[]> {
+): Promise<readonly Problem[]> {
   if (!cloud.has(service)) {
     const instead = key === "loadBalancers" ? ", or use kind: cilium, after docs/cloud-provider.md" : "";
     return [
@@ -73,39 +73,40 @@ async function troublesOf(
     ];
   }
   const file = context.config.cloudProvider[key]?.credentialsFile;
-  if (file === undefined && !cloud.makesCredentials) {
+  if (file === undefined && !cloud.canCreateCredentials) {
     const remedy = `log in with a password, or set cloudProvider.${key}.credentialsFile`;
     return [{ text: "this login is an application credential, which must not create others", remedy }];
   }
-  if (file === undefined) grantableRoles(cloud, consumer);
-  const login = file === undefined ? cloud : (await tryCredentialsFile(await witnessIn(cloud), consumer, file)).login;
-  const denial = file === undefined ? await denialOf(cloud, consumer) : undefined;
-  if (denial !== undefined) return [{ text: denial, remedy: askForRoles(cloud, consumer) }];
+  if (file === undefined) getGrantableRoles(cloud, consumer);
+  const login =
+    file === undefined ? cloud : (await tryCredentialsFile(await findSamplePort(cloud), consumer, file)).login;
+  const denial = file === undefined ? await findDeniedRequest(cloud, consumer) : undefined;
+  if (denial !== undefined) return [{ text: denial, remedy: adviseRoles(cloud, consumer) }];
   return [
-    ...(await administrators(cloud, context.config.name, consumer)),
+    ...(await checkAdminRoles(cloud, context.config.name, consumer)),
     ...(key === "loadBalancers"
-      ? [...(await namesakes(login, context)), ...(await balancerNames(login, context.config))]
-      : await classNames(cloud, context.config)),
+      ? [...(await checkNameConflicts(login, context)), ...(await checkBalancerNames(login, context.config))]
+      : await checkClassNames(cloud, context.config)),
   ];
 }
 
 /** Any server of the project shows what a credential will see of the nodes, which may not exist yet. */
-async function witnessIn(cloud: OpenStack) {
-  const port = (await ports(cloud)).find(({ device_owner: owner = "" }) => owner.startsWith("compute:"));
+async function findSamplePort(cloud: OpenStack) {
+  const port = (await listPorts(cloud)).find(({ device_owner: owner = "" }) => owner.startsWith("compute:"));
   return { cloud, port: port ?? {} };
 }
 
 /** A server demands a client certificate with an alert of TLS, or with a status; 496 is that of nginx. */
-const wantsCertificate = ({ status, text }: LoginError): boolean =>
+const requiresCertificate = ({ status, text }: LoginError): boolean =>
   status === undefined
     ? /alert (certificate required|bad certificate|handshake failure)/.test(text)
     : [400, 401, 403, 496].includes(status);
 
 /** Logs in as the pods would: without the CAs of this machine, and without its client certificate. */
-async function withoutTrust({ config }: CheckContext, { credentials }: OpenStack): Promise<readonly Trouble[]> {
+async function checkPodTls({ config }: CheckContext, { credentials }: OpenStack): Promise<readonly Problem[]> {
   // Pods use no proxy, and one that inspects TLS hides the certificate that they would see.
   if (!credentials.url.startsWith("https:") || hasProxy(credentials.url)) return [];
-  const cacert = credentials.cacert ?? [...rootCertificates, bundleOf(config.talos.trustedCAs)].join("\n");
+  const cacert = credentials.cacert ?? [...rootCertificates, bundleCertificates(config.talos.trustedCAs)].join("\n");
   const tries = [
     {
       changes: { cacert },
@@ -115,7 +116,7 @@ async function withoutTrust({ config }: CheckContext, { credentials }: OpenStack
     },
     {
       changes: { cacert, cert: undefined, key: undefined },
-      isNo: wantsCertificate,
+      isNo: requiresCertificate,
       text: "pods do not get the client certificate of this login",
       remedy: "ask the cloud's operator for endpoints that need none, or remove cloudProvider",
     },
@@ -133,22 +134,25 @@ async function withoutTrust({ config }: CheckContext, { credentials }: OpenStack
 }
 
 /** Earlier releases could give a program all roles of the login, and an apply looks at them only when `cloudProvider` changes. */
-async function administrators(cloud: OpenStack, cluster: string, consumer: Consumer): Promise<readonly Trouble[]> {
-  const made = await unlessDenied(applicationCredentials(cloud, cluster, [consumer]));
-  return made.flatMap(({ name, roles = [] }) => {
-    const admin = adminRoleOf(roles);
+async function checkAdminRoles(cloud: OpenStack, cluster: string, consumer: Consumer): Promise<readonly Problem[]> {
+  const created = await ignoreDenied(listApplicationCredentials(cloud, cluster, [consumer]));
+  return created.flatMap(({ name, roles = [] }) => {
+    const admin = findAdminRole(roles);
     const remedy = "write another number into cloudProvider.renewal, and apply";
     return admin === undefined ? [] : [{ text: `the application credential ${name} has the role ${admin}`, remedy }];
   });
 }
 
-async function namesakes(cloud: OpenStack, { config: { name }, state }: CheckContext): Promise<readonly Trouble[]> {
-  const [footprint = NOWHERE] = state === undefined ? [] : await livingClusters(cloud, name);
-  const taken = await takenBalancers(cloud, name, footprint);
+async function checkNameConflicts(
+  cloud: OpenStack,
+  { config: { name }, state }: CheckContext,
+): Promise<readonly Problem[]> {
+  const [footprint = EMPTY_FOOTPRINT] = state === undefined ? [] : await listLiveClusters(cloud, name);
+  const taken = await listForeignBalancers(cloud, name, footprint);
   if (taken.length === 0) return [];
   return [
     {
-      text: `load balancers of another cluster have the name ${name}, and the cloud controller would take them over: ${some(taken)}`,
+      text: `load balancers of another cluster have the name ${name}, and the cloud controller would take them over: ${formatList(taken)}`,
       remedy: "give a new cluster another name, or delete them if their cluster is gone",
     },
   ];

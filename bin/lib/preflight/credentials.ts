@@ -1,9 +1,9 @@
 import type { OpenStack } from "../../../runtime/openstack/client";
-import { messageOf } from "../../../runtime/result";
-import { type Trouble, verdict } from "../cluster/trouble";
-import { exportsForTofu } from "../openstack/exports";
+import { getMessage } from "../../../runtime/result";
+import { type Problem, toOutcome } from "../cluster/checks";
+import { buildTofuExports } from "../openstack/exports";
 import type { CheckContext, CloudCheck } from "./check";
-import { volumesOf } from "./wanted";
+import { listDesiredVolumes } from "./desired";
 
 /** Services that an apply needs, each with the remedy for a cloud without it. */
 const SERVICES: readonly (readonly [type: string, needed: (context: CheckContext) => boolean, remedy: string])[] = [
@@ -12,7 +12,7 @@ const SERVICES: readonly (readonly [type: string, needed: (context: CheckContext
   ["image", () => true, "use the credentials of a cloud that has Glance"],
   [
     "volumev3",
-    ({ missing }) => volumesOf(missing).length > 0,
+    ({ missing }) => listDesiredVolumes(missing).length > 0,
     "use flavors with a disk, and neither rootVolume nor volumes",
   ],
   [
@@ -26,84 +26,84 @@ const SERVICES: readonly (readonly [type: string, needed: (context: CheckContext
 /** Checks project, region and services of the credentials, against the cluster file and clouds.yaml. */
 export const credentialsCheck: CloudCheck = {
   name: "credentials",
-  ask: async (context, cloud) => {
+  run: async (context, cloud) => {
     const { project, user, region } = cloud;
-    const troubles = [
-      ...exportsForTofu(context.settings).map((remedy) => ({
+    const problems = [
+      ...buildTofuExports(context.settings).map((remedy) => ({
         text: "tofu does not find clouds.yaml, since it runs in the directory of the stack",
         remedy,
       })),
-      ...projectTroubles(context, cloud),
-      ...regionTroubles(context, cloud),
-      ...keystoneTroubles(context, cloud),
-      ...variableTroubles(context, process.env),
-      ...(await addressTroubles(cloud)),
+      ...checkProject(context, cloud),
+      ...checkRegion(context, cloud),
+      ...checkKeystone(context, cloud),
+      ...checkVariables(context, process.env),
+      ...(await checkEndpoints(cloud)),
     ];
     const where = region === undefined ? "" : `, region ${region}`;
-    return verdict(troubles, `project ${project.name}, user ${user.name}${where}`);
+    return toOutcome(problems, `project ${project.name}, user ${user.name}${where}`);
   },
 };
 
 /** True before the first apply. Later, every plan compares project and region with the state. */
-const isFirstApply = ({ wanted, missing }: CheckContext): boolean => wanted.length === missing.length;
+const isFirstApply = ({ desired, missing }: CheckContext): boolean => desired.length === missing.length;
 
-function projectTroubles(context: CheckContext, { project, credentials }: OpenStack): readonly Trouble[] {
+function checkProject(context: CheckContext, { project, credentials }: OpenStack): readonly Problem[] {
   const { entry, overruling } = credentials;
-  const is = (name: string) => [project.id, project.name].includes(name);
-  const wanted = context.config.openstack.project;
+  const isProject = (name: string) => [project.id, project.name].includes(name);
+  const desired = context.config.openstack.project;
   const by = overruling.length === 0 ? "" : `, by ${overruling.join(" ")}`;
-  if (wanted !== undefined) {
-    if (is(wanted)) return [];
+  if (desired !== undefined) {
+    if (isProject(desired)) return [];
     return [
       {
-        text: `they belong to project ${project.name} (${project.id})${by}, but openstack.project is ${wanted}`,
-        remedy: `use credentials of ${wanted}, or correct openstack.project`,
+        text: `they belong to project ${project.name} (${project.id})${by}, but openstack.project is ${desired}`,
+        remedy: `use credentials of ${desired}, or correct openstack.project`,
       },
     ];
   }
-  const said = entry?.auth?.project_id ?? entry?.auth?.project_name;
-  if (said === undefined || is(said) || overruling.length === 0 || !isFirstApply(context)) return [];
+  const configured = entry?.auth?.project_id ?? entry?.auth?.project_name;
+  if (configured === undefined || isProject(configured) || overruling.length === 0 || !isFirstApply(context)) return [];
   return [
     {
-      text: `an apply would use project ${project.name} (${project.id})${by}, but the entry ${entry?.name ?? ""} of clouds.yaml has ${said}`,
+      text: `an apply would use project ${project.name} (${project.id})${by}, but the entry ${entry?.name ?? ""} of clouds.yaml has ${configured}`,
       remedy: `unset ${overruling.join(" ")}; if this is intended, set openstack.project to ${project.name}`,
     },
   ];
 }
 
-function regionTroubles(context: CheckContext, cloud: OpenStack): readonly Trouble[] {
+function checkRegion(context: CheckContext, cloud: OpenStack): readonly Problem[] {
   const { region, regions, credentials } = cloud;
   const needed = SERVICES.filter(([, isNeeded]) => isNeeded(context));
-  const complete = regions.filter((one) => needed.every(([type]) => cloud.regionsOf(type).includes(one)));
-  const change = (value: string | undefined, isSure: boolean) =>
+  const complete = regions.filter((one) => needed.every(([type]) => cloud.listRegions(type).includes(one)));
+  const proposeRegion = (value: string | undefined, isSure: boolean) =>
     value !== undefined && isSure ? [{ path: ["openstack", "region"], value }] : [];
   if (region === undefined) {
-    const several = needed.map(([type]) => cloud.regionsOf(type)).find(({ length }) => length > 1);
+    const several = needed.map(([type]) => cloud.listRegions(type)).find(({ length }) => length > 1);
     if (several !== undefined && isFirstApply(context)) {
       return [
         {
           text: `the cloud has the regions ${[...several].sort().join(", ")}, and none is selected: an apply would use several`,
           remedy: `set openstack.region to ${(complete.length > 0 ? complete : several).join(" or ")}`,
-          changes: change(complete[0], complete.length === 1),
+          changes: proposeRegion(complete[0], complete.length === 1),
         },
       ];
     }
-  } else if (isNowhere(cloud)) {
+  } else if (isUnknownRegion(cloud)) {
     return [
       {
         text: `the cloud has no region ${region}`,
         remedy: `set openstack.region or OS_REGION_NAME to one of ${regions.join(", ")}`,
-        changes: change(regions[0], context.settings.region === region && regions.length === 1),
+        changes: proposeRegion(regions[0], context.settings.region === region && regions.length === 1),
       },
     ];
   }
-  const said = credentials.entry?.region_name;
-  const isOverruled = context.settings.region === undefined && said !== undefined && said !== region;
+  const configured = credentials.entry?.region_name;
+  const isOverruled = context.settings.region === undefined && configured !== undefined && configured !== region;
   return [
     ...(isOverruled && isFirstApply(context)
       ? [
           {
-            text: `an apply would use region ${region ?? ""}, by OS_REGION_NAME, but the entry ${credentials.entry?.name ?? ""} of clouds.yaml has ${said}`,
+            text: `an apply would use region ${region ?? ""}, by OS_REGION_NAME, but the entry ${credentials.entry?.name ?? ""} of clouds.yaml has ${configured}`,
             remedy: `unset OS_REGION_NAME; if this is intended, set openstack.region to ${region ?? ""}`,
           },
         ]
@@ -115,16 +115,16 @@ function regionTroubles(context: CheckContext, cloud: OpenStack): readonly Troub
 }
 
 /** True if the selected region does not exist. */
-const isNowhere = (cloud: OpenStack): boolean =>
+const isUnknownRegion = (cloud: OpenStack): boolean =>
   cloud.region !== undefined && !cloud.regions.includes(cloud.region) && !cloud.has("compute");
 
 /** Every plan asks Keystone for the project of the credentials, in the region of the cluster unless the file names another one. */
-function keystoneTroubles({ stack }: CheckContext, cloud: OpenStack): readonly Trouble[] {
-  const [question] = Object.values(stack.data?.["openstack_identity_auth_scope_v3"] ?? {});
-  const said = typeof question?.["region"] === "string" ? question["region"] : undefined;
-  const region = said ?? cloud.region;
-  if (cloud.has("identity", region) || (said === undefined && isNowhere(cloud))) return [];
-  const regions = cloud.regionsOf("identity");
+function checkKeystone({ stack }: CheckContext, cloud: OpenStack): readonly Problem[] {
+  const [authScope] = Object.values(stack.data?.["openstack_identity_auth_scope_v3"] ?? {});
+  const configured = typeof authScope?.["region"] === "string" ? authScope["region"] : undefined;
+  const region = configured ?? cloud.region;
+  if (cloud.has("identity", region) || (configured === undefined && isUnknownRegion(cloud))) return [];
+  const regions = cloud.listRegions("identity");
   if (regions.length === 0) {
     return [
       {
@@ -147,74 +147,74 @@ function keystoneTroubles({ stack }: CheckContext, cloud: OpenStack): readonly T
  *
  * https://github.com/terraform-provider-openstack/terraform-provider-openstack/blob/v3.4.0/openstack/resource_openstack_compute_instance_v2.go
  */
-const OF_SERVERS = [
+const SERVER_VARIABLES = [
   ["OS_FLAVOR_ID", "flavor_name", "flavor"],
   ["OS_IMAGE_ID", "image_name", "image"],
 ] as const;
 
-function variableTroubles({ wanted }: CheckContext, variables: NodeJS.ProcessEnv): readonly Trouble[] {
-  const servers = wanted.filter(({ type }) => type === "openstack_compute_instance_v2");
-  return OF_SERVERS.filter(([name, key]) => variables[name] && servers.some(({ body }) => body[key] !== undefined)).map(
-    ([name, , what]) => ({
-      text: `${name} is set, and would give servers another ${what} than the cluster file says`,
-      remedy: `unset ${name}`,
-    }),
-  );
+function checkVariables({ desired }: CheckContext, variables: NodeJS.ProcessEnv): readonly Problem[] {
+  const servers = desired.filter(({ type }) => type === "openstack_compute_instance_v2");
+  return SERVER_VARIABLES.filter(
+    ([name, key]) => variables[name] && servers.some(({ body }) => body[key] !== undefined),
+  ).map(([name, , what]) => ({
+    text: `${name} is set, and would give servers another ${what} than the cluster file says`,
+    remedy: `unset ${name}`,
+  }));
 }
 
 /** Paths that any user may read, of the services to whose URL OpenTofu appends a version. */
 const VERSIONED = { network: "/v2.0/networks?limit=1", image: "/v2/images?limit=1", dns: "/v2/zones?limit=1" };
 
 /** Finds URLs that OpenTofu cannot use: with a doubled version, or of an interface that is unreachable from here. */
-async function addressTroubles(cloud: OpenStack): Promise<readonly Trouble[]> {
+async function checkEndpoints(cloud: OpenStack): Promise<readonly Problem[]> {
   const { entry, interface: by } = cloud.credentials;
-  const said = (entry?.endpoint_type ?? entry?.interface)?.replace(/URL$/, "") ?? by;
-  const troubles = await Promise.all(
-    Object.entries(VERSIONED).map(async ([service, path]): Promise<readonly Trouble[]> => {
-      const isTwice = /\/v2[^/]*\/v2/.test(cloud.addressOf(service, path) ?? "");
-      if (!isTwice && said === by) return [];
+  const configured = (entry?.endpoint_type ?? entry?.interface)?.replace(/URL$/, "") ?? by;
+  const problems = await Promise.all(
+    Object.entries(VERSIONED).map(async ([service, path]): Promise<readonly Problem[]> => {
+      const hasDoubledVersion = /\/v2[^/]*\/v2/.test(cloud.resolveUrl(service, path) ?? "");
+      if (!hasDoubledVersion && configured === by) return [];
       try {
-        const isThere = !cloud.has(service) || (await cloud.find(service, path)) !== undefined;
-        return isThere || !isTwice ? [] : [versionTrouble(service, cloud.addressOf(service, "/") ?? "")];
+        const exists = !cloud.has(service) || (await cloud.find(service, path)) !== undefined;
+        return exists || !hasDoubledVersion ? [] : [toVersionProblem(service, cloud.resolveUrl(service, "/") ?? "")];
       } catch (error) {
-        const remedy = `export OS_ENDPOINT_TYPE=${said}: OpenTofu uses ${by} endpoints and ignores this setting of clouds.yaml`;
-        return said === by ? [] : [{ text: messageOf(error), remedy }];
+        const remedy = `export OS_ENDPOINT_TYPE=${configured}: OpenTofu uses ${by} endpoints and ignores this setting of clouds.yaml`;
+        return configured === by ? [] : [{ text: getMessage(error), remedy }];
       }
     }),
   );
   // Several services may have the same remedy.
-  return [...new Map(troubles.flat().map((trouble) => [trouble.remedy, trouble])).values()];
+  return [...new Map(problems.flat().map((problem) => [problem.remedy, problem])).values()];
 }
 
-const versionTrouble = (service: string, address: string): Trouble => ({
+const toVersionProblem = (service: string, address: string): Problem => ({
   text: `the catalogue has a version in the URL of ${service}, ${address}, and OpenTofu appends another one`,
   remedy: `set openstack.provider.endpoints.${service} to ${address}`,
   changes: [{ path: ["openstack", "provider", "endpoints", service], value: address }],
 });
 
 /** Nodes refuse certificates from the future, which are made with this machine's clock; S3 refuses signatures that are 15 minutes off. */
-const SECONDS_OFF = 60;
+const MAX_CLOCK_SKEW_SECONDS = 60;
 /** Minutes that a first apply may take, with an image of several gigabytes. */
-const MINUTES_OF_APPLY = 60;
+const APPLY_MINUTES = 60;
 
 /** Checks the clock of this machine, and that a token which cannot be renewed lasts long enough. */
 export const timeCheck: CloudCheck = {
   name: "time",
-  ask: (_, { clockAhead, expires, isRenewable }) => {
-    const troubles: Trouble[] = [];
-    if (Math.abs(clockAhead) > SECONDS_OFF) {
-      troubles.push({
+  run: (_, { clockAhead, expires, isRenewable }) => {
+    const problems: Problem[] = [];
+    if (Math.abs(clockAhead) > MAX_CLOCK_SKEW_SECONDS) {
+      problems.push({
         text: `this machine's clock is ${Math.abs(clockAhead)} seconds ${clockAhead > 0 ? "ahead of" : "behind"} the cloud's`,
         remedy: "synchronize it with NTP: nodes refuse certificates that are not valid yet",
       });
     }
     const minutes = Math.floor((expires.getTime() - Date.now()) / 60_000 + clockAhead / 60);
-    if (!isRenewable && minutes < MINUTES_OF_APPLY) {
-      troubles.push({
-        text: `the token of the credentials expires in ${minutes} minutes, and an apply may take ${MINUTES_OF_APPLY}`,
+    if (!isRenewable && minutes < APPLY_MINUTES) {
+      problems.push({
+        text: `the token of the credentials expires in ${minutes} minutes, and an apply may take ${APPLY_MINUTES}`,
         remedy: "use a new token, or a password or an application credential, with which OpenTofu can log in again",
       });
     }
-    return Promise.resolve(verdict(troubles, `${Math.abs(clockAhead)} s apart`));
+    return Promise.resolve(toOutcome(problems, `${Math.abs(clockAhead)} s apart`));
   },
 };

@@ -1,55 +1,57 @@
-import { allPools, imageOf, poolPath } from "../../../constructs/config/nodes";
+import { getPoolImage, getPoolPath, listPools } from "../../../constructs/config/nodes";
 import type { ResolvedImage } from "../../../constructs/config/sections/image";
 import { schematicId } from "../../../constructs/machine/schematic";
-import { type Answer, send, type Trust } from "../../../runtime/http";
-import { credentials } from "../../../runtime/openstack/clouds";
-import { type Trouble, type Verdict, verdict } from "../cluster/trouble";
+import { type HttpResponse, send, type TlsSettings } from "../../../runtime/http";
+import { resolveCredentials } from "../../../runtime/openstack/clouds";
+import { type CheckOutcome, type Problem, toOutcome } from "../cluster/checks";
 import type { Check, CheckContext } from "./check";
-import { distinct } from "./wanted";
+import { sortUnique } from "./desired";
 
 type Factory = Extract<ResolvedImage, { kind: "factory" }>;
 
 /** An image to download, and its key in the cluster file. */
-interface Fetched {
+interface ImageDownload {
   readonly image: Factory;
   readonly key: string;
 }
 
-const SECONDS = 20;
+const REQUEST_TIMEOUT = 20;
 
 /** Distinct images that the apply downloads for nodes. */
-function fetchedImages({ config }: Pick<CheckContext, "config">): readonly Fetched[] {
-  const fetched = allPools(config).flatMap((pool) => {
-    const image = imageOf(pool, config);
-    const key = pool.image === undefined ? "image" : `${poolPath(pool).join(".")}.image`;
+function listDownloads({ config }: Pick<CheckContext, "config">): readonly ImageDownload[] {
+  const fetched = listPools(config).flatMap((pool) => {
+    const image = getPoolImage(pool, config);
+    const key = pool.image === undefined ? "image" : `${getPoolPath(pool).join(".")}.image`;
     return image.kind === "factory" ? [{ image, key }] : [];
   });
-  return [...new Map(fetched.map((one) => [addressOf(one.image, ""), one])).values()];
+  return [...new Map(fetched.map((one) => [buildImageUrl(one.image, ""), one])).values()];
 }
 
-const addressOf = ({ url, schematic, architecture, format }: Factory, talos: string): string =>
+const buildImageUrl = ({ url, schematic, architecture, format }: Factory, talos: string): string =>
   `${url}/image/${schematicId(schematic)}/${talos}/openstack-${architecture}.${format}`;
 
 /** Checks that Image Factory, or a mirror of it, has the images, and that the apply can download them. */
 export const factoryCheck: Check = {
   name: "Image Factory",
-  needed: (context) => fetchedImages(context).length > 0,
-  ask: async (context) => {
-    const trust = trustOf(context);
+  isNeeded: (context) => listDownloads(context).length > 0,
+  run: async (context) => {
+    const trust = resolveTlsOptions(context);
     const talos = context.config.talos.version;
-    const said = await Promise.all(
-      fetchedImages(context).map(async (one) => {
+    const outcomes = await Promise.all(
+      listDownloads(context).map(async (one) => {
         try {
-          return await (one.image.register ? askFactory(one, talos, trust) : askMirror(one, talos, trust));
+          return await (one.image.register ? checkFactory(one, talos, trust) : checkMirror(one, talos, trust));
         } catch (error) {
-          return [await untrusted(one.image.url, trust, error)];
+          return [await diagnoseUntrusted(one.image.url, trust, error)];
         }
       }),
     );
-    const troubles = new Map(said.flatMap((one) => (typeof one === "string" ? [] : one)).map((one) => [one.text, one]));
-    return verdict(
-      [...troubles.values()],
-      distinct(said.flatMap((one) => (typeof one === "string" ? [one] : []))).join(", "),
+    const problems = new Map(
+      outcomes.flatMap((one) => (typeof one === "string" ? [] : one)).map((one) => [one.text, one]),
+    );
+    return toOutcome(
+      [...problems.values()],
+      sortUnique(outcomes.flatMap((one) => (typeof one === "string" ? [one] : []))).join(", "),
     );
   },
 };
@@ -59,9 +61,9 @@ export const factoryCheck: Check = {
  *
  * https://github.com/terraform-provider-openstack/terraform-provider-openstack/blob/v3.4.0/openstack/images_image_v2.go#L149
  */
-function trustOf({ settings }: CheckContext): Trust {
+function resolveTlsOptions({ settings }: CheckContext): TlsSettings {
   try {
-    return credentials(settings);
+    return resolveCredentials(settings);
   } catch {
     // The check of the credentials reports this.
     return {};
@@ -69,9 +71,9 @@ function trustOf({ settings }: CheckContext): Trust {
 }
 
 /** Problem of a server with an untrusted certificate; other errors are thrown again. */
-async function untrusted(url: string, trust: Trust, error: unknown): Promise<Trouble> {
+async function diagnoseUntrusted(url: string, trust: TlsSettings, error: unknown): Promise<Problem> {
   if (trust.verify === false || !url.startsWith("https:")) throw error;
-  await send("GET", url, {}, undefined, { verify: false }, SECONDS).catch(() => {
+  await send("GET", url, {}, undefined, { verify: false }, REQUEST_TIMEOUT).catch(() => {
     throw error;
   });
   return {
@@ -84,9 +86,9 @@ async function untrusted(url: string, trust: Trust, error: unknown): Promise<Tro
 }
 
 /** Problem of an untrusted server whose certificate the provider does not verify. */
-async function uncheckedTrouble({ url, sha256 }: Factory, trust: Trust): Promise<readonly Trouble[]> {
+async function checkUnverifiedDownload({ url, sha256 }: Factory, trust: TlsSettings): Promise<readonly Problem[]> {
   if (trust.verify !== false || sha256 !== undefined || !url.startsWith("https:")) return [];
-  const isKnown = await send("GET", url, {}, undefined, {}, SECONDS).then(
+  const isKnown = await send("GET", url, {}, undefined, {}, REQUEST_TIMEOUT).then(
     () => true,
     () => false,
   );
@@ -103,34 +105,41 @@ async function uncheckedTrouble({ url, sha256 }: Factory, trust: Trust): Promise
 const PACKED = /^(application\/)?(x-)?(gz|gzip|bzip2|xz|zst|zstd)$/;
 
 /** Requests the image itself, since a mirror has files but no lists. */
-async function askMirror({ image, key }: Fetched, talos: string, trust: Trust): Promise<Verdict> {
-  const address = addressOf(image, talos);
-  const { status, headers } = await send("HEAD", address, {}, undefined, trust, SECONDS);
+async function checkMirror({ image, key }: ImageDownload, talos: string, trust: TlsSettings): Promise<CheckOutcome> {
+  const address = buildImageUrl(image, talos);
+  const { status, headers } = await send("HEAD", address, {}, undefined, trust, REQUEST_TIMEOUT);
   if (status >= 400) {
     const remedy = `put the image there, or correct image.factoryUrl, ${key}.schematic, image.format or talos.version`;
     return [{ text: `${address} returns HTTP ${status}`, remedy }];
   }
   const type = headers["content-type"] ?? "";
   const ending = /filename="?[^";]*\.(\w+)/.exec(headers["content-disposition"] ?? "")?.[1] ?? "";
-  const isTold = PACKED.test(type) || (/^(|(application|binary)\/octet-stream)$/.test(type) && PACKED.test(ending));
-  const told = {
+  const declaresCompression =
+    PACKED.test(type) || (/^(|(application|binary)\/octet-stream)$/.test(type) && PACKED.test(ending));
+  const contentTypeProblem = {
     text: `${address} has the content type ${type || "none"}, which does not tell OpenStack's provider how to unpack it`,
     remedy: `let the mirror send the type application/${image.format.replace("raw.", "").replace("gz", "gzip")}, or set image.format to raw or qcow2`,
   };
   const isPacked = image.format.startsWith("raw.");
-  return verdict([...(isPacked && !isTold ? [told] : []), ...(await uncheckedTrouble(image, trust))], image.url);
+  return toOutcome(
+    [
+      ...(isPacked && !declaresCompression ? [contentTypeProblem] : []),
+      ...(await checkUnverifiedDownload(image, trust)),
+    ],
+    image.url,
+  );
 }
 
 /** Checks the lists of Image Factory, since a request for an image would build it, which takes minutes. */
-async function askFactory({ image, key }: Fetched, talos: string, trust: Trust): Promise<Verdict> {
+async function checkFactory({ image, key }: ImageDownload, talos: string, trust: TlsSettings): Promise<CheckOutcome> {
   const { url, schematic } = image;
-  const get = (address: string) => send("GET", address, {}, undefined, trust, SECONDS);
+  const get = (address: string) => send("GET", address, {}, undefined, trust, REQUEST_TIMEOUT);
   const [versions, extensions] = await Promise.all([
     get(`${url}/versions`),
     schematic.extensions.length === 0 ? undefined : get(`${url}/version/${talos}/extensions/official`),
   ]);
   if (versions.status === 404) return `${url} answers, and has no list of versions`;
-  const known = listIn(versions);
+  const known = parseList(versions);
   if (known === undefined) {
     const remedy = "correct image.factoryUrl, or check the proxy and firewall of this machine";
     return [
@@ -140,18 +149,18 @@ async function askFactory({ image, key }: Fetched, talos: string, trust: Trust):
   if (!known.includes(talos)) {
     return [{ text: `it has no Talos ${talos}`, remedy: `set talos.version to one of ${url}/versions` }];
   }
-  const official = (extensions && listIn(extensions)) as readonly { readonly name: string }[] | undefined;
-  const troubles = schematic.extensions
+  const official = (extensions && parseList(extensions)) as readonly { readonly name: string }[] | undefined;
+  const problems = schematic.extensions
     .filter((name) => official?.some((one) => one.name === name) === false)
     .map((name) => ({
       text: `it has no extension ${name} for Talos ${talos}`,
       remedy: `correct ${key}.schematic.extensions: ${url}/version/${talos}/extensions/official lists those that exist`,
     }));
-  return verdict([...troubles, ...(await uncheckedTrouble(image, trust))], `${url} has Talos ${talos}`);
+  return toOutcome([...problems, ...(await checkUnverifiedDownload(image, trust))], `${url} has Talos ${talos}`);
 }
 
 /** Parses the list in a response; undefined if it has none, for example for the page of a proxy. */
-function listIn({ status, text }: Answer): readonly unknown[] | undefined {
+function parseList({ status, text }: HttpResponse): readonly unknown[] | undefined {
   if (status !== 200 || !text.trimStart().startsWith("[")) return undefined;
   return JSON.parse(text) as readonly unknown[];
 }

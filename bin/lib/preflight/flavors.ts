@@ -1,100 +1,136 @@
+import { existsSync } from "node:fs";
 import { isUuid } from "../../../constructs/config/texts";
-import { some } from "../cli/format";
-import { type Trouble, verdict } from "../cluster/trouble";
-import { type Flavor, flavorsOf } from "../openstack/lists";
+import { formatList } from "../cli/format";
+import { type Problem, toOutcome } from "../cluster/checks";
+import { type Flavor, listFlavors } from "../openstack/lists";
 import type { CloudCheck } from "./check";
-import { newServers } from "./new-servers";
-import { distinct, type WantedServer } from "./wanted";
+import { type DesiredServer, getLiteral, sortUnique } from "./desired";
+import { listNewServers } from "./new-servers";
 
 /** Flavors that the provider finds for a text: the stack gives it a UUID as an ID, and everything else as a name. */
-const flavorsCalled = (text: string, flavors: readonly Flavor[]): readonly Flavor[] =>
+const findFlavors = (text: string, flavors: readonly Flavor[]): readonly Flavor[] =>
   flavors.filter(({ id, name }) => (isUuid(text) ? id : name) === text);
 
 /** Finds a flavor by name or UUID. */
-export const flavorCalled = (text: string, flavors: readonly Flavor[]): Flavor | undefined =>
-  flavorsCalled(text, flavors)[0];
+export const findFlavor = (text: string, flavors: readonly Flavor[]): Flavor | undefined =>
+  findFlavors(text, flavors)[0];
 
 /** Minimum memory of Talos in MiB. https://docs.siderolabs.com/talos/v1.13/getting-started/system-requirements */
-const LEAST_MEMORY = { controlPlane: 2048, worker: 1024 };
+const MIN_MEMORY = { controlPlane: 2048, worker: 1024 };
 /** Minimum disk of a node in GiB. */
-const LEAST_DISK = 10;
+const MIN_DISK = 10;
 
 /** Root volume for a flavor without a disk. */
 const ROOT_VOLUME = { sizeGiB: 20 };
 
-const isNode = ({ place }: WantedServer) => place !== "loadBalancer";
+const isNode = ({ configKey }: DesiredServer) => configKey !== "loadBalancer";
 
-const leastMemoryOf = (server: WantedServer): number => {
+const getMinMemory = (server: DesiredServer): number => {
   if (!isNode(server)) return 0;
-  return server.place === "controlPlane" ? LEAST_MEMORY.controlPlane : LEAST_MEMORY.worker;
+  return server.configKey === "controlPlane" ? MIN_MEMORY.controlPlane : MIN_MEMORY.worker;
 };
 
-const leastDiskOf = (server: WantedServer): number => {
+const getMinDisk = (server: DesiredServer): number => {
   if (server.rootVolume !== undefined) return 0;
-  return isNode(server) ? LEAST_DISK : 1;
+  return isNode(server) ? MIN_DISK : 1;
 };
 
-const fits = (server: WantedServer) => (flavor: Flavor) =>
-  flavor.ram >= leastMemoryOf(server) && flavor.disk >= leastDiskOf(server);
+const fits = (server: DesiredServer) => (flavor: Flavor) =>
+  flavor.ram >= getMinMemory(server) && flavor.disk >= getMinDisk(server);
 
 /** @param isLookedUp - false for a pool whose servers all exist, and keep their flavor */
-function troublesOf(
-  server: WantedServer,
+function checkFlavor(
+  server: DesiredServer,
   flavors: readonly Flavor[],
   hasVolumes: boolean,
   isLookedUp: boolean,
-): readonly Trouble[] {
-  const { flavor: name, place } = server;
-  const meant = flavors.find((one) => one.id === name || one.name === name);
-  const [flavor, namesake] = isLookedUp ? flavorsCalled(name, flavors) : [flavorCalled(name, flavors) ?? meant];
-  const others = some(flavors.filter(fits(server)).map((one) => one.name)) || "the cloud has none at the moment";
-  const another = `set ${place}.flavor to one that fits: ${others}`;
+): readonly Problem[] {
+  const { flavor: name, configKey } = server;
+  const looseMatch = flavors.find((one) => one.id === name || one.name === name);
+  const [flavor, duplicate] = isLookedUp ? findFlavors(name, flavors) : [findFlavor(name, flavors) ?? looseMatch];
+  const others = formatList(flavors.filter(fits(server)).map((one) => one.name)) || "the cloud has none at the moment";
+  const chooseAnother = `set ${configKey}.flavor to one that fits: ${others}`;
   if (flavor === undefined) {
-    if (meant === undefined) return [{ text: `${place}: the cloud has no flavor ${name}`, remedy: another }];
+    if (looseMatch === undefined)
+      return [{ text: `${configKey}: the cloud has no flavor ${name}`, remedy: chooseAnother }];
     const [is, value] =
-      meant.id === name ? ["the ID of a flavor, not its name", meant.name] : ["the name of a flavor", meant.id];
-    const text = `${place}: ${name} is ${is}, and only a UUID counts as an ID`;
-    if (flavorsCalled(value, flavors).length !== 1) return [{ text, remedy: another }];
+      looseMatch.id === name
+        ? ["the ID of a flavor, not its name", looseMatch.name]
+        : ["the name of a flavor", looseMatch.id];
+    const text = `${configKey}: ${name} is ${is}, and only a UUID counts as an ID`;
+    if (findFlavors(value, flavors).length !== 1) return [{ text, remedy: chooseAnother }];
     return [
-      { text, remedy: `set ${place}.flavor to ${value}`, changes: [{ path: [...place.split("."), "flavor"], value }] },
+      {
+        text,
+        remedy: `set ${configKey}.flavor to ${value}`,
+        changes: [{ path: [...configKey.split("."), "flavor"], value }],
+      },
     ];
   }
-  if (namesake !== undefined) {
-    const ids = flavorsCalled(name, flavors).map(({ id }) => id);
-    const text = `${place}: ${ids.length} flavors have the name ${name}: ${ids.join(", ")}`;
-    return [{ text, remedy: ids.some(isUuid) ? `set ${place}.flavor to the UUID of one of them` : another }];
+  if (duplicate !== undefined) {
+    const ids = findFlavors(name, flavors).map(({ id }) => id);
+    const text = `${configKey}: ${ids.length} flavors have the name ${name}: ${ids.join(", ")}`;
+    return [{ text, remedy: ids.some(isUuid) ? `set ${configKey}.flavor to the UUID of one of them` : chooseAnother }];
   }
-  const troubles: Trouble[] = [];
-  if (flavor.ram < leastMemoryOf(server)) {
-    const text = `${place}: flavor ${name} has ${flavor.ram} MiB of memory, and Talos needs ${leastMemoryOf(server)}`;
-    troubles.push({ text, remedy: another });
+  const problems: Problem[] = [];
+  if (flavor.ram < getMinMemory(server)) {
+    const text = `${configKey}: flavor ${name} has ${flavor.ram} MiB of memory, and Talos needs ${getMinMemory(server)}`;
+    problems.push({ text, remedy: chooseAnother });
   }
-  if (flavor.disk < leastDiskOf(server)) {
-    const has = flavor.disk === 0 ? "no disk" : `a disk of ${flavor.disk} GiB, and Talos needs ${LEAST_DISK}`;
-    const remedy = `add ${place}.rootVolume, for example { sizeGiB: ${ROOT_VOLUME.sizeGiB} }, or ${another}`;
+  if (flavor.disk < getMinDisk(server)) {
+    const has = flavor.disk === 0 ? "no disk" : `a disk of ${flavor.disk} GiB, and Talos needs ${MIN_DISK}`;
+    const remedy = `add ${configKey}.rootVolume, for example { sizeGiB: ${ROOT_VOLUME.sizeGiB} }, or ${chooseAnother}`;
     // Flavors without a disk are meant for root volumes. For one with a small disk, the operator has to decide.
-    const changes = [{ path: [...place.split("."), "rootVolume"], value: ROOT_VOLUME }];
-    troubles.push({
-      text: `${place}: flavor ${name} has ${has}`,
+    const changes = [{ path: [...configKey.split("."), "rootVolume"], value: ROOT_VOLUME }];
+    problems.push({
+      text: `${configKey}: flavor ${name} has ${has}`,
       remedy,
       ...(flavor.disk === 0 && hasVolumes ? { changes } : {}),
     });
   }
-  return troubles;
+  return problems;
 }
 
 /** Checks that the flavors exist, and are large enough. */
 export const flavorsCheck: CloudCheck = {
   name: "flavors",
-  ask: async (context, cloud) => {
+  run: async (context, cloud) => {
     const { servers } = context;
-    const flavors = await flavorsOf(cloud);
+    const flavors = await listFlavors(cloud);
     // Servers of a pool have the same size.
-    const pools = new Map(servers.map((server) => [server.place, server]));
-    const growing = new Set(newServers(context).map(({ place }) => place));
-    const troubles = [...pools.values()].flatMap((server) =>
-      troublesOf(server, flavors, cloud.has("volumev3"), growing.has(server.place)),
+    const pools = new Map(servers.map((server) => [server.configKey, server]));
+    const growing = new Set(listNewServers(context).map(({ configKey }) => configKey));
+    const problems = [...pools.values()].flatMap((server) =>
+      checkFlavor(server, flavors, cloud.has("volumev3"), growing.has(server.configKey)),
     );
-    return verdict(troubles, distinct(servers.map(({ flavor }) => flavor)).join(", "));
+    return toOutcome(problems, sortUnique(servers.map(({ flavor }) => flavor)).join(", "));
+  },
+};
+
+const listKeyPairNames = (servers: readonly DesiredServer[]) =>
+  sortUnique(servers.flatMap(({ body }) => getLiteral(body["key_pair"]) ?? []));
+
+/** Checks that the key pair of the load balancer exists, and that its private key is on this machine. */
+export const keyPairCheck: CloudCheck = {
+  name: "key pair",
+  isNeeded: ({ servers }) => listKeyPairNames(servers).length > 0,
+  run: async ({ servers, config: { loadBalancer } }, cloud) => {
+    const names = listKeyPairNames(servers);
+    const problems: Problem[] = [];
+    for (const name of names) {
+      if ((await cloud.find("compute", `/os-keypairs/${encodeURIComponent(name)}`)) !== undefined) continue;
+      problems.push({
+        text: `the user of the credentials has no key pair ${name}`,
+        remedy: `openstack keypair create --public-key ~/.ssh/id_ed25519.pub ${name}, or correct loadBalancer.keyPair`,
+      });
+    }
+    const file = "sshPrivateKeyFile" in loadBalancer ? loadBalancer.sshPrivateKeyFile : undefined;
+    if (file !== undefined && !existsSync(file)) {
+      problems.push({
+        text: `its private key ${file} is not on this machine`,
+        remedy: "put it there, correct loadBalancer.sshPrivateKeyFile, or remove that setting to use the SSH agent",
+      });
+    }
+    return toOutcome(problems, names.join(", "));
   },
 };

@@ -1,21 +1,22 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { OpenStack } from "../../../runtime/openstack/client";
 import { Failure } from "../../../runtime/result";
-import type { Verdict } from "../cluster/trouble";
-import { type Network, networksOf } from "../openstack/lists";
+import type { CheckOutcome } from "../cluster/checks";
+import { listNetworks, type Network } from "../openstack/lists";
 import type { CheckContext, CloudCheck } from "./check";
-import { byNameOrId, meantBy, type NamedNetwork } from "./named-networks";
-import { ofType } from "./wanted";
+import { filterByType } from "./desired";
+import { matchNetworks, type NamedNetwork, parseNameOrId } from "./named-networks";
 
-const poolOf = ({ loadBalancer }: ResolvedClusterConfig): string | undefined =>
+const getFloatingIpPool = ({ loadBalancer }: ResolvedClusterConfig): string | undefined =>
   "floatingIpPool" in loadBalancer ? loadBalancer.floatingIpPool : undefined;
 
 /** Existing network of the load balancer; undefined if the apply creates it. */
-function networkOf({ loadBalancer, network }: ResolvedClusterConfig): Omit<NamedNetwork, "ports"> | undefined {
-  const of = (named: Pick<NamedNetwork, "name" | "id">) => ({ ...named, external: false });
-  if ("network" in loadBalancer && loadBalancer.network !== undefined) return of(byNameOrId(loadBalancer.network));
-  if (network.kind === "id") return of({ id: network.id });
-  return network.kind === "name" ? of({ name: network.name }) : undefined;
+function getBalancerNetwork({ loadBalancer, network }: ResolvedClusterConfig): Omit<NamedNetwork, "ports"> | undefined {
+  const toInternal = (named: Pick<NamedNetwork, "name" | "id">) => ({ ...named, external: false });
+  if ("network" in loadBalancer && loadBalancer.network !== undefined)
+    return toInternal(parseNameOrId(loadBalancer.network));
+  if (network.kind === "id") return toInternal({ id: network.id });
+  return network.kind === "name" ? toInternal({ name: network.name }) : undefined;
 }
 
 interface Router {
@@ -30,66 +31,66 @@ interface FloatingIp {
 }
 
 /** Floating IP in the cluster file, which must exist. */
-const addressOf = ({ loadBalancer }: ResolvedClusterConfig): string | undefined =>
+const getFloatingIp = ({ loadBalancer }: ResolvedClusterConfig): string | undefined =>
   "floatingIp" in loadBalancer ? loadBalancer.floatingIp : undefined;
 
 /** Checks that the floating IP is available, and that a router connects its network to that of the load balancer. */
 export const floatingIpCheck: CloudCheck = {
   name: "floating IP",
-  needed: ({ config }) => poolOf(config) !== undefined || addressOf(config) !== undefined,
-  ask: async (context: CheckContext, cloud): Promise<Verdict> => {
-    const address = addressOf(context.config);
+  isNeeded: ({ config }) => getFloatingIpPool(config) !== undefined || getFloatingIp(config) !== undefined,
+  run: async (context: CheckContext, cloud): Promise<CheckOutcome> => {
+    const address = getFloatingIp(context.config);
     return address === undefined
-      ? wayVerdict(context, cloud, byNameOrId(poolOf(context.config) ?? ""))
-      : givenVerdict(context, cloud, address);
+      ? checkRoute(context, cloud, parseNameOrId(getFloatingIpPool(context.config) ?? ""))
+      : checkExistingIp(context, cloud, address);
   },
 };
 
-async function givenVerdict(context: CheckContext, cloud: OpenStack, address: string): Promise<Verdict> {
+async function checkExistingIp(context: CheckContext, cloud: OpenStack, address: string): Promise<CheckOutcome> {
   const path = `/v2.0/floatingips?floating_ip_address=${address}`;
   const found = await cloud.list<FloatingIp>("network", path, "floatingips");
-  const given = found.find((one) => one.floating_ip_address === address);
-  if (given === undefined) {
+  const floatingIp = found.find((one) => one.floating_ip_address === address);
+  if (floatingIp === undefined) {
     const remedy = "correct loadBalancer.floatingIp; openstack floating ip list shows the project's addresses";
     return [{ text: `the project has no floating IP ${address}`, remedy }];
   }
-  const isNew = ofType(context.missing, "openstack_networking_floatingip_associate_v2").length > 0;
-  if (isNew && given.port_id !== null) {
+  const isNew = filterByType(context.missing, "openstack_networking_floatingip_associate_v2").length > 0;
+  if (isNew && floatingIp.port_id !== null) {
     return [
       {
-        text: `${address} belongs to port ${given.port_id}, which the state of this cluster does not have`,
+        text: `${address} belongs to port ${floatingIp.port_id}, which the state of this cluster does not have`,
         remedy: `use another one, or release it: openstack floating ip unset --port ${address}; if it belongs to this cluster: npm run adopt`,
       },
     ];
   }
-  const said = await wayVerdict(context, cloud, { id: given.floating_network_id });
-  return typeof said === "string" ? address : said;
+  const outcome = await checkRoute(context, cloud, { id: floatingIp.floating_network_id });
+  return typeof outcome === "string" ? address : outcome;
 }
 
-async function wayVerdict(
+async function checkRoute(
   { config }: CheckContext,
   cloud: OpenStack,
   from: Pick<NamedNetwork, "name" | "id">,
-): Promise<Verdict> {
-  const existing = networkOf(config);
-  const networks = await networksOf(cloud);
-  const externalOf = (named: typeof from) => meantBy({ ...named, external: true }, networks)[0];
-  const external = externalOf(from);
+): Promise<CheckOutcome> {
+  const existing = getBalancerNetwork(config);
+  const networks = await listNetworks(cloud);
+  const findExternal = (named: typeof from) => matchNetworks({ ...named, external: true }, networks)[0];
+  const external = findExternal(from);
   const pool = from.name ?? from.id ?? "";
   if (existing === undefined) {
     const gateway = config.network.kind === "create" ? config.network.externalNetwork : pool;
     // One of them may be given by name, and the other by ID.
-    if (gateway === pool || externalOf(byNameOrId(gateway))?.id === (external?.id ?? from.id)) return `of ${pool}`;
+    if (gateway === pool || findExternal(parseNameOrId(gateway))?.id === (external?.id ?? from.id)) return `of ${pool}`;
     const text = `it comes from ${external?.name ?? pool}, but the router of the nodes leads to ${gateway}`;
-    if (addressOf(config) !== undefined) {
+    if (getFloatingIp(config) !== undefined) {
       return [{ text, remedy: `set loadBalancer.floatingIp to an address of ${gateway}` }];
     }
     const remedy = `set loadBalancer.floatingIpPool to ${gateway}, or remove it`;
     return [{ text, remedy, changes: [{ path: ["loadBalancer", "floatingIpPool"], value: gateway }] }];
   }
-  const [network] = meantBy(existing, networks);
+  const [network] = matchNetworks(existing, networks);
   if (network === undefined || external === undefined) throw new Failure("one of its networks does not exist");
-  if (await hasWay(cloud, network, external)) return `of ${pool}`;
+  if (await hasRoute(cloud, network, external)) return `of ${pool}`;
   if (network.project_id !== cloud.project.id) {
     throw new Failure(`network ${network.name} belongs to another project, whose routers are not visible`);
   }
@@ -98,7 +99,7 @@ async function wayVerdict(
 }
 
 /** True if a router of the project connects a network to an external one. */
-export async function hasWay(cloud: OpenStack, network: Network, external: Network): Promise<boolean> {
+export async function hasRoute(cloud: OpenStack, network: Network, external: Network): Promise<boolean> {
   const [ports, routers] = await Promise.all([
     cloud.list<{ device_id: string }>("network", `/v2.0/ports?network_id=${network.id}`, "ports"),
     cloud.list<Router>("network", "/v2.0/routers", "routers"),

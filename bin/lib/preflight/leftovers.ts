@@ -1,8 +1,8 @@
 import { Failure } from "../../../runtime/result";
-import { verdict } from "../cluster/trouble";
+import { toOutcome } from "../cluster/checks";
 import { StackCloud } from "../openstack/resources/cloud";
-import { leftovers } from "../openstack/resources/leftovers";
-import { NAMESAKE_ADVICE, namesakes } from "../openstack/resources/namesakes";
+import { findLeftovers } from "../openstack/resources/leftovers";
+import { findNameConflicts, NAME_CONFLICT_ADVICE } from "../openstack/resources/name-conflicts";
 import type { CloudCheck } from "./check";
 
 /**
@@ -11,14 +11,14 @@ import type { CloudCheck } from "./check";
  */
 export const leftoversCheck: CloudCheck = {
   name: "earlier applies",
-  ask: async ({ config, stack, state }, cloud) => {
+  run: async ({ config, stack, state }, cloud) => {
     if (state !== undefined && "reason" in state) throw new Failure("the state cannot be read");
     const lists = Promise.resolve(new StackCloud(cloud));
-    const found = await leftovers(stack, state, () => lists);
-    const foreign = await namesakes(stack, state, () => lists);
+    const found = await findLeftovers(stack, state, () => lists);
+    const foreign = await findNameConflicts(stack, state, () => lists);
     // The owner of resources that match only by name is unknown.
     const ours = found.filter(({ proven, id }) => proven && !foreign.some((server) => server.id === id));
-    const troubles = [
+    const problems = [
       {
         about: ours.map(({ what, name, id }) => `${what} ${name} (${id})`),
         text: `OpenStack has resources of cluster ${config.name} that are not in its state`,
@@ -28,11 +28,11 @@ export const leftoversCheck: CloudCheck = {
       {
         about: foreign.map(({ name, id }) => `${name} (${id})`),
         text: `servers have the name of one of cluster ${config.name}, but not its port`,
-        remedy: NAMESAKE_ADVICE,
+        remedy: NAME_CONFLICT_ADVICE,
       },
     ];
-    return verdict(
-      troubles.flatMap(({ about, text, remedy }) =>
+    return toOutcome(
+      problems.flatMap(({ about, text, remedy }) =>
         about.length === 0 ? [] : [{ text: `${text}: ${about.join(", ")}`, remedy }],
       ),
       "all resources of the cluster in OpenStack are in its state",

@@ -2,13 +2,53 @@ import { existsSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { parse, satisfies } from "semver";
+import { DEFAULT_VERSIONS, listUpgradeNotes } from "../../../constructs/config/releases";
+import { parseNodeSummary } from "../../../constructs/review/rollout";
 import { explainFailure, programs } from "../../../runtime/exec";
-import { outputDirectory } from "../../../runtime/files";
-import { messageOf } from "../../../runtime/result";
-import { type Trouble, verdict } from "../cluster/trouble";
+import { getOutputDirectory } from "../../../runtime/files";
+import { getMessage } from "../../../runtime/result";
+import { type Problem, toOutcome } from "../cluster/checks";
+import type { Json } from "../tofu/stack";
 import type { Check, CheckContext } from "./check";
-import { upgradesTalos } from "./upgrade";
-import { literal, ofType } from "./wanted";
+import { filterByType, getLiteral } from "./desired";
+
+/** A version of Talos or Kubernetes that the output `rollout` of the last apply has; that of a file without one by default. */
+function findVersion(rollout: Json, what: "Talos" | "Kubernetes"): string {
+  const nodes = Object.values(Object(rollout) as Readonly<Record<string, unknown>>);
+  const [version] = nodes.flatMap((description) => parseNodeSummary(description).get(what) ?? []);
+  return version ?? DEFAULT_VERSIONS[what === "Talos" ? "talos" : "kubernetes"];
+}
+
+/** The output `rollout` of the last apply; undefined for a cluster without servers. */
+function getLastRollout(state: CheckContext["state"]): Json | undefined {
+  if (state === undefined || "reason" in state) return undefined;
+  const runs = state.resources.some(({ type, mode }) => type === "openstack_compute_instance_v2" && mode === "managed");
+  return runs ? (state.outputs?.["rollout"]?.value ?? {}) : undefined;
+}
+
+/** True if the next apply gives running nodes another version of Talos. */
+export function upgradesTalos({ state, config: { talos } }: Pick<CheckContext, "state" | "config">): boolean {
+  const rollout = getLastRollout(state);
+  return rollout !== undefined && talos.upgradeTo !== undefined && talos.upgradeTo !== findVersion(rollout, "Talos");
+}
+
+function collectNotes({
+  state,
+  config: { talos, kubernetes },
+}: Pick<CheckContext, "state" | "config">): readonly string[] {
+  const rollout = getLastRollout(state);
+  if (rollout === undefined) return [];
+  const listNotes = (what: "Talos" | "Kubernetes", { upgradeTo }: { readonly upgradeTo: string | undefined }) =>
+    upgradeTo === undefined ? [] : listUpgradeNotes(what, findVersion(rollout, what), upgradeTo);
+  return [...listNotes("Talos", talos), ...listNotes("Kubernetes", kubernetes)];
+}
+
+/** Lists what an upgrade to another minor version changes, before the apply. */
+export const upgradeCheck: Check = {
+  name: "upgrade",
+  isNeeded: (context) => collectNotes(context).length > 0,
+  run: (context) => Promise.resolve(collectNotes(context).join("; ")),
+};
 
 /** A program that an apply runs on this machine. */
 interface Tool {
@@ -25,7 +65,7 @@ const TOOLS: readonly Tool[] = [
   {
     command: "tofu",
     args: ["version"],
-    versions: ({ stack }) => literal(stack.terraform?.["required_version"]) ?? "*",
+    versions: ({ stack }) => getLiteral(stack.terraform?.["required_version"]) ?? "*",
     install: "https://opentofu.org/docs/intro/install/",
   },
   {
@@ -61,27 +101,29 @@ const TOOLS: readonly Tool[] = [
 ];
 
 /** The first version in a text. */
-const versionIn = (text: string): string | undefined => /\bv?(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(text)?.[1];
+const parseVersion = (text: string): string | undefined => /\bv?(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(text)?.[1];
 
-async function troubleOf(
+async function checkTool(
   { command, args, versions, install }: Tool,
   context: CheckContext,
-): Promise<readonly Trouble[]> {
-  const call = { program: command, args, seconds: 10 };
+): Promise<readonly Problem[]> {
+  const call = { program: command, args, timeoutSeconds: 10 };
   // A file that cannot be executed is a finding too.
-  const ended = await programs.run(call).catch((error: unknown) => ({ status: 1, stdout: "", stderr: messageOf(error) }));
+  const ended = await programs
+    .run(call)
+    .catch((error: unknown) => ({ status: 1, stdout: "", stderr: getMessage(error) }));
   const reason = explainFailure(call, ended);
   if (ended.status === "missing") return [{ text: reason, remedy: `install it: ${install}` }];
   if (ended.status !== 0) {
     return [{ text: `${command} does not run: ${reason}`, remedy: `correct that, or install it again: ${install}` }];
   }
-  const wanted = versions?.(context);
-  const version = versionIn(ended.stdout);
-  if (wanted === undefined || version === undefined) return [];
-  if (satisfies(version, wanted, { includePrerelease: true })) return [];
+  const range = versions?.(context);
+  const version = parseVersion(ended.stdout);
+  if (range === undefined || version === undefined) return [];
+  if (satisfies(version, range, { includePrerelease: true })) return [];
   return [
     {
-      text: `${command} has version ${version}, but must be ${wanted.replace(/-0$/, "")}`,
+      text: `${command} has version ${version}, but must be ${range.replace(/-0$/, "")}`,
       remedy: `install another version: ${install}`,
     },
   ];
@@ -90,28 +132,63 @@ async function troubleOf(
 /** Checks that the programs of an apply are installed, in supported versions. */
 export const toolsCheck: Check = {
   name: "tools",
-  ask: async (context) => {
+  run: async (context) => {
     const needed = TOOLS.filter((tool) => tool.needed?.(context) ?? true);
-    const troubles = await Promise.all(needed.map((tool) => troubleOf(tool, context)));
-    return verdict(troubles.flat(), needed.map(({ command }) => command).join(", "));
+    const problems = await Promise.all(needed.map((tool) => checkTool(tool, context)));
+    return toOutcome(problems.flat(), needed.map(({ command }) => command).join(", "));
   },
 };
 
 /** Disk space in GiB for an image, which the provider downloads, unpacks and uploads. */
-const ROOM = 5;
+const MIN_FREE_GIB = 5;
 
 /** Checks that this machine has enough disk space for the image. */
-export const roomCheck: Check = {
+export const diskSpaceCheck: Check = {
   name: "disk",
-  needed: ({ missing }) => ofType(missing, "openstack_images_image_v2").some((image) => "image_source_url" in image),
-  ask: async () => {
-    let directory = resolve(outputDirectory());
+  isNeeded: ({ missing }) =>
+    filterByType(missing, "openstack_images_image_v2").some((image) => "image_source_url" in image),
+  run: async () => {
+    let directory = resolve(getOutputDirectory());
     while (!existsSync(directory)) directory = dirname(directory);
     const { bavail, bsize } = await statfs(directory);
     const free = Math.floor((bavail * bsize) / 2 ** 30);
     const remedy =
       "free some space, or set CDKTF_OUTDIR to a directory on another disk; image.format: qcow2 needs less";
-    const text = `${free} GiB are free here, and an image needs ${ROOM} while it is unpacked`;
-    return verdict(free < ROOM ? [{ text, remedy }] : [], `${free} GiB free`);
+    const text = `${free} GiB are free here, and an image needs ${MIN_FREE_GIB} while it is unpacked`;
+    return toOutcome(free < MIN_FREE_GIB ? [{ text, remedy }] : [], `${free} GiB free`);
+  },
+};
+
+/** Files of the cluster file that are read only during an apply, with their keys. Other checks cover the rest. */
+const listReferencedFiles = ({
+  config,
+}: Pick<CheckContext, "config">): readonly (readonly [key: string, file: string])[] => [
+  ...(config.image.kind === "file" ? [["image.file", config.image.path] as const] : []),
+  ...config.patches.secret.map((file, i) => [`patches.secret[${i}]`, file] as const),
+  ...config.registries.flatMap(({ host, credentialsFile: file }) =>
+    file === undefined ? [] : [[`registries["${host}"].credentialsFile`, file] as const],
+  ),
+  ...(["loadBalancers", "volumes"] as const).flatMap((part) => {
+    const file = config.cloudProvider[part]?.credentialsFile;
+    return file === undefined ? [] : [[`cloudProvider.${part}.credentialsFile`, file] as const];
+  }),
+];
+
+/** Checks that the files that the apply reads are on this machine. */
+export const filesCheck: Check = {
+  name: "files",
+  isNeeded: (context) => listReferencedFiles(context).length > 0,
+  run: (context) => {
+    const files = listReferencedFiles(context);
+    const missing = files.filter(([, file]) => !existsSync(file));
+    return Promise.resolve(
+      toOutcome(
+        missing.map(([key, file]) => ({
+          text: `${file} is not on this machine`,
+          remedy: `put it there, or correct ${key}`,
+        })),
+        files.map(([, file]) => file).join(", "),
+      ),
+    );
   },
 };

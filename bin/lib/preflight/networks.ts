@@ -1,12 +1,59 @@
-import { some } from "../cli/format";
+import type { OpenStack } from "../../../runtime/openstack/client";
+import { formatList } from "../cli/format";
 import type { Change } from "../cluster/change";
-import { type Trouble, verdict } from "../cluster/trouble";
-import { type Network, networksOf } from "../openstack/lists";
+import { type Problem, toOutcome } from "../cluster/checks";
+import { listNetworks, type Network } from "../openstack/lists";
 import { lookUp } from "../openstack/lookups";
+import { getId } from "../openstack/resources/kind";
+import type { Json, JsonObject, Stack } from "../tofu/stack";
 import type { CheckContext, CloudCheck } from "./check";
-import { lookupTroubles } from "./lookups";
-import { type NamedNetwork, namedNetworks } from "./named-networks";
-import { distinct, ofType } from "./wanted";
+import { filterByType, getLiteral, sortUnique } from "./desired";
+import { listNamedNetworks, type NamedNetwork } from "./named-networks";
+
+/** Data sources beside networks, each with its name in messages and its argument for an ID. */
+const TYPES = [
+  ["openstack_networking_router_v2", "router", "router_id"],
+  ["openstack_networking_subnet_v2", "subnet", "subnet_id"],
+  ["openstack_networking_secgroup_v2", "security group", "secgroup_id"],
+] as const;
+
+const NETWORK = "openstack_networking_network_v2";
+
+/** Routers, subnets and security groups of the cluster file that a plan would not find, or find twice. */
+export async function checkLookups({ data = {} }: Stack, cloud: OpenStack): Promise<readonly Problem[]> {
+  const resolveNetworkId = async (id: Json): Promise<string | undefined> => {
+    const [, body] =
+      Object.entries(data[NETWORK] ?? {}).find(([name]) => id === `\${data.${NETWORK}.${name}.id}`) ?? [];
+    const [network, other] = body === undefined ? [] : await lookUp(NETWORK, body, cloud);
+    return getLiteral(id) ?? (network !== undefined && other === undefined ? getId(network) : undefined);
+  };
+  const checkLookup = async (
+    [type, what, id]: (typeof TYPES)[number],
+    body: JsonObject,
+  ): Promise<readonly Problem[]> => {
+    const reference = getLiteral(body["name"] ?? body[id]);
+    const network = body["network_id"] === undefined ? null : await resolveNetworkId(body["network_id"]);
+    // A network that is not found has its own message.
+    if (reference === undefined || network === undefined) return [];
+    const ids = (await lookUp(type, { ...body, network_id: network }, cloud)).map(getId);
+    if (ids.length === 1) return [];
+    const where = network === null ? "" : ` in network ${network}`;
+    return [
+      ids.length === 0
+        ? {
+            text: `the project cannot see any ${what} ${reference}${where}`,
+            remedy: `use one of these: openstack ${what} list`,
+          }
+        : {
+            text: `${ids.length} ${what}s have the name ${reference}: ${ids.join(", ")}`,
+            remedy: "use the ID of one of them",
+          },
+    ];
+  };
+  const all = TYPES.flatMap((one) => Object.values(data[one[0]] ?? {}).map((body) => checkLookup(one, body)));
+  // Several pools may name the same group.
+  return [...new Map((await Promise.all(all)).flat().map((problem) => [problem.text, problem])).values()];
+}
 
 interface Subnet {
   readonly id: string;
@@ -27,7 +74,7 @@ const mayHaveIpv4 = (network: Network, subnets: readonly Subnet[]): boolean =>
 const SLAAC: readonly unknown[] = ["slaac", "dhcpv6-stateless"];
 
 /** Problems of a network in which the load balancer needs an IPv6 address. */
-function ipv6Trouble(named: NamedNetwork, network: Network, subnets: readonly Subnet[], context: CheckContext) {
+function checkIpv6(named: NamedNetwork, network: Network, subnets: readonly Subnet[], context: CheckContext) {
   const { loadBalancer } = context.config;
   if (loadBalancer.kind !== "haproxy" || loadBalancer.ipv6 !== true) return [];
   const port = named.ports.find(({ name }) => name === loadBalancer.name);
@@ -36,7 +83,7 @@ function ipv6Trouble(named: NamedNetwork, network: Network, subnets: readonly Su
     const remedy = "add one with SLAAC, or remove loadBalancer.ipv6 and the IPv6 networks of access";
     return [{ text: `network ${network.name} has no IPv6 subnet for the load balancer`, remedy }];
   }
-  const isNew = ofType(context.missing, "openstack_networking_port_v2").some(({ name }) => name === port["name"]);
+  const isNew = filterByType(context.missing, "openstack_networking_port_v2").some(({ name }) => name === port["name"]);
   if (!isNew || port["fixed_ip"] === undefined) return [];
   if (mayHave(network, subnets, (one) => SLAAC.includes(one.ipv6_address_mode))) return [];
   return [
@@ -52,7 +99,7 @@ const takesPorts = (network: Network, subnets: readonly Subnet[]): boolean =>
   network.port_security_enabled !== false && mayHaveIpv4(network, subnets);
 
 /** Changes that replace the name of a network in the cluster file by its ID. */
-function idInstead(
+function proposeId(
   { name }: NamedNetwork,
   id: string,
   { network, loadBalancer }: CheckContext["config"],
@@ -65,20 +112,22 @@ function idInstead(
   ];
 }
 
-function troubleOf(
+function checkNetwork(
   named: NamedNetwork,
   [network, ...others]: readonly Network[],
   networks: readonly Network[],
   subnets: readonly Subnet[],
   context: CheckContext,
-): readonly Trouble[] {
+): readonly Problem[] {
   const what = `${named.external ? "external " : ""}network ${named.name ?? named.id ?? ""}`;
   if (network === undefined) {
-    const there = distinct(networks.filter((one) => !named.external || one["router:external"]).map(({ name }) => name));
+    const available = sortUnique(
+      networks.filter((one) => !named.external || one["router:external"]).map(({ name }) => name),
+    );
     return [
       {
         text: `the project cannot see any ${what}`,
-        remedy: `use one of ${some(there) || "those that the cloud's operator shares with it"}`,
+        remedy: `use one of ${formatList(available) || "those that the cloud's operator shares with it"}`,
       },
     ];
   }
@@ -88,11 +137,11 @@ function troubleOf(
     const [fit, ...more] = named.ports.length > 0 ? [network, ...others].filter((one) => takesPorts(one, subnets)) : [];
     if (fit !== undefined && more.length === 0) {
       const remedy = `use the ID of the only one that allows ports: ${fit.id}`;
-      return [{ text, remedy, changes: idInstead(named, fit.id, context.config) }];
+      return [{ text, remedy, changes: proposeId(named, fit.id, context.config) }];
     }
     return [{ text, remedy: "use the ID instead of the name, or rename one of them" }];
   }
-  if (named.ports.length === 0 || mayHaveIpv4(network, subnets)) return ipv6Trouble(named, network, subnets, context);
+  if (named.ports.length === 0 || mayHaveIpv4(network, subnets)) return checkIpv6(named, network, subnets, context);
   return [
     { text: `${what} has no IPv4 subnet`, remedy: "use a network that has one, or create one with network.create" },
   ];
@@ -101,22 +150,22 @@ function troubleOf(
 /** Checks that each network of the cluster file exists, is unique, and has the subnets that its ports need. */
 export const networksCheck: CloudCheck = {
   name: "networks",
-  needed: (context) => namedNetworks(context).length > 0,
-  ask: async (context, cloud) => {
+  isNeeded: (context) => listNamedNetworks(context).length > 0,
+  run: async (context, cloud) => {
     const [networks, subnets] = await Promise.all([
-      networksOf(cloud),
+      listNetworks(cloud),
       cloud.list<Subnet>("network", "/v2.0/subnets", "subnets"),
     ]);
-    const named = namedNetworks(context);
-    const troubles = await Promise.all([
+    const named = listNamedNetworks(context);
+    const problems = await Promise.all([
       ...named.map(async (one) => {
         const { name = null, id = null, external } = one;
         const rows = await lookUp("openstack_networking_network_v2", { name, network_id: id, external }, cloud);
         const found = networks.filter((network) => rows.some((row) => row["id"] === network.id));
-        return troubleOf(one, found, networks, subnets, context);
+        return checkNetwork(one, found, networks, subnets, context);
       }),
-      lookupTroubles(context.stack, cloud),
+      checkLookups(context.stack, cloud),
     ]);
-    return verdict(troubles.flat(), distinct(named.map(({ name, id }) => name ?? id ?? "")).join(", "));
+    return toOutcome(problems.flat(), sortUnique(named.map(({ name, id }) => name ?? id ?? "")).join(", "));
   },
 };

@@ -1,13 +1,13 @@
-import { missingOffers } from "../../../runtime/openstack/octavia";
-import { verdict } from "../cluster/trouble";
+import { findMissingOffers } from "../../../runtime/openstack/octavia";
+import { toOutcome } from "../cluster/checks";
 import type { CloudCheck } from "./check";
 
 /** Checks that Octavia has the provider, the flavor and the zone of the cluster file. */
 export const octaviaCheck: CloudCheck = {
   name: "Octavia",
-  needed: ({ config }) => config.loadBalancer.kind === "octavia",
-  ask: async ({ config: { loadBalancer } }, cloud) =>
+  isNeeded: ({ config }) => config.loadBalancer.kind === "octavia",
+  run: async ({ config: { loadBalancer } }, cloud) =>
     loadBalancer.kind === "octavia"
-      ? verdict(await missingOffers(cloud, ["loadBalancer"], loadBalancer), `provider ${loadBalancer.provider}`)
+      ? toOutcome(await findMissingOffers(cloud, ["loadBalancer"], loadBalancer), `provider ${loadBalancer.provider}`)
       : "",
 };

@@ -1,17 +1,23 @@
 import type { ResolvedFile } from "../../../constructs/config/cluster";
 import { OpenStack } from "../../../runtime/openstack/client";
-import { credentials } from "../../../runtime/openstack/clouds";
+import { resolveCredentials } from "../../../runtime/openstack/clouds";
 import { LoginError } from "../../../runtime/openstack/login";
-import { messageOf } from "../../../runtime/result";
-import { attention, type CheckResult, told, worst } from "../cluster/checks";
-import type { Trouble, Verdict } from "../cluster/trouble";
-import { missing } from "../tofu/resources";
+import { getMessage } from "../../../runtime/result";
+import {
+  type CheckOutcome,
+  type CheckResult,
+  createAttentionResult,
+  createResult,
+  findWorstStatus,
+  type Problem,
+} from "../cluster/checks";
+import { findMissingResources } from "../tofu/resources";
 import type { Stack, State } from "../tofu/stack";
-import { synthesized } from "../tofu/synthesized";
+import { synthesizeStack } from "../tofu/synthesized";
 import type { Check, CheckContext } from "./check";
 import { CLOUD_CHECKS, OTHER_CHECKS } from "./checks";
-import { storedState } from "./stored-state";
-import { serversOf } from "./wanted";
+import { listDesiredServers } from "./desired";
+import { readStoredState } from "./state";
 
 /** Output of `npm run preflight -- --json`. */
 export interface Preflight {
@@ -24,79 +30,81 @@ export interface Preflight {
 }
 
 /** Time limit of a check in seconds, after which its result is unknown. */
-const SECONDS = 60;
+const CHECK_TIMEOUT = 60;
 
 /** Runs all checks of a file and its stack in parallel. Changes nothing, except for test objects in S3. */
-export async function preflight(resolved: ResolvedFile, stack = synthesized(resolved)): Promise<Preflight> {
-  const { context, stateTrouble } = await aboutOf(resolved, stack);
+export async function runPreflight(resolved: ResolvedFile, stack = synthesizeStack(resolved)): Promise<Preflight> {
+  const { context, stateError } = await buildContext(resolved, stack);
   const cloud = login(resolved);
   const results = await Promise.all([
-    ...CLOUD_CHECKS.filter(({ needed }) => needed?.(context) ?? true).map(async ({ name, ask }) => {
-      const reached = await cloud;
+    ...CLOUD_CHECKS.filter(({ isNeeded }) => isNeeded?.(context) ?? true).map(async ({ name, run }) => {
+      const session = await cloud;
       // A failed login is reported once, by the check of the credentials.
-      if ("reason" in reached) return name === "credentials" ? noLogin(reached.reason) : unknown(name, "need a login");
-      return resultOf(name, () => ask(context, reached));
+      if ("reason" in session)
+        return name === "credentials" ? toLoginFailure(session.reason) : toUnknownResult(name, "need a login");
+      return runCheck(name, () => run(context, session));
     }),
-    ...OTHER_CHECKS.filter(({ needed }) => needed?.(context) ?? true).map(({ name, ask }: Check) =>
-      resultOf(name, () => ask(context)),
+    ...OTHER_CHECKS.filter(({ isNeeded }) => isNeeded?.(context) ?? true).map(({ name, run }: Check) =>
+      runCheck(name, () => run(context)),
     ),
   ]);
   const checks = results.map((result) =>
-    result.name === "state" && result.status === "well" && stateTrouble !== undefined
-      ? unknown("state", `${stateTrouble}; existing resources of the cluster are counted as missing`)
+    result.name === "state" && result.status === "well" && stateError !== undefined
+      ? toUnknownResult("state", `${stateError}; existing resources of the cluster are counted as missing`)
       : result,
   );
-  return { format: 1, cluster: resolved.config.name, status: worst(checks), checks };
+  return { format: 1, cluster: resolved.config.name, status: findWorstStatus(checks), checks };
 }
 
 /** Context of all checks; without a readable state, every resource counts as missing. */
-async function aboutOf(
+async function buildContext(
   resolved: ResolvedFile,
   stack: Stack,
-): Promise<{ context: CheckContext; stateTrouble: string | undefined }> {
-  const wanted = missing(stack, undefined);
-  const stored: State | undefined | { reason: string } = await storedState(resolved).catch((error: unknown) => ({
-    reason: messageOf(error),
+): Promise<{ context: CheckContext; stateError: string | undefined }> {
+  const desired = findMissingResources(stack, undefined);
+  const stored: State | undefined | { reason: string } = await readStoredState(resolved).catch((error: unknown) => ({
+    reason: getMessage(error),
   }));
   const isRead = stored === undefined || !("reason" in stored);
   const context = {
     ...resolved,
     stack,
-    wanted,
-    missing: isRead ? missing(stack, stored) : wanted,
+    desired,
+    missing: isRead ? findMissingResources(stack, stored) : desired,
     state: stored,
-    servers: serversOf(wanted),
+    servers: listDesiredServers(desired),
   };
-  return { context, stateTrouble: isRead ? undefined : stored.reason };
+  return { context, stateError: isRead ? undefined : stored.reason };
 }
 
-async function login({ settings }: ResolvedFile): Promise<OpenStack | { readonly reason: Trouble }> {
+async function login({ settings }: ResolvedFile): Promise<OpenStack | { readonly reason: Problem }> {
   try {
-    return await OpenStack.login(credentials(settings));
+    return await OpenStack.login(resolveCredentials(settings));
   } catch (error) {
     if (error instanceof LoginError) return { reason: error };
-    return { reason: { text: messageOf(error), remedy: "correct clouds.yaml, or the OS_* variables" } };
+    return { reason: { text: getMessage(error), remedy: "correct clouds.yaml, or the OS_* variables" } };
   }
 }
 
-const noLogin = ({ text, remedy }: Trouble): CheckResult => attention("credentials", [{ text, remedy }]);
+const toLoginFailure = ({ text, remedy }: Problem): CheckResult =>
+  createAttentionResult("credentials", [{ text, remedy }]);
 
-const unknown = (name: string, text: string): CheckResult => told(name, "unknown", text);
+const toUnknownResult = (name: string, text: string): CheckResult => createResult(name, "unknown", text);
 
 /** Runs a check with a time limit; errors make its result unknown. */
-async function resultOf(name: string, ask: () => Promise<Verdict>): Promise<CheckResult> {
-  let bound: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    bound = setTimeout(() => {
-      reject(new Error(`no answer in ${SECONDS} seconds`));
-    }, SECONDS * 1000);
+async function runCheck(name: string, ask: () => Promise<CheckOutcome>): Promise<CheckResult> {
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => {
+      reject(new Error(`no answer in ${CHECK_TIMEOUT} seconds`));
+    }, CHECK_TIMEOUT * 1000);
   });
   try {
-    const said = await Promise.race([ask(), late]);
-    return typeof said === "string" ? told(name, "well", said) : attention(name, said);
+    const outcome = await Promise.race([ask(), timeout]);
+    return typeof outcome === "string" ? createResult(name, "well", outcome) : createAttentionResult(name, outcome);
   } catch (error) {
-    return unknown(name, messageOf(error));
+    return toUnknownResult(name, getMessage(error));
   } finally {
-    clearTimeout(bound);
+    clearTimeout(timer);
   }
 }

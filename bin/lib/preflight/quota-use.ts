@@ -1,4 +1,4 @@
-import { type Trouble, verdict, type Verdict } from "../cluster/trouble";
+import { type CheckOutcome, type Problem, toOutcome } from "../cluster/checks";
 
 /** Use of one quota of the project. */
 export interface QuotaUse {
@@ -11,7 +11,7 @@ export interface QuotaUse {
 }
 
 /** Problems of quotas that an apply would exceed. */
-export const exceeded = (uses: readonly QuotaUse[]): readonly Trouble[] =>
+export const findExceededQuotas = (uses: readonly QuotaUse[]): readonly Problem[] =>
   uses.flatMap(({ what, needed, limit = -1, used = 0 }) => {
     if (needed === 0 || limit < 0 || used + needed <= limit) return [];
     return [
@@ -23,9 +23,9 @@ export const exceeded = (uses: readonly QuotaUse[]): readonly Trouble[] =>
   });
 
 /** Checks several quotas. */
-export const quotaVerdict = (uses: readonly QuotaUse[]): Verdict =>
-  verdict(
-    exceeded(uses),
+export const checkQuotas = (uses: readonly QuotaUse[]): CheckOutcome =>
+  toOutcome(
+    findExceededQuotas(uses),
     uses.every(({ needed }) => needed === 0)
       ? "nothing more is needed"
       : `there is room: ${uses.flatMap(({ what, needed }) => (needed > 0 ? [`${what} ${needed}`] : [])).join(", ")}`,

@@ -1,10 +1,18 @@
-import type { Trouble } from "../cluster/trouble";
-import { flavorsOf } from "../openstack/lists";
+import type { OpenStack } from "../../../runtime/openstack/client";
+import type { Problem } from "../cluster/checks";
+import { listFlavors } from "../openstack/lists";
 import type { JsonObject } from "../tofu/stack";
-import type { CloudCheck } from "./check";
-import { flavorCalled } from "./flavors";
-import { quotaVerdict, exceeded, type QuotaUse, sum } from "./quota-use";
-import { distinct, ofType, serversOf, volumesOf, type WantedServer, type WantedVolume } from "./wanted";
+import type { CheckContext, CloudCheck } from "./check";
+import {
+  type DesiredServer,
+  type DesiredVolume,
+  filterByType,
+  listDesiredServers,
+  listDesiredVolumes,
+  sortUnique,
+} from "./desired";
+import { findFlavor } from "./flavors";
+import { checkQuotas, findExceededQuotas, type QuotaUse, sum } from "./quota-use";
 
 /** https://docs.openstack.org/api-ref/compute/#limits-limits */
 type ComputeLimits = Readonly<Record<string, number | undefined>>;
@@ -12,51 +20,51 @@ type ComputeLimits = Readonly<Record<string, number | undefined>>;
 /** Checks Nova's quota. */
 export const computeQuota: CloudCheck = {
   name: "compute quota",
-  ask: async ({ missing, servers }, cloud) => {
+  run: async ({ missing, servers }, cloud) => {
     const [{ limits }, flavors] = await Promise.all([
       cloud.get<{ limits: { absolute: ComputeLimits } }>("compute", "/limits"),
-      flavorsOf(cloud),
+      listFlavors(cloud),
     ]);
     const { absolute } = limits;
-    const made = serversOf(missing).flatMap(({ flavor }) => flavorCalled(flavor, flavors) ?? []);
-    const members = distinct(servers.flatMap(({ group }) => group ?? [])).map(
+    const newFlavors = listDesiredServers(missing).flatMap(({ flavor }) => findFlavor(flavor, flavors) ?? []);
+    const members = sortUnique(servers.flatMap(({ group }) => group ?? [])).map(
       (name) => servers.filter(({ group }) => group === name).length,
     );
-    const useOf = (what: string, needed: number, limit: string, used: string): QuotaUse => ({
+    const toQuotaUse = (what: string, needed: number, limit: string, used: string): QuotaUse => ({
       what,
       needed,
       limit: absolute[limit],
       used: absolute[used],
     });
-    const groups = ofType(missing, "openstack_compute_servergroup_v2").length;
-    const most = absolute["maxServerGroupMembers"] ?? -1;
-    const judged = quotaVerdict([
-      useOf("servers", serversOf(missing).length, "maxTotalInstances", "totalInstancesUsed"),
-      useOf("cores", sum(made.map(({ vcpus }) => vcpus)), "maxTotalCores", "totalCoresUsed"),
-      useOf("MiB of memory", sum(made.map(({ ram }) => ram)), "maxTotalRAMSize", "totalRAMUsed"),
-      useOf("server groups", groups, "maxServerGroups", "totalServerGroupsUsed"),
+    const groups = filterByType(missing, "openstack_compute_servergroup_v2").length;
+    const max = absolute["maxServerGroupMembers"] ?? -1;
+    const outcome = checkQuotas([
+      toQuotaUse("servers", listDesiredServers(missing).length, "maxTotalInstances", "totalInstancesUsed"),
+      toQuotaUse("cores", sum(newFlavors.map(({ vcpus }) => vcpus)), "maxTotalCores", "totalCoresUsed"),
+      toQuotaUse("MiB of memory", sum(newFlavors.map(({ ram }) => ram)), "maxTotalRAMSize", "totalRAMUsed"),
+      toQuotaUse("server groups", groups, "maxServerGroups", "totalServerGroupsUsed"),
     ]);
     const largest = Math.max(0, ...members);
-    const metadata = metadataTrouble(serversOf(missing), absolute["maxServerMeta"]);
-    const others = [...(typeof judged === "string" ? [] : judged), ...metadata];
-    if (most < 0 || largest <= most) return others.length > 0 ? others : judged;
+    const metadata = checkMetadataLimit(listDesiredServers(missing), absolute["maxServerMeta"]);
+    const others = [...(typeof outcome === "string" ? [] : outcome), ...metadata];
+    if (max < 0 || largest <= max) return others.length > 0 ? others : outcome;
     return [
       ...others,
       {
-        text: `a server group would have ${largest} members, but the cloud allows ${most}`,
-        remedy: `set openstack.serverGroupSize to ${most}`,
-        changes: [{ path: ["openstack", "serverGroupSize"], value: most }],
+        text: `a server group would have ${largest} members, but the cloud allows ${max}`,
+        remedy: `set openstack.serverGroupSize to ${max}`,
+        changes: [{ path: ["openstack", "serverGroupSize"], value: max }],
       },
     ];
   },
 };
 
 /** Checks Nova's limit for the metadata of a server. */
-function metadataTrouble(servers: readonly WantedServer[], most = -1): readonly Trouble[] {
+function checkMetadataLimit(servers: readonly DesiredServer[], max = -1): readonly Problem[] {
   const counts = servers.map(({ body }) => Object.keys((body["metadata"] ?? {}) as JsonObject).length);
   const largest = Math.max(0, ...counts);
-  if (most < 0 || largest <= most) return [];
-  const text = `a server would have ${largest} keys of metadata, but the cloud allows ${most}`;
+  if (max < 0 || largest <= max) return [];
+  const text = `a server would have ${largest} keys of metadata, but the cloud allows ${max}`;
   return [{ text, remedy: "remove keys from the pools' metadata" }];
 }
 
@@ -65,40 +73,147 @@ type Usage = Readonly<Record<string, { readonly limit: number; readonly in_use: 
 /** Checks Cinder's quota, for all volumes and for each volume type of the cluster file. */
 export const volumeQuota: CloudCheck = {
   name: "volume quota",
-  needed: ({ missing }) => volumesOf(missing).length > 0,
-  ask: async ({ missing }, cloud) => {
+  isNeeded: ({ missing }) => listDesiredVolumes(missing).length > 0,
+  run: async ({ missing }, cloud) => {
     const path = `/os-quota-sets/${cloud.project.id}?usage=true`;
     const { quota_set: quota } = await cloud.get<{ quota_set: Usage }>("volumev3", path);
-    const volumes = volumesOf(missing);
-    const useOf = (what: string, needed: number, name: string): QuotaUse => {
+    const volumes = listDesiredVolumes(missing);
+    const toQuotaUse = (what: string, needed: number, name: string): QuotaUse => {
       const { limit, in_use = 0, reserved = 0 } = quota[name] ?? {};
       return { what, needed, limit, used: in_use + reserved };
     };
-    const usesOf = (some: typeof volumes, words: string, suffix: string) => [
-      useOf(`volumes${words}`, some.length, `volumes${suffix}`),
-      useOf(`GiB of volumes${words}`, sum(some.map(({ sizeGiB }) => sizeGiB)), `gigabytes${suffix}`),
+    const toQuotaUses = (subset: typeof volumes, label: string, suffix: string) => [
+      toQuotaUse(`volumes${label}`, subset.length, `volumes${suffix}`),
+      toQuotaUse(`GiB of volumes${label}`, sum(subset.map(({ sizeGiB }) => sizeGiB)), `gigabytes${suffix}`),
     ];
-    const all = usesOf(volumes, "", "");
-    const ofTypes = distinct(volumes.flatMap(({ type }) => type ?? [])).flatMap((type) =>
-      usesOf(
+    const all = toQuotaUses(volumes, "", "");
+    const ofTypes = sortUnique(volumes.flatMap(({ type }) => type ?? [])).flatMap((type) =>
+      toQuotaUses(
         volumes.filter((volume) => volume.type === type),
         ` of type ${type}`,
         `_${type}`,
       ),
     );
-    const troubles = [...exceeded([...all, ...ofTypes]), ...sizeTrouble(volumes, quota["per_volume_gigabytes"]?.limit)];
-    return troubles.length > 0 ? troubles : quotaVerdict(all);
+    const problems = [
+      ...findExceededQuotas([...all, ...ofTypes]),
+      ...checkVolumeSize(volumes, quota["per_volume_gigabytes"]?.limit),
+    ];
+    return problems.length > 0 ? problems : checkQuotas(all);
   },
 };
 
 /** Checks Cinder's limit for the size of a volume. */
-function sizeTrouble(volumes: readonly WantedVolume[], most = -1): readonly Trouble[] {
+function checkVolumeSize(volumes: readonly DesiredVolume[], max = -1): readonly Problem[] {
   const largest = Math.max(0, ...volumes.map(({ sizeGiB }) => sizeGiB));
-  if (most < 0 || largest <= most) return [];
+  if (max < 0 || largest <= max) return [];
   return [
     {
-      text: `a volume would have ${largest} GiB, but the cloud allows ${most}`,
-      remedy: `set sizeGiB of rootVolume and of volumes to ${most} at most, or ask the cloud's operator for more`,
+      text: `a volume would have ${largest} GiB, but the cloud allows ${max}`,
+      remedy: `set sizeGiB of rootVolume and of volumes to ${max} at most, or ask the cloud's operator for more`,
     },
   ];
 }
+
+/** A quota of Neutron. */
+interface NeutronQuota {
+  readonly what: string;
+  /** Name in a quota. */
+  readonly name: string;
+  /** Types of the stack's resources that count as one each. */
+  readonly types: readonly string[];
+  /** Name of the list of existing ones. */
+  readonly list: string;
+}
+
+const NEUTRON_QUOTAS: readonly NeutronQuota[] = [
+  { what: "networks", name: "network", types: ["network"], list: "networks" },
+  { what: "subnets", name: "subnet", types: ["subnet"], list: "subnets" },
+  { what: "routers", name: "router", types: ["router"], list: "routers" },
+  // Each subnet has a port for DHCP.
+  { what: "ports", name: "port", types: ["port", "router_interface", "subnet"], list: "ports" },
+  { what: "security groups", name: "security_group", types: ["secgroup"], list: "security-groups" },
+  { what: "security group rules", name: "security_group_rule", types: ["secgroup_rule"], list: "security-group-rules" },
+  { what: "floating IPs", name: "floatingip", types: ["floatingip"], list: "floatingips" },
+];
+
+const countNeeded = ({ missing }: CheckContext, { types }: NeutronQuota) =>
+  sum(types.map((type) => filterByType(missing, `openstack_networking_${type}_v2`).length));
+
+interface Details {
+  readonly quota: Readonly<
+    Record<string, { readonly limit: number; readonly used: number; readonly reserved: number } | undefined>
+  >;
+}
+
+/** Checks Neutron's quota. */
+export const networkQuota: CloudCheck = {
+  name: "network quota",
+  run: async (context, cloud) => {
+    const details = await cloud.find<Details>("network", `/v2.0/quotas/${cloud.project.id}/details`);
+    if (details === undefined) return checkQuotas(await countUsage(context, cloud));
+    return checkQuotas(
+      NEUTRON_QUOTAS.map((kind) => {
+        const { limit, used = 0, reserved = 0 } = details.quota[kind.name] ?? {};
+        return { what: kind.what, needed: countNeeded(context, kind), limit, used: used + reserved };
+      }),
+    );
+  },
+};
+
+/** Counts existing resources, since some releases report their use only with one of the quota drivers. */
+async function countUsage(context: CheckContext, cloud: OpenStack): Promise<readonly QuotaUse[]> {
+  const { id } = cloud.project;
+  const { quota } = await cloud.get<{ quota: Readonly<Record<string, number>> }>("network", `/v2.0/quotas/${id}`);
+  return Promise.all(
+    NEUTRON_QUOTAS.map(async (kind) => {
+      const key = kind.list.replaceAll("-", "_");
+      const existing = await cloud.list("network", `/v2.0/${kind.list}?project_id=${id}&fields=id`, key);
+      return { what: kind.what, needed: countNeeded(context, kind), limit: quota[kind.name], used: existing.length };
+    }),
+  );
+}
+
+/** A quota of Octavia. */
+interface OctaviaQuota {
+  readonly what: string;
+  /** Name in a quota, with an underscore in some releases. */
+  readonly name: RegExp;
+  /** Type of the stack's resources that count as one each. */
+  readonly type: string;
+  /** Name of the list of existing ones. */
+  readonly list: string;
+}
+
+const OCTAVIA_QUOTAS: readonly OctaviaQuota[] = [
+  { what: "load balancers", name: /^load_?balancer$/, type: "loadbalancer", list: "loadbalancers" },
+  { what: "listeners", name: /^listener$/, type: "listener", list: "listeners" },
+  { what: "pools", name: /^pool$/, type: "pool", list: "pools" },
+  { what: "members of pools", name: /^member$/, type: "members", list: "pools" },
+  { what: "health monitors", name: /^health_?monitor$/, type: "monitor", list: "healthmonitors" },
+];
+
+const countItems = (value: unknown): number => (Array.isArray(value) ? value.length : 0);
+
+/** Checks Octavia's quota. It has the limits only, so existing resources are counted from their lists. */
+export const balancerQuota: CloudCheck = {
+  name: "load balancer quota",
+  isNeeded: ({ config }) => config.loadBalancer.kind === "octavia",
+  run: async ({ missing }, cloud) => {
+    const { id } = cloud.project;
+    const path = `/v2.0/lbaas/quotas/${id}`;
+    const { quota } = await cloud.get<{ quota: Readonly<Record<string, number | null>> }>("load-balancer", path);
+    const uses = OCTAVIA_QUOTAS.map(async ({ what, name, type, list }) => {
+      const desired = filterByType(missing, `openstack_lb_${type}_v2`);
+      const existing = await cloud.list<JsonObject>("load-balancer", `/v2.0/lbaas/${list}?project_id=${id}`, list);
+      // The members of a pool are a single resource, but the quota counts each member.
+      const areMembers = type === "members";
+      return {
+        what,
+        needed: areMembers ? sum(desired.map(({ member }) => countItems(member))) : desired.length,
+        limit: Object.entries(quota).find(([key, limit]) => name.test(key) && limit !== null)?.[1] ?? undefined,
+        used: areMembers ? sum(existing.map(({ members }) => countItems(members))) : existing.length,
+      };
+    });
+    return checkQuotas(await Promise.all(uses));
+  },
+};

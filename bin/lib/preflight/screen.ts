@@ -1,17 +1,37 @@
-import { checkTable } from "../cluster/checks";
+import { readFileSync } from "node:fs";
+import { formatCheckTable } from "../cluster/checks";
+import { editClusterText } from "../cluster/edited-file";
 import type { Preflight } from "./preflight";
 
-const WORDS = {
+const STATUS_LABELS = {
   well: "an apply can work",
   unknown: "unknown whether an apply can work",
   attention: "needs attention",
 } as const;
 
-const WRITE = "npm run preflight -- --write --dry-run shows what it can write into the cluster file by itself";
+const WRITE_HINT = "npm run preflight -- --write --dry-run shows what it can write into the cluster file by itself";
 
 /** Formats a preflight for the screen: problems with their remedies, unknown results, then the rest. */
-export function screen({ cluster, status, checks }: Preflight): string {
-  const isWritable = checks.some(({ troubles }) => troubles.some(({ changes = [] }) => changes.length > 0));
-  const hint = isWritable ? `\n\n${WRITE}` : "";
-  return `${cluster}  ${WORDS[status]}\n\n${checkTable(checks)}${hint}`;
+export function formatPreflight({ cluster, status, checks }: Preflight): string {
+  const isWritable = checks.some(({ troubles: problems }) => problems.some(({ changes = [] }) => changes.length > 0));
+  const hint = isWritable ? `\n\n${WRITE_HINT}` : "";
+  return `${cluster}  ${STATUS_LABELS[status]}\n\n${formatCheckTable(checks)}${hint}`;
+}
+
+/** A cluster file with the changes that a preflight proposes. */
+export interface Correction {
+  /** New text; undefined if nothing changes. */
+  readonly text: string | undefined;
+  /** Changed lines, and changes that the operator has to make by hand. */
+  readonly report: string;
+}
+
+/** Applies the changes of a preflight to the text of the cluster file, without writing it. */
+export function buildCorrection(file: string, { checks }: Preflight): Correction {
+  const changes = checks.flatMap(({ troubles: problems }) => problems).flatMap((problem) => problem.changes ?? []);
+  const { text, difference, refused } = editClusterText(readFileSync(file, "utf8"), file, changes);
+  const lines = [...difference, ...refused.map((one) => `not changed: ${one}`)];
+  return difference.length === 0
+    ? { text: undefined, report: [...lines, `${file}: nothing to write`].join("\n") }
+    : { text, report: lines.join("\n") };
 }

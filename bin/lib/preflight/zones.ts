@@ -1,49 +1,49 @@
-import { allPools, poolPath } from "../../../constructs/config/nodes";
+import { getPoolPath, listPools } from "../../../constructs/config/nodes";
 import type { Change } from "../cluster/change";
-import { verdict, type Verdict } from "../cluster/trouble";
-import { zonesOf } from "../openstack/lists";
+import { type CheckOutcome, toOutcome } from "../cluster/checks";
+import { listZones } from "../openstack/lists";
 import type { CheckContext, CloudCheck } from "./check";
-import { distinct, volumesOf, volumeZonesOf } from "./wanted";
+import { listDesiredVolumes, listVolumeZones, sortUnique } from "./desired";
 
 /** Checks that names of the cluster file exist in the cloud; `changes` returns the corrections of a name. */
-function judge(
+function checkNames(
   names: readonly string[],
-  there: readonly string[],
+  available: readonly string[],
   what: string,
   key: string,
   changes: (name: string) => readonly Change[] = () => [],
-): Verdict {
-  const troubles = names
-    .filter((name) => !there.includes(name))
+): CheckOutcome {
+  const problems = names
+    .filter((name) => !available.includes(name))
     .map((name) => ({
       text: `the cloud has no ${what} ${name}`,
-      remedy: `set ${key} to one of ${there.join(", ")}, or remove it`,
+      remedy: `set ${key} to one of ${available.join(", ")}, or remove it`,
       changes: changes(name),
     }));
-  return verdict(troubles, names.join(", "));
+  return toOutcome(problems, names.join(", "));
 }
 
 /** Checks the availability zones of servers. A zone may be followed by a colon and a host, which only the cloud's operators can check. */
 export const computeZones: CloudCheck = {
   name: "compute zones",
-  needed: ({ servers }) => servers.some(({ zone }) => zone !== undefined),
-  ask: async ({ servers }, cloud) => {
-    const names = distinct(servers.flatMap(({ zone }) => zone?.replace(/:.*/, "") ?? []));
-    return judge(names, await zonesOf(cloud, "compute"), "available compute zone", "zones");
+  isNeeded: ({ servers }) => servers.some(({ zone }) => zone !== undefined),
+  run: async ({ servers }, cloud) => {
+    const names = sortUnique(servers.flatMap(({ zone }) => zone?.replace(/:.*/, "") ?? []));
+    return checkNames(names, await listZones(cloud, "compute"), "available compute zone", "zones");
   },
 };
 
 /** Changes that set the zone of data volumes to the cloud's only one. */
-function volumesInto(
+function proposeVolumeZone(
   [zone, ...others]: readonly string[],
   { config }: CheckContext,
   missing: string,
 ): readonly Change[] {
   if (zone === undefined || others.length > 0) return [];
-  return allPools(config).flatMap((pool) =>
+  return listPools(config).flatMap((pool) =>
     pool.volumes.flatMap((volume, i) => {
       const zones = volume.zone === undefined ? pool.nodes.map((node) => node.zone) : [volume.zone];
-      return zones.includes(missing) ? [{ path: [...poolPath(pool), "volumes", i, "zone"], value: zone }] : [];
+      return zones.includes(missing) ? [{ path: [...getPoolPath(pool), "volumes", i, "zone"], value: zone }] : [];
     }),
   );
 }
@@ -51,11 +51,15 @@ function volumesInto(
 /** Checks the availability zones of data volumes, whose names differ from Nova's on many clouds. */
 export const volumeZones: CloudCheck = {
   name: "volume zones",
-  needed: ({ wanted }) => volumeZonesOf(wanted).length > 0,
-  ask: async (context, cloud) => {
-    const there = await zonesOf(cloud, "volumev3");
-    return judge(volumeZonesOf(context.wanted), there, "available volume zone", "the volume's zone", (name) =>
-      volumesInto(there, context, name),
+  isNeeded: ({ desired }) => listVolumeZones(desired).length > 0,
+  run: async (context, cloud) => {
+    const available = await listZones(cloud, "volumev3");
+    return checkNames(
+      listVolumeZones(context.desired),
+      available,
+      "available volume zone",
+      "the volume's zone",
+      (name) => proposeVolumeZone(available, context, name),
     );
   },
 };
@@ -63,11 +67,11 @@ export const volumeZones: CloudCheck = {
 /** Checks the volume types of data volumes and root volumes. */
 export const volumeTypes: CloudCheck = {
   name: "volume types",
-  needed: ({ wanted }) => volumesOf(wanted).some(({ type }) => type !== undefined),
-  ask: async ({ wanted }, cloud) => {
-    const names = distinct(volumesOf(wanted).flatMap(({ type }) => type ?? []));
+  isNeeded: ({ desired }) => listDesiredVolumes(desired).some(({ type }) => type !== undefined),
+  run: async ({ desired }, cloud) => {
+    const names = sortUnique(listDesiredVolumes(desired).flatMap(({ type }) => type ?? []));
     const types = await cloud.list<{ id: string; name: string }>("volumev3", "/types", "volume_types");
     const known = types.filter(({ id }) => names.includes(id)).map(({ id }) => id);
-    return judge(names, [...types.map(({ name }) => name), ...known], "volume type", "the volume's type");
+    return checkNames(names, [...types.map(({ name }) => name), ...known], "volume type", "the volume's type");
   },
 };

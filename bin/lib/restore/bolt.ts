@@ -42,7 +42,7 @@ export class BoltFile {
     if (first.readUInt32LE(16) !== MAGIC) throw new Failure("it is not a database of etcd");
     this.#pageSize = first.readUInt32LE(24);
     const second = this.#read(BigInt(this.#pageSize), 80);
-    const metas = [first, second].filter((meta) => meta.readBigUInt64LE(72) === checksumOf(meta));
+    const metas = [first, second].filter((meta) => meta.readBigUInt64LE(72) === computeChecksum(meta));
     const [meta] = metas.sort((a, b) => Number(b.readBigUInt64LE(64) - a.readBigUInt64LE(64)));
     if (meta === undefined) throw new Failure("it is damaged: the checksum of its header is wrong");
     this.#meta = Buffer.from(meta);
@@ -52,29 +52,29 @@ export class BoltFile {
   public check(): void {
     const [size, needed] = [fstatSync(this.#file).size, Number(this.#end) * this.#pageSize];
     if (size < needed) throw new Failure(`it is incomplete: it has ${size} of ${needed} bytes`);
-    this.#checkBelow(this.#root());
+    this.#checkBelow(this.#readRoot());
   }
 
   /** The greatest key of a bucket; undefined if it is empty. */
-  public lastKey(bucket: string): Buffer | undefined {
-    let node = this.#bucket(bucket);
+  public getLastKey(bucket: string): Buffer | undefined {
+    let node = this.#readBucket(bucket);
     for (;;) {
       if ("entries" in node) return node.entries.at(-1)?.key;
       const child = node.children.at(-1);
       if (child === undefined) return undefined;
-      node = this.#node(child.page);
+      node = this.#readNode(child.page);
     }
   }
 
   /** Sets the value of a key in a bucket. */
   public put(bucket: string, key: Buffer, value: Buffer): void {
-    const page = this.#changed(this.#bucket(bucket), { key, value, isBucket: false });
+    const page = this.#writeWithEntry(this.#readBucket(bucket), { key, value, isBucket: false });
     const name = Buffer.from(bucket);
     const tree = Buffer.alloc(16);
     tree.writeBigUInt64LE(page);
     // Keep the bucket's sequence number, which etcd does not use.
-    this.#entry(name).value.copy(tree, 8, 8, 16);
-    const root = this.#changed(this.#root(), { key: name, value: tree, isBucket: true });
+    this.#findEntry(name).value.copy(tree, 8, 8, 16);
+    const root = this.#writeWithEntry(this.#readRoot(), { key: name, value: tree, isBucket: true });
     this.#meta.writeBigUInt64LE(root, 32);
   }
 
@@ -85,7 +85,7 @@ export class BoltFile {
     this.#meta.writeBigUInt64LE(page, 0);
     this.#meta.writeBigUInt64LE(NO_FREE_LIST, 48);
     this.#meta.writeBigUInt64LE(transaction, 64);
-    this.#meta.writeBigUInt64LE(checksumOf(this.#meta), 72);
+    this.#meta.writeBigUInt64LE(computeChecksum(this.#meta), 72);
     this.#write(page, this.#meta);
     return Number(this.#end) * this.#pageSize;
   }
@@ -95,30 +95,30 @@ export class BoltFile {
     return this.#meta.readBigUInt64LE(56);
   }
 
-  #root(): Node {
-    return this.#node(this.#meta.readBigUInt64LE(32));
+  #readRoot(): Node {
+    return this.#readNode(this.#meta.readBigUInt64LE(32));
   }
 
-  #entry(bucket: Buffer): Entry {
-    let node = this.#root();
-    while ("children" in node) node = this.#node(childFor(node.children, bucket).page);
+  #findEntry(bucket: Buffer): Entry {
+    let node = this.#readRoot();
+    while ("children" in node) node = this.#readNode(findChild(node.children, bucket).page);
     const entry = node.entries.find(({ key, isBucket }) => isBucket && key.equals(bucket));
     if (entry === undefined) throw new Failure(`it is not a snapshot of etcd: it has no bucket ${bucket.toString()}`);
     return entry;
   }
 
   /** The root node of a bucket. A small bucket is stored inline, after its header. */
-  #bucket(name: string): Node {
-    const { value } = this.#entry(Buffer.from(name));
+  #readBucket(name: string): Node {
+    const { value } = this.#findEntry(Buffer.from(name));
     const page = value.readBigUInt64LE(0);
-    return page === 0n ? nodeOf(value.subarray(HEADER)) : this.#node(page);
+    return page === 0n ? parseNode(value.subarray(HEADER)) : this.#readNode(page);
   }
 
-  #node(page: bigint): Node {
+  #readNode(page: bigint): Node {
     const at = page * BigInt(this.#pageSize);
     const header = this.#read(at, HEADER);
     if (header.readBigUInt64LE(0) !== page) throw new Failure(`it is damaged: page ${page} has a wrong number`);
-    return nodeOf(this.#read(at, (header.readUInt32LE(12) + 1) * this.#pageSize));
+    return parseNode(this.#read(at, (header.readUInt32LE(12) + 1) * this.#pageSize));
   }
 
   #checkBelow(node: Node): void {
@@ -127,24 +127,24 @@ export class BoltFile {
         ? node.children.map(({ page }) => page)
         : node.entries.flatMap(({ value, isBucket }) => (isBucket ? value.readBigUInt64LE(0) : []));
     // A small bucket has no page of its own.
-    for (const page of pages) if (page !== 0n) this.#checkBelow(this.#node(page));
+    for (const page of pages) if (page !== 0n) this.#checkBelow(this.#readNode(page));
   }
 
   /** Writes new copies of a node and of the path below it, with this entry; returns the page of the copy. */
-  #changed(node: Node, entry: Entry): bigint {
+  #writeWithEntry(node: Node, entry: Entry): bigint {
     if ("entries" in node) {
       const others = node.entries.filter(({ key }) => !key.equals(entry.key));
       return this.#add({ entries: [...others, entry].sort((a, b) => a.key.compare(b.key)) });
     }
-    const child = childFor(node.children, entry.key);
-    const page = this.#changed(this.#node(child.page), entry);
+    const child = findChild(node.children, entry.key);
+    const page = this.#writeWithEntry(this.#readNode(child.page), entry);
     const key = child.key.compare(entry.key) > 0 ? entry.key : child.key;
     return this.#add({ children: node.children.map((each) => (each === child ? { key, page } : each)) });
   }
 
   #add(node: Node): bigint {
     const page = this.#end;
-    const body = textOf(node);
+    const body = serializeNode(node);
     const pages = Math.ceil(body.length / this.#pageSize);
     body.writeBigUInt64LE(page, 0);
     body.writeUInt32LE(pages - 1, 12);
@@ -164,20 +164,20 @@ export class BoltFile {
   }
 }
 
-const childFor = (children: readonly Child[], key: Buffer): Child => {
+const findChild = (children: readonly Child[], key: Buffer): Child => {
   const child = children.filter((each) => each.key.compare(key) <= 0).at(-1) ?? children[0];
   if (child === undefined) throw new Failure("it is damaged: a branch is empty");
   return child;
 };
 
 /** FNV-1a of all bytes before the checksum. */
-function checksumOf(meta: Buffer): bigint {
+function computeChecksum(meta: Buffer): bigint {
   let sum = 0xcbf2_9ce4_8422_2325n;
   for (const byte of meta.subarray(HEADER, 72)) sum = ((sum ^ BigInt(byte)) * 0x100_0000_01b3n) & NO_FREE_LIST;
   return sum;
 }
 
-function nodeOf(page: Buffer): Node {
+function parseNode(page: Buffer): Node {
   const [kind, count] = [page.readUInt16LE(8), page.readUInt16LE(10)];
   const elements = Array.from({ length: count }, (_, n) => HEADER + n * 16);
   if (kind === BRANCH) {
@@ -203,7 +203,7 @@ function nodeOf(page: Buffer): Node {
 }
 
 /** Content of a page, without its number and length: header, elements, and their keys and values. */
-function textOf(node: Node): Buffer {
+function serializeNode(node: Node): Buffer {
   const isLeaf = "entries" in node;
   const list: readonly (Entry | Child)[] = isLeaf ? node.entries : node.children;
   const elements = Buffer.alloc(HEADER + list.length * 16);

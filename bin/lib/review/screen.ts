@@ -1,19 +1,19 @@
-import { printable } from "../../../constructs/config/reader/characters";
+import { toPrintable } from "../../../constructs/config/reader/characters";
 import type { PlanReview } from "../../../constructs/review/review";
-import { headOf, tablesOf, verdictsOf } from "../../../constructs/review/tables";
-import { columns } from "../cli/format";
+import { buildTables, formatHeadline, listFindings } from "../../../constructs/review/tables";
+import { formatTable } from "../cli/format";
 
 /** Formats a review for the screen: the changes, then the refused ones with their remedies. */
-export function screen(review: PlanReview): string {
-  const verdicts = verdictsOf(review).map(({ verdict, about, text, remedy, word }) => {
-    const ways = [remedy, word === null ? "" : `${remedy === "" ? "by" : "to allow it:"} ${word}`];
-    return columns([
-      [verdict, printable(`${about}: ${text}`)],
-      ...ways.filter(Boolean).map((way) => ["", printable(way)]),
+export function formatReview(review: PlanReview): string {
+  const verdicts = listFindings(review).map(({ outcome, about, text, remedy, word }) => {
+    const remedies = [remedy, word === null ? "" : `${remedy === "" ? "by" : "to allow it:"} ${word}`];
+    return formatTable([
+      [outcome, toPrintable(`${about}: ${text}`)],
+      ...remedies.filter(Boolean).map((hint) => ["", toPrintable(hint)]),
     ]);
   });
-  const tables = tablesOf(review).map(({ head, rows }) =>
-    columns([head.map((title) => title.toUpperCase()), ...rows.map((row) => row.map(printable))]),
+  const tables = buildTables(review).map(({ head, rows }) =>
+    formatTable([head.map((title) => title.toUpperCase()), ...rows.map((row) => row.map(toPrintable))]),
   );
-  return [headOf(review), ...tables, ...(verdicts.length > 0 ? [verdicts.join("\n")] : [])].join("\n\n");
+  return [formatHeadline(review), ...tables, ...(verdicts.length > 0 ? [verdicts.join("\n")] : [])].join("\n\n");
 }

@@ -1,27 +1,27 @@
 /** The last phase of a rotation: most programs read the CA of the Kubernetes API only when they start. */
 import type { Cluster } from "../../../runtime/cluster/cluster";
 import { areReady, servesApi } from "../../../runtime/cluster/health";
-import { conditionOf, type KubernetesObject, type Pod } from "../../../runtime/cluster/kubernetes";
-import { isRolledOut, type RollingWorkload, selectorOf } from "../../../runtime/cluster/rolled-out";
+import { findCondition, type KubernetesObject, type Pod } from "../../../runtime/cluster/kubernetes";
+import { formatSelector, isRolledOut, type RollingWorkload } from "../../../runtime/cluster/rolled-out";
 import { sha256 } from "../../../runtime/common/text";
-import { say } from "../../../runtime/log";
-import { all, type Answer, type Check, no, orFail, YES } from "../../../runtime/result";
+import { log } from "../../../runtime/log";
+import { type Check, checkAll, no, OK, type Result, unwrap } from "../../../runtime/result";
 import { clock, waitFor } from "../../../runtime/wait";
 
 /** Add-ons that a cluster file can do without; workloads with their names then belong to the user. */
 export type Addon = "flannel" | "cilium" | "metrics-server" | "approver";
 
-type Installed = readonly [kind: "daemonset" | "deployment", namespace: string, name: string, addon?: Addon];
+type Workload = readonly [kind: "daemonset" | "deployment", namespace: string, name: string, addon?: Addon];
 
 /** These come first: until they work again, nodes do not learn the addresses of new pods. */
-const NETWORK: readonly Installed[] = [
+const NETWORK: readonly Workload[] = [
   ["daemonset", "kube-system", "kube-proxy"],
   ["daemonset", "kube-system", "kube-flannel", "flannel"],
   ["daemonset", "kube-system", "cilium", "cilium"],
   ["deployment", "kube-system", "cilium-operator", "cilium"],
 ];
 
-const OTHERS: readonly Installed[] = [
+const OTHERS: readonly Workload[] = [
   ["deployment", "kube-system", "coredns"],
   ["deployment", "kubelet-serving-cert-approver", "kubelet-serving-cert-approver", "approver"],
   ["deployment", "kube-system", "metrics-server", "metrics-server"],
@@ -34,10 +34,10 @@ const OTHERS: readonly Installed[] = [
 ];
 
 /** Annotation of pods with a hash of the CA. Unlike `kubectl rollout restart`, setting it again restarts nothing. */
-const STARTED_WITH = "talos-openstack/ca";
+const CA_ANNOTATION = "talos-openstack/ca";
 
 /** Time limit in seconds of each wait, and how long a check must stay true: a crashing pod is Ready for a moment after each start. */
-const [SECONDS, STAYS] = [600, 15];
+const [WAIT_TIMEOUT, STABLE_SECONDS] = [600, 15];
 
 /** Certificates of the Kubernetes API's CA before and after the rotation, as PEM. */
 interface Certificates {
@@ -45,85 +45,94 @@ interface Certificates {
   readonly now: string;
 }
 
-const argsOf = ([kind, namespace, name]: Installed) => [kind, name, "--namespace", namespace];
-const inWords = ([kind, namespace, name]: Installed) => `${kind} ${namespace}/${name}`;
+const toKubectlArgs = ([kind, namespace, name]: Workload) => [kind, name, "--namespace", namespace];
+const describeWorkload = ([kind, namespace, name]: Workload) => `${kind} ${namespace}/${name}`;
 
 /** Restarts what this program has installed with the new CA, and waits until the cluster works. */
 export async function restartInstalled(cluster: Cluster, ca: Certificates, without: readonly Addon[]): Promise<void> {
   const { kubernetes, controlPlanes, nodes } = cluster;
   const serves = () => servesApi(cluster, controlPlanes);
-  await need("the Kubernetes API", () => stays(serves));
+  await waitOrFail("the Kubernetes API", () => checkStable(serves));
   const patch = JSON.stringify({
-    spec: { template: { metadata: { annotations: { [STARTED_WITH]: sha256(ca.now) } } } },
+    spec: { template: { metadata: { annotations: { [CA_ANNOTATION]: sha256(ca.now) } } } },
   });
-  const restarted: Installed[] = [];
-  const areRestarted = () => all(...restarted.map((one) => () => isRestarted(cluster, one)));
+  const restarted: Workload[] = [];
+  const areRestarted = () => checkAll(...restarted.map((one) => () => isRestarted(cluster, one)));
   for (const stage of [NETWORK, OTHERS]) {
     const ours = stage.filter(([, , , addon]) => addon === undefined || !without.includes(addon));
-    const due: Installed[] = [];
+    const due: Workload[] = [];
     for (const one of ours) if (await isRunning(cluster, one)) due.push(one);
     for (const namespace of new Set(due.map(([, name]) => name))) {
-      await need(`the new CA in the namespace ${namespace}`, () => hasNewCa(cluster, namespace, ca));
+      await waitOrFail(`the new CA in the namespace ${namespace}`, () => hasNewCa(cluster, namespace, ca));
     }
     for (const one of due) {
-      say(`restarting ${inWords(one)}`);
-      await need(`the restart of ${inWords(one)}`, () =>
-        kubernetes.do(["patch", ...argsOf(one), "--type", "merge", "--patch", patch]),
+      log.info(`restarting ${describeWorkload(one)}`);
+      await waitOrFail(`the restart of ${describeWorkload(one)}`, () =>
+        kubernetes.do(["patch", ...toKubectlArgs(one), "--type", "merge", "--patch", patch]),
       );
     }
     restarted.push(...due);
     // A DaemonSet replaces its pods one node after the other.
-    await need("the restarted pods", areRestarted, SECONDS + 60 * nodes.length);
+    await waitOrFail("the restarted pods", areRestarted, WAIT_TIMEOUT + 60 * nodes.length);
   }
-  await need("the cluster to stay healthy", () =>
-    stays(() => all(serves, () => areReady(cluster, nodes), areRestarted)),
+  await waitOrFail("the cluster to stay healthy", () =>
+    checkStable(() => checkAll(serves, () => areReady(cluster, nodes), areRestarted)),
   );
 }
 
-const need = async <T>(what: string, probe: () => Promise<Answer<T>>, seconds = SECONDS): Promise<T> =>
-  orFail(
-    await waitFor(seconds, what, probe),
+const waitOrFail = async <T>(
+  what: string,
+  probe: () => Promise<Result<T>>,
+  timeoutSeconds = WAIT_TIMEOUT,
+): Promise<T> =>
+  unwrap(
+    await waitFor(timeoutSeconds, what, probe),
     (reason) =>
-      `the CAs are rotated, but the wait for ${what} timed out after ${seconds}s: ${reason}. Resolve that, then run this again: it resumes here, and does not rotate again`,
+      `the CAs are rotated, but the wait for ${what} timed out after ${timeoutSeconds}s: ${reason}. Resolve that, then run this again: it resumes here, and does not rotate again`,
   );
 
-const stays = (check: () => Promise<Check>): Promise<Check> =>
-  all(check, async () => {
-    await clock.sleep(STAYS);
+const checkStable = (check: () => Promise<Check>): Promise<Check> =>
+  checkAll(check, async () => {
+    await clock.sleep(STABLE_SECONDS);
     return await check();
   });
 
 /** False if the cluster does not have this workload, or no node takes any of its pods, as when every pool has a taint. */
-async function isRunning({ kubernetes }: Cluster, one: Installed): Promise<boolean> {
-  const found = await need(inWords(one), () => kubernetes.find<RollingWorkload>(argsOf(one)));
+async function isRunning({ kubernetes }: Cluster, one: Workload): Promise<boolean> {
+  const found = await waitOrFail(describeWorkload(one), () => kubernetes.find<RollingWorkload>(toKubectlArgs(one)));
   if (found === undefined) return false;
   if (one[0] === "daemonset" || (found.status?.availableReplicas ?? 0) > 0) return true;
-  const pods = await need(`the pods of ${inWords(one)}`, () =>
-    kubernetes.list<Pod>(["pods", "--namespace", one[1], "--selector", selectorOf(found)]),
+  const pods = await waitOrFail(`the pods of ${describeWorkload(one)}`, () =>
+    kubernetes.list<Pod>(["pods", "--namespace", one[1], "--selector", formatSelector(found)]),
   );
-  const waits = ({ status }: Pod) => conditionOf(status, "PodScheduled")?.reason === "Unschedulable";
-  if (pods.length === 0 || !pods.every(waits)) return true;
-  say(`warning: no node takes the pods of ${inWords(one)}; they get the new CA when they start`);
+  const isUnschedulable = ({ status }: Pod) => findCondition(status, "PodScheduled")?.reason === "Unschedulable";
+  if (pods.length === 0 || !pods.every(isUnschedulable)) return true;
+  log.info(`warning: no node takes the pods of ${describeWorkload(one)}; they get the new CA when they start`);
   return false;
 }
 
 /** Check that new pods of a namespace trust the new CA, and not the old one. */
 async function hasNewCa({ kubernetes }: Cluster, namespace: string, { old, now }: Certificates): Promise<Check> {
   const found = await kubernetes.find<KubernetesObject & { readonly data?: { readonly "ca.crt"?: string } }>([
-    ...["configmap", "kube-root-ca.crt", "--namespace", namespace],
+    "configmap",
+    "kube-root-ca.crt",
+    "--namespace",
+    namespace,
   ]);
-  if (!found.known) return found;
+  if (!found.ok) return found;
   const trusted = found.value?.data?.["ca.crt"] ?? "";
   return trusted.includes(now.trim()) && !trusted.includes(old.trim())
-    ? YES
+    ? OK
     : no("kube-controller-manager has not updated the ConfigMap kube-root-ca.crt");
 }
 
-async function isRestarted({ kubernetes }: Cluster, one: Installed): Promise<Check> {
-  const found = await kubernetes.find<RollingWorkload>(argsOf(one));
-  if (!found.known) return found;
-  if (found.value === undefined) return no(`${inWords(one)} was deleted`);
+async function isRestarted({ kubernetes }: Cluster, one: Workload): Promise<Check> {
+  const found = await kubernetes.find<RollingWorkload>(toKubectlArgs(one));
+  if (!found.ok) return found;
+  if (found.value === undefined) return no(`${describeWorkload(one)} was deleted`);
   const rolled = isRolledOut(found.value);
-  if (rolled.known) return rolled;
-  return no(`${inWords(one)}: ${rolled.reason}; see kubectl -n ${one[1]} get pods -l ${selectorOf(found.value)}`);
+  if (rolled.ok) return rolled;
+  return no(
+    `${describeWorkload(one)}: ${rolled.reason}; see kubectl -n ${one[1]} get pods -l ${formatSelector(found.value)}`,
+  );
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { sign } from "aws4";
 import type { ResolvedState } from "../../../constructs/config/sections/state";
 import { readIfExists } from "../../../runtime/files";
-import { type Answer, send } from "../../../runtime/http";
+import { type HttpResponse, send } from "../../../runtime/http";
 import { Failure } from "../../../runtime/result";
 
 /** Settings of a state in S3. */
@@ -18,14 +18,14 @@ export interface Credentials {
 }
 
 /** Value of the first variable that is set. Like in the AWS SDK, an empty one counts as not set. */
-const given = (variables: NodeJS.ProcessEnv, ...names: readonly string[]): string | undefined =>
+const readFirstVariable = (variables: NodeJS.ProcessEnv, ...names: readonly string[]): string | undefined =>
   names.map((name) => variables[name]).find(Boolean);
 
 /** Variables with the endpoint of S3, by precedence. OpenTofu reads the first two, and the AWS SDK the last. */
 const ENDPOINT_VARIABLES = ["AWS_ENDPOINT_URL_S3", "AWS_S3_ENDPOINT", "AWS_ENDPOINT_URL"];
 
 /** Variable that sets the endpoint of a state without `state.endpoint`; undefined if there is none. */
-export function endpointByVariable(
+export function findEndpointVariable(
   variables: NodeJS.ProcessEnv = process.env,
 ): { readonly name: string; readonly url: string } | undefined {
   const name = ENDPOINT_VARIABLES.find((one) => variables[one]);
@@ -44,7 +44,7 @@ const PARTITIONS: readonly (readonly [region: RegExp, domain: string])[] = [
 ];
 
 /** URL of S3 in an AWS region. */
-export const awsEndpoint = (region: string): string =>
+export const buildAwsEndpoint = (region: string): string =>
   `https://s3.${region}.${PARTITIONS.find(([regions]) => regions.test(region))?.[1] ?? "amazonaws.com"}`;
 
 /** Client for a bucket. By default it uses the credentials of the environment, like the backend of a state. */
@@ -55,9 +55,9 @@ export class Bucket {
 
   public constructor(
     { bucket, endpoint, region, pathStyle }: Pick<S3State, "bucket" | "endpoint" | "region" | "pathStyle">,
-    credentials = credentialsOf(process.env),
+    credentials = resolveCredentials(process.env),
   ) {
-    const address = new URL(endpoint ?? endpointByVariable()?.url ?? awsEndpoint(region));
+    const address = new URL(endpoint ?? findEndpointVariable()?.url ?? buildAwsEndpoint(region));
     if (pathStyle) address.pathname = `${address.pathname.replace(/\/$/, "")}/${bucket}`;
     else address.hostname = `${bucket}.${address.hostname}`;
     this.address = address;
@@ -74,16 +74,16 @@ export class Bucket {
       headers = {},
       body,
     }: { query?: string; headers?: Readonly<Record<string, string>>; body?: string } = {},
-  ): Promise<Answer> {
+  ): Promise<HttpResponse> {
     const { origin, host, pathname } = this.address;
     const bucket = pathname.replace(/\/$/, "");
-    const place = key === "" ? bucket || "/" : `${bucket}/${key.split("/").map(encodeURIComponent).join("/")}`;
+    const resourcePath = key === "" ? bucket || "/" : `${bucket}/${key.split("/").map(encodeURIComponent).join("/")}`;
     const signed = sign(
       {
         service: "s3",
         region: this.region,
         method,
-        path: query === "" ? place : `${place}?${query}`,
+        path: query === "" ? resourcePath : `${resourcePath}?${query}`,
         headers: { ...(body === undefined ? {} : { "content-type": "application/octet-stream" }), ...headers, host },
         ...(body === undefined ? {} : { body }),
       },
@@ -91,23 +91,30 @@ export class Bucket {
     );
     const all = Object.entries(signed.headers ?? {}).map(([name, value]) => [name, String(value)] as const);
     const trust = { cacert: process.env["AWS_CA_BUNDLE"] };
-    return send(method, `${origin}${signed.path ?? place}`, Object.fromEntries(all), body, trust, SECONDS);
+    return send(
+      method,
+      `${origin}${signed.path ?? resourcePath}`,
+      Object.fromEntries(all),
+      body,
+      trust,
+      REQUEST_TIMEOUT,
+    );
   }
 }
 
-const SECONDS = 15;
+const REQUEST_TIMEOUT = 15;
 
 /** Reads the two sources that need no login: environment variables, and the credentials file of the AWS tools. */
-function credentialsOf(variables: NodeJS.ProcessEnv): Credentials {
-  const accessKeyId = given(variables, "AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY");
-  const secretAccessKey = given(variables, "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY");
-  const token = given(variables, "AWS_SESSION_TOKEN");
+function resolveCredentials(variables: NodeJS.ProcessEnv): Credentials {
+  const accessKeyId = readFirstVariable(variables, "AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY");
+  const secretAccessKey = readFirstVariable(variables, "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY");
+  const token = readFirstVariable(variables, "AWS_SESSION_TOKEN");
   if (accessKeyId !== undefined && secretAccessKey !== undefined) {
     return { accessKeyId, secretAccessKey, ...(token === undefined ? {} : { sessionToken: token }) };
   }
-  const file = given(variables, "AWS_SHARED_CREDENTIALS_FILE") ?? join(homedir(), ".aws", "credentials");
-  const profile = given(variables, "AWS_PROFILE", "AWS_DEFAULT_PROFILE") ?? "default";
-  const keys = credentialsIn(file, profile);
+  const file = readFirstVariable(variables, "AWS_SHARED_CREDENTIALS_FILE") ?? join(homedir(), ".aws", "credentials");
+  const profile = readFirstVariable(variables, "AWS_PROFILE", "AWS_DEFAULT_PROFILE") ?? "default";
+  const keys = readCredentialsFile(file, profile);
   if (keys === undefined) {
     throw new Failure(
       `there are no credentials for S3: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set, and ${file} has no keys of profile ${profile}`,
@@ -117,15 +124,15 @@ function credentialsOf(variables: NodeJS.ProcessEnv): Credentials {
 }
 
 /** Keys of a profile in a credentials file of the AWS tools; undefined if they are missing. */
-export function credentialsIn(file: string, profile: string): Credentials | undefined {
-  const keys = profileIn(readIfExists(file) ?? "", profile);
+export function readCredentialsFile(file: string, profile: string): Credentials | undefined {
+  const keys = parseProfile(readIfExists(file) ?? "", profile);
   const { aws_access_key_id: id, aws_secret_access_key: secret, aws_session_token: sessionToken } = keys;
   if (id === undefined || secret === undefined) return undefined;
   return { accessKeyId: id, secretAccessKey: secret, ...(sessionToken === undefined ? {} : { sessionToken }) };
 }
 
 /** Keys with a value in a section of an INI file. */
-function profileIn(text: string, profile: string): Readonly<Record<string, string | undefined>> {
+function parseProfile(text: string, profile: string): Readonly<Record<string, string | undefined>> {
   const [, ...sections] = text.split(/^\s*\[/m);
   const section = sections.find((one) => one.slice(0, one.indexOf("]")).trim() === profile) ?? "";
   // The pattern stays within a line, so that a key without a value does not take that of the next line.
@@ -134,9 +141,9 @@ function profileIn(text: string, profile: string): Readonly<Record<string, strin
 }
 
 /** Reason of a refusal: the HTTP status, and code and message of the XML response. */
-export function refusalOf({ status, text }: Answer): string {
-  const part = (name: string) => new RegExp(`<${name}>([^<]*)</${name}>`).exec(text)?.[1];
-  return [status, part("Code"), part("Message")].filter(Boolean).join(" ");
+export function formatS3Error({ status, text }: HttpResponse): string {
+  const readElement = (name: string) => new RegExp(`<${name}>([^<]*)</${name}>`).exec(text)?.[1];
+  return [status, readElement("Code"), readElement("Message")].filter(Boolean).join(" ");
 }
 
 /**
@@ -144,7 +151,7 @@ export function refusalOf({ status, text }: Answer): string {
  *
  * https://github.com/opentofu/opentofu/blob/v1.12.6/internal/backend/remote-state/s3/client.go
  */
-export function stateHeaders(
+export function buildStateHeaders(
   { endpoint, encrypt, kmsKeyId, acl }: S3State,
   body: string,
 ): Readonly<Record<string, string>> {

@@ -1,10 +1,10 @@
 /** Lock of a state in S3, in OpenTofu's format: https://github.com/opentofu/opentofu/blob/v1.12.6/internal/backend/remote-state/s3/client.go */
 import { randomUUID } from "node:crypto";
 import { hostname, userInfo } from "node:os";
-import { printable } from "../../../constructs/config/reader/characters";
-import type { Answer } from "../../../runtime/http";
-import { type Bucket, type S3State, stateHeaders } from "./bucket";
-import { type Content, removeVersion, type Tried, tryWrites } from "./test-object";
+import { toPrintable } from "../../../constructs/config/reader/characters";
+import type { HttpResponse } from "../../../runtime/http";
+import { type Bucket, buildStateHeaders, type S3State } from "./bucket";
+import { type Content, removeVersion, tryWrites, type WriteTestResult } from "./test-object";
 
 /** Content of OpenTofu's lock, which it prints if a state is locked. */
 interface LockInfo {
@@ -17,7 +17,7 @@ interface LockInfo {
   readonly Path: string;
 }
 
-const lockOf = ({ key }: S3State): string => `${key}.tflock`;
+const getLockKey = ({ key }: S3State): string => `${key}.tflock`;
 
 /** Holder of the state's lock. */
 export interface Holder {
@@ -29,23 +29,24 @@ export interface Holder {
 }
 
 /** Reads the lock. */
-export const lookAtLock = (bucket: Bucket, state: S3State): Promise<Answer> => bucket.request("GET", lockOf(state));
+export const readLock = (bucket: Bucket, state: S3State): Promise<HttpResponse> =>
+  bucket.request("GET", getLockKey(state));
 
 /** Holder of a lock; undefined if there is none. */
-export function holderOf({ status, text }: Answer): Holder | undefined {
+export function parseHolder({ status, text }: HttpResponse): Holder | undefined {
   if (status !== 200) return undefined;
-  const { ID = "", Who = "an unknown user", Created = "", Operation = "" } = infoIn(text);
+  const { ID = "", Who = "an unknown user", Created = "", Operation = "" } = parseLockInfo(text);
   const since = Date.parse(Created);
   return {
-    id: printable(ID),
-    text: printable(
+    id: toPrintable(ID),
+    text: toPrintable(
       `${Who} since ${Created || "some time"} (${Operation.replace(/^OperationType/, "").toLowerCase()})`,
     ),
     minutes: Number.isNaN(since) ? Infinity : (Date.now() - since) / 60_000,
   };
 }
 
-function infoIn(text: string): Partial<LockInfo> {
+function parseLockInfo(text: string): Partial<LockInfo> {
   try {
     return JSON.parse(text) as Partial<LockInfo>;
   } catch {
@@ -54,7 +55,7 @@ function infoIn(text: string): Partial<LockInfo> {
 }
 
 /** Name of the current user, which containers often lack. */
-function userName(): string {
+function getUserName(): string {
   try {
     return userInfo().username;
   } catch {
@@ -63,27 +64,27 @@ function userName(): string {
 }
 
 /** Lock of this test, in OpenTofu's format, so that an apply with `-lock-timeout` waits for its release. */
-export function ownLock(state: S3State): Content & { readonly id: string } {
+export function createTestLock(state: S3State): Content & { readonly id: string } {
   const info: LockInfo = {
     ID: randomUUID(),
     Operation: "preflight",
     Info: "a test of the lock, which is released in a moment",
-    Who: `${userName()}@${hostname()}`,
+    Who: `${getUserName()}@${hostname()}`,
     Version: "",
     Created: new Date().toISOString(),
     Path: `${state.bucket}/${state.key}`,
   };
   const body = JSON.stringify(info);
-  return { id: info.ID, body, headers: stateHeaders(state, body) };
+  return { id: info.ID, body, headers: buildStateHeaders(state, body) };
 }
 
 /** Tests the lock itself, after it was found free. A lock that another process has taken since then stays. */
-export async function tryLock(bucket: Bucket, state: S3State): Promise<Tried> {
-  const { id, ...content } = ownLock(state);
-  const key = lockOf(state);
+export async function tryLock(bucket: Bucket, state: S3State): Promise<WriteTestResult> {
+  const { id, ...content } = createTestLock(state);
+  const key = getLockKey(state);
   const release = async () => {
-    const present = await lookAtLock(bucket, state);
-    return infoIn(present.text).ID === id ? bucket.request("DELETE", key) : present;
+    const present = await readLock(bucket, state);
+    return parseLockInfo(present.text).ID === id ? bucket.request("DELETE", key) : present;
   };
   try {
     const tried = await tryWrites(bucket, key, true, content, async (_, __, written) => {

@@ -1,7 +1,7 @@
 /** Tests what a store allows, with an object that is removed again. */
-import type { Answer } from "../../../runtime/http";
-import type { Trouble } from "../cluster/trouble";
-import { type Bucket, refusalOf } from "./bucket";
+import type { HttpResponse } from "../../../runtime/http";
+import type { Problem } from "../cluster/checks";
+import { type Bucket, formatS3Error } from "./bucket";
 
 /** Body and headers of an object. */
 export interface Content {
@@ -17,19 +17,19 @@ export const write = (
   key: string,
   { body, headers }: Content = EMPTY,
   conditional = false,
-): Promise<Answer> =>
+): Promise<HttpResponse> =>
   bucket.request("PUT", key, { body, headers: { ...headers, ...(conditional ? { "if-none-match": "*" } : {}) } });
 
 /** Responses of a store to a test. */
-export interface Tried {
-  readonly written: Answer;
+export interface WriteTestResult {
+  readonly written: HttpResponse;
   /** Second conditional write; undefined if the lock was not tested, or the first write failed. */
-  readonly second?: Answer | undefined;
-  readonly removals: readonly Answer[];
+  readonly second?: HttpResponse | undefined;
+  readonly removals: readonly HttpResponse[];
 }
 
 /** Removes a written object; by default including its versions. */
-type Removal = (bucket: Bucket, key: string, written: Answer["headers"]) => Promise<Answer>;
+type Removal = (bucket: Bucket, key: string, written: HttpResponse["headers"]) => Promise<HttpResponse>;
 
 /** Writes an object and removes it again. For a lock, writes it twice with a condition: a store that locks refuses the second with 412. */
 export async function tryWrites(
@@ -38,12 +38,12 @@ export async function tryWrites(
   lock: boolean,
   content = EMPTY,
   removal: Removal = remove,
-): Promise<Tried> {
+): Promise<WriteTestResult> {
   const written = await write(bucket, key, content, lock);
-  const removals: Answer[] = [];
+  const removals: HttpResponse[] = [];
   if (written.status >= 300) return { written, removals };
   const left = [written];
-  let second: Answer | undefined;
+  let second: HttpResponse | undefined;
   try {
     second = lock ? await write(bucket, key, content, true) : undefined;
     if (second !== undefined && second.status < 300) left.push(second);
@@ -54,18 +54,18 @@ export async function tryWrites(
 }
 
 /** True if this response says that a bucket is versioned. */
-export const keepsVersions = ({ text }: Answer): boolean => /<Status>Enabled<\/Status>/.test(text);
+export const keepsVersions = ({ text }: HttpResponse): boolean => /<Status>Enabled<\/Status>/.test(text);
 
 /** Removes the version that a write has created; undefined if there is none, or if the credentials may not remove versions. */
 export async function removeVersion(
   bucket: Bucket,
   key: string,
-  written: Answer["headers"],
-): Promise<Answer | undefined> {
+  written: HttpResponse["headers"],
+): Promise<HttpResponse | undefined> {
   const version = written["x-amz-version-id"];
   if (typeof version !== "string" || version === "null") return undefined;
-  const answer = await bucket.request("DELETE", key, { query: `versionId=${encodeURIComponent(version)}` });
-  return answer.status < 300 ? answer : undefined;
+  const response = await bucket.request("DELETE", key, { query: `versionId=${encodeURIComponent(version)}` });
+  return response.status < 300 ? response : undefined;
 }
 
 /** Removes a written object with its version. Without permission for that, only deletes the object, as OpenTofu does with its lock. */
@@ -73,12 +73,12 @@ export const remove: Removal = async (bucket, key, written) =>
   (await removeVersion(bucket, key, written)) ?? bucket.request("DELETE", key);
 
 /** Problem of a test object that cannot be removed; `neither` says what else could not be removed later. */
-export function removalTrouble(key: string, removals: readonly Answer[], neither: string): readonly Trouble[] {
+export function checkRemoval(key: string, removals: readonly HttpResponse[], neither: string): readonly Problem[] {
   const refused = removals.find(({ status }) => status >= 300 && status !== 404);
   if (refused === undefined) return [];
   return [
     {
-      text: `the test object ${key} cannot be removed, and neither ${neither}: ${refusalOf(refused)}`,
+      text: `the test object ${key} cannot be removed, and neither ${neither}: ${formatS3Error(refused)}`,
       remedy: "use credentials that may delete objects there, and remove this one",
     },
   ];

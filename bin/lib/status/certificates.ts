@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { readIfExists } from "../../../runtime/files";
 import { parseSecretYaml } from "../../../runtime/secret-yaml";
-import { expiryOfEncoded, kubeconfigExpiry, talosconfigExpiry } from "../cluster/certificate";
+import { parseEncodedExpiry, parseKubeconfigExpiry, parseTalosconfigExpiry } from "../cluster/certificate";
 
 /** A certificate that expires unless it is renewed. */
 export interface ExpiringCertificate {
@@ -21,7 +21,7 @@ const CAS = { os: "Talos API", k8s: "Kubernetes API", k8saggregator: "aggregatio
 const ROTATED: readonly string[] = ["os", "k8s"];
 
 /** CA of the Kubernetes API in PEM; undefined if this machine lacks secrets.yaml. */
-export function kubernetesCa({ directories }: ResolvedClusterConfig): string | undefined {
+export function readKubernetesCa({ directories }: ResolvedClusterConfig): string | undefined {
   const [ca] = read(join(directories.talosconfig, "secrets.yaml"), (text) => [
     (parseSecretYaml(text, "secrets.yaml") as Secrets).certs["k8s"]?.crt,
   ]);
@@ -29,18 +29,14 @@ export function kubernetesCa({ directories }: ResolvedClusterConfig): string | u
 }
 
 /** Certificates in files of this machine: the administrator's, and those of the CAs. */
-export function expiringCertificates({
-  name,
-  fqdn,
-  directories,
-}: ResolvedClusterConfig): readonly ExpiringCertificate[] {
+export function listCertificates({ name, fqdn, directories }: ResolvedClusterConfig): readonly ExpiringCertificate[] {
   const { talosconfig, kubeconfigs } = directories;
   return [
     ...read(join(talosconfig, "talosconfig"), (text) => [
-      ending("talosconfig", talosconfigExpiry(text), "npm run access makes a new one"),
+      createEntry("talosconfig", parseTalosconfigExpiry(text), "npm run access makes a new one"),
     ]),
     ...read(join(kubeconfigs, `kubeconfig-${fqdn}`), (text) => [
-      ending("kubeconfig", kubeconfigExpiry(text), "npm run access makes a new one"),
+      createEntry("kubeconfig", parseKubeconfigExpiry(text), "npm run access makes a new one"),
     ]),
     ...read(join(talosconfig, "secrets.yaml"), (text) => {
       const { certs } = parseSecretYaml(text, "secrets.yaml") as Secrets;
@@ -49,13 +45,13 @@ export function expiringCertificates({
         const renew = ROTATED.includes(ca)
           ? `npm run rotate -- ${name} makes a new one`
           : "only a new cluster replaces it";
-        return certificate === undefined ? [] : [ending(`CA of ${what}`, expiryOfEncoded(certificate), renew)];
+        return certificate === undefined ? [] : [createEntry(`CA of ${what}`, parseEncodedExpiry(certificate), renew)];
       });
     }),
   ];
 }
 
-const ending = (name: string, ends: Date, renew: string): ExpiringCertificate => ({ name, ends, renew });
+const createEntry = (name: string, ends: Date, renew: string): ExpiringCertificate => ({ name, ends, renew });
 
 /** Entries of a file; none if it is missing or malformed, which other commands report. */
 function read<T>(file: string, find: (text: string) => readonly T[]): readonly T[] {

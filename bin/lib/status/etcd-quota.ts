@@ -1,8 +1,8 @@
-import { sizeInWords } from "../../../runtime/cluster/etcd-database";
-import type { ClusterAnswers, NodeAnswers } from "./query";
+import { formatSize } from "../../../runtime/cluster/etcd-database";
+import type { ObservedCluster, ObservedNode } from "./query";
 
 /** Used part of the quota that is reported. */
-const FULL = 0.8;
+const WARNING_RATIO = 0.8;
 
 /** Remedy for a database that is full of data. */
 export const FREE_SPACE = 'see "etcd is full" in docs/backup.md';
@@ -20,7 +20,7 @@ export interface EtcdStatus {
 }
 
 /** Combines the answers of all members; null if none has reported the size of its database. */
-export function etcdStatus({ nodes, alarm }: ClusterAnswers): EtcdStatus | null {
+export function buildEtcdStatus({ nodes, alarm }: ObservedCluster): EtcdStatus | null {
   const databases = [...nodes.values()].flatMap(({ database }) => database ?? []);
   const [largest] = databases.sort((a, b) => b.size / b.quota - a.size / a.quota);
   if (largest === undefined) return null;
@@ -29,15 +29,16 @@ export function etcdStatus({ nodes, alarm }: ClusterAnswers): EtcdStatus | null 
 }
 
 /** The space of etcd in one line. */
-export function etcdInWords({ sizeBytes, inUseBytes, quotaBytes, alarms }: EtcdStatus): string {
-  const said = alarms === null ? "alarms unknown" : alarms.length === 0 ? "no alarm" : `alarm ${alarms.join(", ")}`;
-  return `${sizeInWords(sizeBytes)}, ${sizeInWords(inUseBytes)} in use, quota ${sizeInWords(quotaBytes)}, ${said}`;
+export function describeEtcd({ sizeBytes, inUseBytes, quotaBytes, alarms }: EtcdStatus): string {
+  const alarmText =
+    alarms === null ? "alarms unknown" : alarms.length === 0 ? "no alarm" : `alarm ${alarms.join(", ")}`;
+  return `${formatSize(sizeBytes)}, ${formatSize(inUseBytes)} in use, quota ${formatSize(quotaBytes)}, ${alarmText}`;
 }
 
 /** Warning for a member of etcd that will soon refuse every change; undefined if there is enough space. */
-export function etcdQuotaWarning({ size, inUse, quota }: NonNullable<NodeAnswers["database"]>): string | undefined {
-  if (size < quota * FULL) return undefined;
-  const has = `its etcd database has ${sizeInWords(size)}, ${sizeInWords(inUse)} of it in use`;
-  const way = inUse < quota * FULL ? "npm run defragment makes it smaller" : FREE_SPACE;
-  return `${has}, and at ${sizeInWords(quota)} etcd refuses every change; ${way}`;
+export function formatQuotaWarning({ size, inUse, quota }: NonNullable<ObservedNode["database"]>): string | undefined {
+  if (size < quota * WARNING_RATIO) return undefined;
+  const usage = `its etcd database has ${formatSize(size)}, ${formatSize(inUse)} of it in use`;
+  const remedy = inUse < quota * WARNING_RATIO ? "npm run defragment makes it smaller" : FREE_SPACE;
+  return `${usage}, and at ${formatSize(quota)} etcd refuses every change; ${remedy}`;
 }

@@ -1,4 +1,4 @@
-import { daysUntil } from "../cluster/certificate";
+import { countDaysUntil } from "../cluster/certificate";
 
 /** A finding of a status, in one sentence. */
 export interface Finding {
@@ -12,7 +12,7 @@ export interface Finding {
 }
 
 /** Creates findings about a node or the cluster. */
-export const findingsAbout =
+export const createFindingFactory =
   (about: string) =>
   (level: Finding["level"], text: string): Finding => ({ level, about, text });
 
@@ -20,13 +20,13 @@ export const findingsAbout =
  * Days before its expiry from which a certificate is reported. Talos and the kubelet renew theirs earlier, so a reported one was
  * not renewed.
  */
-const DAYS = 30;
+const EXPIRY_WARNING_DAYS = 30;
 
 /** True if a certificate expires soon, or has expired. */
-export const expiresSoon = (end: Date): boolean => daysUntil(end) < DAYS;
+export const expiresSoon = (end: Date): boolean => countDaysUntil(end) < EXPIRY_WARNING_DAYS;
 
 /** Describes the expiry of a certificate. */
-export const expiryWords = (end: Date): string =>
-  daysUntil(end) < 0 ? `expired on ${day(end)}` : `expires in ${daysUntil(end)} days`;
+export const describeExpiry = (end: Date): string =>
+  countDaysUntil(end) < 0 ? `expired on ${formatDay(end)}` : `expires in ${countDaysUntil(end)} days`;
 
-const day = (date: Date) => date.toISOString().slice(0, 10);
+const formatDay = (date: Date) => date.toISOString().slice(0, 10);

@@ -5,7 +5,7 @@ import { ClusterStack } from "../../../constructs/cluster-stack";
 import type { ResolvedFile } from "../../../constructs/config/cluster";
 import { readIfExists } from "../../../runtime/files";
 import { runTofu } from "../../../runtime/tofu";
-import { errors, messages } from "../tofu/tofu";
+import { parseMessages, summarizeErrors } from "../tofu/stack-directory";
 
 /** Changes of the next apply, or the reason why they are unknown. */
 export type NextApply =
@@ -19,18 +19,18 @@ export type NextApply =
   | { readonly reason: string };
 
 /** Plans a stack without a refresh and without the state's lock. */
-export async function nextApply(resolved: ResolvedFile, directory: string): Promise<NextApply> {
+export async function planNextApply(resolved: ResolvedFile, directory: string): Promise<NextApply> {
   const { name } = resolved.config;
   if (!isSynthesized(resolved, directory)) {
     return { reason: `${join(directory, "cdk.tf.json")} does not match the cluster file: run npm run synth` };
   }
   const args = ["plan", "-refresh=false", "-lock=false", "-input=false", "-json"];
-  const answer = await runTofu({ args: [`-chdir=${directory}`, ...args], seconds: 30 });
-  if (answer.reason !== undefined) return { reason: errors(answer.stdout) || answer.reason };
-  const said = messages(answer.stdout);
-  const changes = said.find(({ type }) => type === "change_summary")?.changes;
+  const result = await runTofu({ args: [`-chdir=${directory}`, ...args], timeoutSeconds: 30 });
+  if (result.reason !== undefined) return { reason: summarizeErrors(result.stdout) || result.reason };
+  const planMessages = parseMessages(result.stdout);
+  const changes = planMessages.find(({ type }) => type === "change_summary")?.changes;
   if (changes === undefined) return { reason: `tofu has made no plan for ${name}` };
-  const addresses = said.flatMap(({ type, change }) =>
+  const addresses = planMessages.flatMap(({ type, change }) =>
     type === "planned_change" && change !== undefined ? [change.resource.addr] : [],
   );
   return { add: changes.add, change: changes.change, destroy: changes.remove, addresses };

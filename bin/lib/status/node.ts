@@ -1,10 +1,10 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { ResolvedPool } from "../../../constructs/config/nodes";
 import type { ResolvedNode } from "../../../constructs/config/sections/pool";
-import { differences, ofNewNodes } from "../../../runtime/node/differences";
-import { expiryOf } from "../cluster/certificate";
+import { diffConfigs, listNewNodeKeys } from "../../../runtime/node/differences";
+import { parseExpiry } from "../cluster/certificate";
 import type { NextApply } from "./next-apply";
-import type { ClusterAnswers } from "./query";
+import type { ObservedCluster } from "./query";
 import type { Servers } from "./servers";
 import type { StoredCluster, StoredServer } from "./stored-cluster";
 
@@ -36,7 +36,7 @@ export interface Sources {
   readonly config: ResolvedClusterConfig;
   readonly stored: StoredCluster;
   /** Answers of Talos and Kubernetes; empty if they were not queried. */
-  readonly answers: ClusterAnswers;
+  readonly answers: ObservedCluster;
   /** Answer of Nova; undefined if it was not queried. */
   readonly servers: Servers | undefined;
   /** Plan of the next apply; undefined if there is none. */
@@ -46,31 +46,31 @@ export interface Sources {
 }
 
 /** Combines all sources into the status of a node. */
-export function nodeStatus(
+export function buildNodeStatus(
   pool: ResolvedPool,
   node: ResolvedNode,
   { config, stored, answers, servers }: Sources,
 ): NodeStatus {
-  const { running, wanted, health, silence, certificate, ...said } = answers.nodes.get(node.name) ?? {};
-  const server = stored.server(node.name);
+  const { running, desired, health, unreachableReason, certificate, ...reported } = answers.nodes.get(node.name) ?? {};
+  const server = stored.findServer(node.name);
   return {
     name: node.name,
     pool: pool.name,
     machineType: pool.machineType,
     address: stored.addresses[node.name] ?? null,
-    healthy: silence === undefined ? (health?.known ?? null) : false,
-    talos: /v\d[\w.+-]*/.exec(said.talos ?? "")?.[0] ?? null,
-    schematic: said.schematic ?? null,
-    kubernetes: said.kubelet ?? null,
-    etcd: said.etcd ?? null,
+    healthy: unreachableReason === undefined ? (health?.ok ?? null) : false,
+    talos: /v\d[\w.+-]*/.exec(reported.talos ?? "")?.[0] ?? null,
+    schematic: reported.schematic ?? null,
+    kubernetes: reported.kubelet ?? null,
+    etcd: reported.etcd ?? null,
     configDiffers:
-      running === undefined || wanted === undefined
+      running === undefined || desired === undefined
         ? null
-        : differences(running, wanted, ofNewNodes(running, config.talos.metadataService !== undefined)),
-    certificateEnds: certificate === undefined ? null : expiryOf(certificate).toISOString(),
-    server: server === undefined ? null : { ...server, status: statusOf(server, servers) },
+        : diffConfigs(running, desired, listNewNodeKeys(running, config.talos.metadataService !== undefined)),
+    certificateEnds: certificate === undefined ? null : parseExpiry(certificate).toISOString(),
+    server: server === undefined ? null : { ...server, status: getServerStatus(server, servers) },
   };
 }
 
-const statusOf = ({ id }: StoredServer, servers: Servers | undefined): string | null =>
-  (servers !== undefined && "byId" in servers ? servers.byId.get(id) : undefined) ?? null;
+const getServerStatus = ({ id }: StoredServer, servers: Servers | undefined): string | null =>
+  (servers !== undefined && "findById" in servers ? servers.findById.get(id) : undefined) ?? null;

@@ -1,33 +1,38 @@
 import { adviseBoot, hasBooted } from "../../../runtime/cluster/boot";
 import { Cluster, type ClusterInput } from "../../../runtime/cluster/cluster";
-import { etcdAlarm, etcdMembers, memberOn } from "../../../runtime/cluster/etcd";
-import { type Database, databaseOn, quotaIn } from "../../../runtime/cluster/etcd-database";
+import { findEtcdMember, getEtcdAlarm, listEtcdMembers } from "../../../runtime/cluster/etcd";
+import { type Database, getDatabaseStatus, parseEtcdQuota } from "../../../runtime/cluster/etcd-database";
 import { isHealthy } from "../../../runtime/cluster/health";
 import type { KubernetesNode, KubernetesObject } from "../../../runtime/cluster/kubernetes";
-import { type ChangedNode, changedNodes } from "../../../runtime/cluster/lease";
-import { hiddenErrors, manifestErrors, notInstalled, whyMissing } from "../../../runtime/cluster/manifest-errors";
-import { addedManifests } from "../../../runtime/cluster/manifests";
+import { type ChangedNode, listChangedNodes } from "../../../runtime/cluster/lease";
+import {
+  explainMissingManifest,
+  filterHiddenErrors,
+  formatInstallFailure,
+  readManifestErrors,
+} from "../../../runtime/cluster/manifest-errors";
+import { listAddedManifests } from "../../../runtime/cluster/manifests";
 import { type ClusterNode, isControlPlane } from "../../../runtime/cluster/nodes";
 import { findBackup } from "../../../runtime/cluster/snapshot";
-import { placeOfUrl } from "../../../runtime/common/text";
-import { keptOf, wantedConfig } from "../../../runtime/node/desired-config";
-import { disksOf } from "../../../runtime/node/disks";
-import { pinnedByName } from "../../../runtime/node/pinned-manifest";
-import type { WantedNode } from "../../../runtime/node/spec";
-import { all, type Answer, known, messageOf, unknown, YES, type Yes } from "../../../runtime/result";
+import { getHostAndPath } from "../../../runtime/common/text";
+import { buildDesiredConfig, listDeferredKeys } from "../../../runtime/node/desired-config";
+import { listDisks } from "../../../runtime/node/disks";
+import { stubPinnedManifest } from "../../../runtime/node/pinned-manifest";
+import type { NodeSpec } from "../../../runtime/node/spec";
+import { checkAll, err, getMessage, OK, ok, type Result, type Status } from "../../../runtime/result";
 
 /** State of a node; undefined values are unknown. */
-export interface NodeAnswers {
+export interface ObservedNode {
   /** Reason why its Talos API does not answer. */
-  readonly silence?: string | undefined;
+  readonly unreachableReason?: string | undefined;
   /** Current machine config, and the one of the cluster file or the reason why it cannot be rendered. */
   readonly running?: string | undefined;
-  readonly wanted?: string | undefined;
-  readonly unrendered?: string | undefined;
+  readonly desired?: string | undefined;
+  readonly renderError?: string | undefined;
   /** Keys of the file that only its next server gets. */
-  readonly kept?: readonly string[] | undefined;
+  readonly retained?: readonly string[] | undefined;
   /** Health by the definition that an apply uses. */
-  readonly health?: Yes | undefined;
+  readonly health?: Status | undefined;
   /** Database of etcd, with the size in bytes at which it refuses every change. */
   readonly database?: (Database & { readonly quota: number }) | undefined;
   readonly etcd?: "voter" | "learner" | "missing" | undefined;
@@ -39,7 +44,7 @@ export interface NodeAnswers {
 }
 
 /** State of a cluster. */
-export interface ClusterAnswers {
+export interface ObservedCluster {
   /** Reason why the Kubernetes API does not answer. */
   readonly kubernetes?: string | undefined;
   /** Nodes that an apply is changing or has left unhealthy. */
@@ -49,89 +54,93 @@ export interface ClusterAnswers {
   /** Alarm of etcd; empty if it has none. */
   readonly alarm?: string | undefined;
   /** Manifests that Talos cannot install, each with its reason and what to do; undefined if no control plane answers. */
-  readonly manifests?: Answer<readonly string[]> | undefined;
-  readonly nodes: ReadonlyMap<string, NodeAnswers>;
+  readonly manifests?: Result<readonly string[]> | undefined;
+  readonly nodes: ReadonlyMap<string, ObservedNode>;
   /** Services of all namespaces, if the input asks for them and the Kubernetes API answers. */
-  readonly services?: Answer<readonly KubernetesObject[]> | undefined;
+  readonly services?: Result<readonly KubernetesObject[]> | undefined;
 }
 
 export interface StatusInput extends ClusterInput {
-  readonly wanted: readonly WantedNode[];
+  readonly desired: readonly NodeSpec[];
   /** @default false */
   readonly listsServices?: boolean;
 }
 
 /** Time limit of an answer in seconds, so that a dead node delays the report only briefly. */
-const SECONDS = 5;
+const QUERY_TIMEOUT = 5;
 
 /** Number of nodes queried in parallel. */
-const LOOKS = 16;
+const CONCURRENCY = 16;
 
 const SCHEMATIC = "extensions.talos.dev/schematic";
 
 /** Queries Talos and Kubernetes, with secrets.yaml alone; changes nothing. */
-export async function askCluster(input: StatusInput): Promise<ClusterAnswers> {
-  const cluster = await Cluster.open(input, SECONDS);
+export async function queryCluster(input: StatusInput): Promise<ObservedCluster> {
+  const cluster = await Cluster.open(input, QUERY_TIMEOUT);
   const seen = await cluster.kubernetes.list<KubernetesNode>(["nodes"]);
-  const byName = new Map((seen.known ? seen.value : []).map((node) => [node.metadata.name, node]));
+  const byName = new Map((seen.ok ? seen.value : []).map((node) => [node.metadata.name, node]));
   const waiting = [...cluster.nodes];
-  const nodes = new Map<string, NodeAnswers>();
-  const lane = async () => {
+  const nodes = new Map<string, ObservedNode>();
+  const runWorker = async () => {
     for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
       const { name } = node;
-      const wanted = input.wanted.find((one) => one.node === name);
-      nodes.set(name, await askNode(cluster, node, wanted, byName.get(name), seen.known));
+      const desired = input.desired.find((one) => one.node === name);
+      nodes.set(name, await queryNode(cluster, node, desired, byName.get(name), seen.ok));
     }
   };
   const [members, alarm, changed, backup] = await Promise.all([
-    etcdMembers(cluster),
-    etcdAlarm(cluster),
-    seen.known ? changedNodes(cluster) : unknown(""),
-    seen.known ? lastBackup(cluster) : unknown(""),
-    ...Array.from({ length: LOOKS }, lane),
+    listEtcdMembers(cluster),
+    getEtcdAlarm(cluster),
+    seen.ok ? listChangedNodes(cluster) : err(""),
+    seen.ok ? readLastBackup(cluster) : err(""),
+    ...Array.from({ length: CONCURRENCY }, runWorker),
   ]);
-  for (const node of members.known ? cluster.controlPlanes : []) {
-    const member = members.known ? memberOn(node, members.value) : undefined;
+  for (const node of members.ok ? cluster.controlPlanes : []) {
+    const member = members.ok ? findEtcdMember(node, members.value) : undefined;
     const etcd = member === undefined ? "missing" : member.isLearner ? "learner" : "voter";
     nodes.set(node.name, { ...nodes.get(node.name), etcd });
   }
-  const answering = cluster.controlPlanes.find(({ name }) => nodes.get(name)?.silence === undefined);
+  const answering = cluster.controlPlanes.find(({ name }) => nodes.get(name)?.unreachableReason === undefined);
   return {
-    manifests: answering && (await manifestTroubles(cluster, answering)),
-    kubernetes: seen.known ? undefined : reasonOf(seen.reason),
-    changed: changed.known ? changed.value : [],
-    backup: backup.known ? backup.value : undefined,
-    alarm: alarm.known ? alarm.value : undefined,
+    manifests: answering && (await findManifestProblems(cluster, answering)),
+    kubernetes: seen.ok ? undefined : stripGrpcPrefix(seen.reason),
+    changed: changed.ok ? changed.value : [],
+    backup: backup.ok ? backup.value : undefined,
+    alarm: alarm.ok ? alarm.value : undefined,
     services:
-      seen.known && input.listsServices === true
+      seen.ok && input.listsServices === true
         ? await cluster.kubernetes.list(["services", "--all-namespaces"])
         : undefined,
     nodes,
   };
 }
 
-async function manifestTroubles(cluster: Cluster, node: ClusterNode): Promise<Answer<readonly string[]>> {
-  const added = await addedManifests(cluster, node);
-  if (!added.known) return unknown(reasonOf(added.reason));
-  const errors = await manifestErrors(cluster, node);
-  if (!errors.known) return unknown(reasonOf(errors.reason));
+async function findManifestProblems(cluster: Cluster, node: ClusterNode): Promise<Result<readonly string[]>> {
+  const added = await listAddedManifests(cluster, node);
+  if (!added.ok) return err(stripGrpcPrefix(added.reason));
+  const errors = await readManifestErrors(cluster, node);
+  if (!errors.ok) return err(stripGrpcPrefix(errors.reason));
   const { missing } = added.value;
-  return known([
-    ...missing.map((name) => `the manifest ${placeOfUrl(name)} is not loaded: ${whyMissing(name, errors.value)}`),
-    ...hiddenErrors(errors.value, missing).flatMap(({ isCurrent, reason }) => (isCurrent ? notInstalled(reason) : [])),
+  return ok([
+    ...missing.map(
+      (name) => `the manifest ${getHostAndPath(name)} is not loaded: ${explainMissingManifest(name, errors.value)}`,
+    ),
+    ...filterHiddenErrors(errors.value, missing).flatMap(({ isCurrent, reason }) =>
+      isCurrent ? formatInstallFailure(reason) : [],
+    ),
   ]);
 }
 
 /** Removes the gRPC prefix from a reason. */
-const reasonOf = (reason: string): string => reason.replace(/^.*desc = "?/, "").replace(/"$/, "");
+const stripGrpcPrefix = (reason: string): string => reason.replace(/^.*desc = "?/, "").replace(/"$/, "");
 
-async function askNode(
+async function queryNode(
   cluster: Cluster,
   node: ClusterNode,
-  wanted: WantedNode | undefined,
+  desired: NodeSpec | undefined,
   seen: KubernetesNode | undefined,
   isUp: boolean,
-): Promise<NodeAnswers> {
+): Promise<ObservedNode> {
   const { talos } = cluster;
   const { address } = node;
   const fromKubernetes = {
@@ -140,70 +149,76 @@ async function askNode(
     kubelet: seen?.status.nodeInfo.kubeletVersion,
   };
   const config = await talos.get<string>(address, "machineconfig", "v1alpha1");
-  if (!config.known) return { ...fromKubernetes, silence: reasonOf(config.reason) };
-  const version = isUp ? fromKubernetes.talos : await versionOf(cluster, address);
+  if (!config.ok) return { ...fromKubernetes, unreachableReason: stripGrpcPrefix(config.reason) };
+  const version = isUp ? fromKubernetes.talos : await readTalosVersion(cluster, address);
   // Without the Kubernetes API, only the services of Talos can be checked.
   const serves = isUp
     ? await isHealthy(cluster, node)
-    : await all(
+    : await checkAll(
         () => talos.isHealthy(address, "kubelet"),
         ...(isControlPlane(node) ? [() => talos.isHealthy(address, "etcd")] : []),
       );
   const booted = await hasBooted(cluster, node);
   // A service that holds up the boot may be why the node does not serve.
-  const failures = [serves, booted].flatMap((check) => (check.known ? [] : reasonOf(check.reason)));
-  const advice = booted.known ? "" : adviseBoot(node.name, booted.reason);
-  const database = isControlPlane(node) ? await databaseOn(cluster, node) : unknown("");
+  const failures = [serves, booted].flatMap((check) => (check.ok ? [] : stripGrpcPrefix(check.reason)));
+  const advice = booted.ok ? "" : adviseBoot(node.name, booted.reason);
+  const database = isControlPlane(node) ? await getDatabaseStatus(cluster, node) : err("");
   // The kubelet renews this certificate by itself, long before it expires. The file holds its key too.
   const certificate = await talos.call(address, ["read", "/var/lib/kubelet/pki/kubelet-client-current.pem"]);
   return {
     ...fromKubernetes,
     talos: version,
     running: config.value,
-    ...(wanted === undefined ? {} : await renderWanted(cluster, node, wanted, config.value, version)),
-    health: failures.length === 0 ? YES : unknown([...failures, advice].filter(Boolean).join(". ")),
-    database: database.known ? { ...database.value, quota: quotaIn(config.value) } : undefined,
-    certificate: certificate.known
+    ...(desired === undefined ? {} : await renderDesired(cluster, node, desired, config.value, version)),
+    health: failures.length === 0 ? OK : err([...failures, advice].filter(Boolean).join(". ")),
+    database: database.ok ? { ...database.value, quota: parseEtcdQuota(config.value) } : undefined,
+    certificate: certificate.ok
       ? /-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/.exec(certificate.value)?.[0]
       : undefined,
   };
 }
 
-async function versionOf({ talos }: Cluster, address: string): Promise<string | undefined> {
+async function readTalosVersion({ talos }: Cluster, address: string): Promise<string | undefined> {
   const version = await talos.get<{ readonly version: string }>(address, "versions", "version");
-  return version.known ? version.value.version : undefined;
+  return version.ok ? version.value.version : undefined;
 }
 
 /** Renders the config of the cluster file with the node's current Kubernetes version, since Kubernetes is upgraded separately. */
-async function renderWanted(
+async function renderDesired(
   cluster: Cluster,
   node: ClusterNode,
-  wanted: WantedNode,
+  desired: NodeSpec,
   running: string,
-  talos = wanted.contract,
-): Promise<Pick<NodeAnswers, "wanted" | "unrendered" | "kept">> {
-  const disks = await disksOf(cluster, node.address);
-  if (!disks.known) return { unrendered: `its volumes cannot be listed: ${reasonOf(disks.reason)}` };
-  const kubelet = /image: "?([^\s"@]+\/kubelet:[^\s"@]+)/.exec(running)?.[1] ?? `kubelet:${wanted.kubernetesVersion}`;
+  talos = desired.contract,
+): Promise<Pick<ObservedNode, "desired" | "renderError" | "retained">> {
+  const disks = await listDisks(cluster, node.address);
+  if (!disks.ok) return { renderError: `its volumes cannot be listed: ${stripGrpcPrefix(disks.reason)}` };
+  const kubelet = /image: "?([^\s"@]+\/kubelet:[^\s"@]+)/.exec(running)?.[1] ?? `kubelet:${desired.kubernetesVersion}`;
   const now = {
     config: running,
     disks: disks.value,
     kubelet,
     kubernetes: kubelet.split(":").at(-1) ?? "",
-    release: { version: /v\d[\w.+-]*/.exec(talos)?.[0] ?? wanted.contract },
+    release: { version: /v\d[\w.+-]*/.exec(talos)?.[0] ?? desired.contract },
   };
   try {
-    const config = await wantedConfig(cluster, node, { ...wanted, followsCluster: false }, now, pinnedByName);
-    return { wanted: config, kept: keptOf(wanted, now) };
+    const config = await buildDesiredConfig(
+      cluster,
+      node,
+      { ...desired, followsCluster: false },
+      now,
+      stubPinnedManifest,
+    );
+    return { desired: config, retained: listDeferredKeys(desired, now) };
   } catch (error) {
-    return { unrendered: messageOf(error) };
+    return { renderError: getMessage(error) };
   }
 }
 
-async function lastBackup(cluster: Cluster): Promise<Answer<ClusterAnswers["backup"]>> {
+async function readLastBackup(cluster: Cluster): Promise<Result<ObservedCluster["backup"]>> {
   const found = await findBackup(cluster);
-  if (!found.known) return found;
-  if (found.value === undefined) return known(null);
+  if (!found.ok) return found;
+  if (found.value === undefined) return ok(null);
   const { lastScheduleTime: due, lastSuccessfulTime: succeeded } = found.value.status ?? {};
-  return known({ ...(due === undefined ? {} : { due }), ...(succeeded === undefined ? {} : { succeeded }) });
+  return ok({ ...(due === undefined ? {} : { due }), ...(succeeded === undefined ? {} : { succeeded }) });
 }

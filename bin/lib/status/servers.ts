@@ -1,8 +1,8 @@
 import type { OpenStack } from "../../../runtime/openstack/client";
-import { messageOf } from "../../../runtime/result";
+import { getMessage } from "../../../runtime/result";
 
 /** Status of the project's servers by ID, or the reason why it is unknown. */
-export type Servers = { readonly byId: ReadonlyMap<string, string> } | { readonly reason: string };
+export type Servers = { readonly findById: ReadonlyMap<string, string> } | { readonly reason: string };
 
 interface Server {
   readonly id: string;
@@ -10,12 +10,12 @@ interface Server {
 }
 
 /** Asks Nova for the project's servers. */
-export async function askServers(login: Promise<OpenStack>): Promise<Servers> {
+export async function queryServers(login: Promise<OpenStack>): Promise<Servers> {
   try {
     const cloud = await login;
     const servers = await cloud.list<Server>("compute", "/servers/detail", "servers");
-    return { byId: new Map(servers.map(({ id, status }) => [id, status])) };
+    return { findById: new Map(servers.map(({ id, status }) => [id, status])) };
   } catch (error) {
-    return { reason: messageOf(error) };
+    return { reason: getMessage(error) };
   }
 }

@@ -1,10 +1,10 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { isWithin } from "../../../constructs/config/ip";
 import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
-import type { Answer } from "../../../runtime/result";
-import { some } from "../cli/format";
-import { admittedTo } from "../cluster/admitted";
-import { type Finding, findingsAbout } from "./finding";
+import type { Result } from "../../../runtime/result";
+import { formatList } from "../cli/format";
+import { listAllowedNetworks } from "../cluster/admitted";
+import { createFindingFactory, type Finding } from "./finding";
 
 /** Fields of a Service that say who may use it. */
 export interface RangedService extends KubernetesObject {
@@ -29,15 +29,18 @@ export const ignoresSourceRanges = ({ cloudProvider }: ResolvedClusterConfig): b
  *
  * @param services - undefined if they were not asked for
  */
-export function sourceRangeFindings(
+export function checkSourceRanges(
   config: ResolvedClusterConfig,
-  services: Answer<readonly RangedService[]> | undefined,
+  services: Result<readonly RangedService[]> | undefined,
 ): readonly Finding[] {
-  const finding = findingsAbout(config.name);
+  const createFinding = createFindingFactory(config.name);
   if (services === undefined || !ignoresSourceRanges(config)) return [];
-  if (!services.known) {
+  if (!services.ok) {
     return [
-      finding("unknown", `Services may rely on loadBalancerSourceRanges, and cannot be listed: ${services.reason}`),
+      createFinding(
+        "unknown",
+        `Services may rely on loadBalancerSourceRanges, and cannot be listed: ${services.reason}`,
+      ),
     ];
   }
   // The nodes' network reaches node ports with every provider.
@@ -49,13 +52,13 @@ export function sourceRangeFindings(
       .filter(Boolean);
     if (type !== "LoadBalancer" || loadBalancerClass !== undefined || ranges.length === 0) return [];
     const admitted = ports.flatMap(({ protocol, nodePort }) =>
-      admittedTo(config, nodePort, protocol === "UDP" ? "udp" : "tcp"),
+      listAllowedNetworks(config, nodePort, protocol === "UDP" ? "udp" : "tcp"),
     );
     const others = [...new Set(admitted)].filter(
       (cidr) => ![...ranges, ...inside].some((range) => contains(range, cidr)),
     );
-    const text = `the Service ${namespace}/${name} is open to ${some(others)}, since the provider ovn ignores its loadBalancerSourceRanges: narrow access.nodePorts, or remove the ranges and check the callers in its pods`;
-    return others.length === 0 ? [] : [finding("attention", text)];
+    const text = `the Service ${namespace}/${name} is open to ${formatList(others)}, since the provider ovn ignores its loadBalancerSourceRanges: narrow access.nodePorts, or remove the ranges and check the callers in its pods`;
+    return others.length === 0 ? [] : [createFinding("attention", text)];
   });
 }
 

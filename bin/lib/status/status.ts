@@ -1,24 +1,24 @@
 import type { ResolvedClusterConfig, ResolvedFile } from "../../../constructs/config/cluster";
-import { allPools } from "../../../constructs/config/nodes";
+import { listPools } from "../../../constructs/config/nodes";
 import { OpenStack } from "../../../runtime/openstack/client";
-import { credentials } from "../../../runtime/openstack/clouds";
-import { messageOf } from "../../../runtime/result";
+import { resolveCredentials } from "../../../runtime/openstack/clouds";
+import { getMessage } from "../../../runtime/result";
 import { runTofu } from "../../../runtime/tofu";
 import type { State } from "../tofu/stack";
 import { StackDirectory } from "../tofu/stack-directory";
-import { statusInput } from "./answers";
-import { askApi } from "./api";
-import { expiringCertificates, kubernetesCa } from "./certificates";
-import { clusterFindings } from "./cluster-findings";
-import { type EtcdStatus, etcdStatus } from "./etcd-quota";
+import { probeApi } from "./api";
+import { listCertificates, readKubernetesCa } from "./certificates";
+import { collectClusterFindings } from "./cluster-findings";
+import { buildEtcdStatus, type EtcdStatus } from "./etcd-quota";
 import type { Finding } from "./finding";
-import { askMadeByKubernetes, type MadeByKubernetes } from "./made-by-kubernetes";
-import { nextApply } from "./next-apply";
-import { type NodeStatus, nodeStatus } from "./node";
-import { nodeFindings } from "./node-findings";
-import { askCluster, type ClusterAnswers } from "./query";
-import { askServers } from "./servers";
-import { sourceRangeFindings } from "./source-ranges";
+import { buildStatusInput } from "./input";
+import { type KubernetesResources, listKubernetesResources } from "./made-by-kubernetes";
+import { planNextApply } from "./next-apply";
+import { buildNodeStatus, type NodeStatus } from "./node";
+import { collectNodeFindings } from "./node-findings";
+import { type ObservedCluster, queryCluster } from "./query";
+import { queryServers } from "./servers";
+import { checkSourceRanges } from "./source-ranges";
 import { StoredCluster } from "./stored-cluster";
 
 /** Output of `npm run status -- --json`; unknown values are null. */
@@ -43,31 +43,32 @@ export interface ClusterStatus {
   readonly certificates: readonly { readonly name: string; readonly ends: string }[];
   readonly nodes: readonly NodeStatus[];
   /** Load balancers, floating IPs, volumes and snapshots that Kubernetes has created in the cloud. */
-  readonly madeByKubernetes: MadeByKubernetes | null;
+  readonly madeByKubernetes: KubernetesResources | null;
   readonly findings: readonly Finding[];
 }
 
 /** Queries all sources about a cluster in parallel; changes nothing. */
-export async function clusterStatus(resolved: ResolvedFile): Promise<ClusterStatus> {
+export async function queryClusterStatus(resolved: ResolvedFile): Promise<ClusterStatus> {
   const { config, settings } = resolved;
   const directory = new StackDirectory(config.name).path;
-  const pulled = await runTofu({ args: [`-chdir=${directory}`, "state", "pull", "-no-color"], seconds: 20 });
-  const state = pulled.status === "late" || pulled.stdout.trim() === "" ? NOTHING : (JSON.parse(pulled.stdout) as State);
+  const pulled = await runTofu({ args: [`-chdir=${directory}`, "state", "pull", "-no-color"], timeoutSeconds: 20 });
+  const state =
+    pulled.status === "late" || pulled.stdout.trim() === "" ? EMPTY_STATE : (JSON.parse(pulled.stdout) as State);
   const stored = new StoredCluster(config, state);
-  const isMade = Object.keys(stored.addresses).length > 0;
-  let unasked: string | undefined;
-  const ask = () =>
-    askCluster(statusInput(config, stored)).catch((error: unknown) => {
-      unasked = messageOf(error);
-      return NO_ANSWERS;
+  const isCreated = Object.keys(stored.addresses).length > 0;
+  let queryError: string | undefined;
+  const query = () =>
+    queryCluster(buildStatusInput(config, stored)).catch((error: unknown) => {
+      queryError = getMessage(error);
+      return NOTHING_OBSERVED;
     });
-  const cloud = isMade ? login(settings) : undefined;
+  const cloud = isCreated ? login(settings) : undefined;
   const [api, answers, servers, madeByKubernetes, next] = await Promise.all([
-    stored.host === "" ? undefined : askApi(stored.host, kubernetesCa(config)),
-    isMade ? ask() : NO_ANSWERS,
-    cloud && askServers(cloud),
-    cloud === undefined ? null : askMadeByKubernetes(cloud, config.name),
-    pulled.reason === undefined ? nextApply(resolved, directory) : undefined,
+    stored.host === "" ? undefined : probeApi(stored.host, readKubernetesCa(config)),
+    isCreated ? query() : NOTHING_OBSERVED,
+    cloud && queryServers(cloud),
+    cloud === undefined ? null : listKubernetesResources(cloud, config.name),
+    pulled.reason === undefined ? planNextApply(resolved, directory) : undefined,
   ]);
   const [first, ...others] = answers.changed;
   const turn =
@@ -77,29 +78,37 @@ export async function clusterStatus(resolved: ResolvedFile): Promise<ClusterStat
           node: [first, ...others].map(({ node }) => node).join(", "),
           failed: [first, ...others].some(({ hasFailed }) => hasFailed),
         };
-  const certificates = expiringCertificates(config);
-  const about = { config, directory, stored, answers, servers, next };
-  const nodes = isMade
-    ? nodesOf(config).map(([pool, node]) => {
-        const status = nodeStatus(pool, node, about);
-        return { status, findings: nodeFindings(status, pool, node, about) };
+  const certificates = listCertificates(config);
+  const sources = { config, directory, stored, answers, servers, next };
+  const nodes = isCreated
+    ? listPoolNodes(config).map(([pool, node]) => {
+        const status = buildNodeStatus(pool, node, sources);
+        return { status, findings: collectNodeFindings(status, pool, node, sources) };
       })
     : [];
   const findings = [
-    ...clusterFindings({ ...about, stateTrouble: pulled.reason, isMade, api, turn, unasked, certificates }),
+    ...collectClusterFindings({
+      ...sources,
+      stateError: pulled.reason,
+      isCreated,
+      api,
+      turn,
+      queryError,
+      certificates,
+    }),
     ...nodes.flatMap((node) => node.findings),
-    ...sourceRangeFindings(config, answers.services),
+    ...checkSourceRanges(config, answers.services),
   ];
   const apiEnds = api !== undefined && "certificateEnds" in api ? api.certificateEnds.toISOString() : null;
   return {
     format: 1,
     cluster: config.name,
-    status: worst(findings),
+    status: findWorstLevel(findings),
     api: { host: stored.host || null, answers: api === undefined ? null : apiEnds !== null, certificateEnds: apiEnds },
     turn,
     nextApply:
       next === undefined || "reason" in next ? null : { add: next.add, change: next.change, destroy: next.destroy },
-    etcd: etcdStatus(answers),
+    etcd: buildEtcdStatus(answers),
     certificates: certificates.map(({ name, ends }) => ({ name, ends: ends.toISOString() })),
     nodes: nodes.map((node) => node.status),
     madeByKubernetes,
@@ -108,18 +117,18 @@ export async function clusterStatus(resolved: ResolvedFile): Promise<ClusterStat
 }
 
 /** Time limit in seconds of a response, since it delays the whole status. */
-const CLOUD_SECONDS = 10;
+const CLOUD_TIMEOUT = 10;
 
 const login = async (settings: ResolvedFile["settings"]): Promise<OpenStack> =>
-  OpenStack.login(credentials(settings), CLOUD_SECONDS);
+  OpenStack.login(resolveCredentials(settings), CLOUD_TIMEOUT);
 
 /** Replaces the state before the first apply, or if it cannot be read. */
-const NOTHING: State = { version: 4, serial: 0, lineage: "", resources: [] };
+const EMPTY_STATE: State = { version: 4, serial: 0, lineage: "", resources: [] };
 
-const NO_ANSWERS: ClusterAnswers = { changed: [], nodes: new Map() };
+const NOTHING_OBSERVED: ObservedCluster = { changed: [], nodes: new Map() };
 
-const nodesOf = (config: ResolvedClusterConfig) =>
-  allPools(config).flatMap((pool) => pool.nodes.map((node) => [pool, node] as const));
+const listPoolNodes = (config: ResolvedClusterConfig) =>
+  listPools(config).flatMap((pool) => pool.nodes.map((node) => [pool, node] as const));
 
-const worst = (findings: readonly Finding[]): ClusterStatus["status"] =>
+const findWorstLevel = (findings: readonly Finding[]): ClusterStatus["status"] =>
   (["attention", "unknown"] as const).find((level) => findings.some((finding) => finding.level === level)) ?? "well";

@@ -1,7 +1,7 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
-import { type MadeServer, rootVolumeOf, settingsOf } from "../../../constructs/review/server-settings";
+import { findRootVolume, type MadeServer, readServerSettings } from "../../../constructs/review/server-settings";
 import type { MachineConfigInput } from "../../../runtime/node/spec";
-import { addressOf, type JsonObject, type State } from "../tofu/stack";
+import { getResourceAddress, type JsonObject, type State } from "../tofu/stack";
 
 /** A server as recorded by the last apply or refresh. */
 export interface StoredServer extends MadeServer {
@@ -13,7 +13,7 @@ export interface StoredServer extends MadeServer {
 /** Address of the resource that updates running nodes. */
 export const ROLLOUT = "null_resource.rollout";
 
-const text = (value: unknown): string => (typeof value === "string" ? value : "");
+const toText = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /** Reads a cluster from the state. */
 export class StoredCluster {
@@ -27,12 +27,12 @@ export class StoredCluster {
 
   /** Host of the APIs: the cluster's DNS name, or the address of its load balancer; empty if that is unknown. */
   public get host(): string {
-    return this.config.dns.hasName ? this.config.fqdn : text(this.output("load_balancer_address"));
+    return this.config.dns.hasName ? this.config.fqdn : toText(this.getOutput("load_balancer_address"));
   }
 
   /** Addresses of the nodes, by name. */
   public get addresses(): Readonly<Record<string, string>> {
-    return (this.output("nodes") ?? {}) as Readonly<Record<string, string>>;
+    return (this.getOutput("nodes") ?? {}) as Readonly<Record<string, string>>;
   }
 
   /** Values of machine configs that exist only in the state: see `addNodeConfig`. */
@@ -40,7 +40,7 @@ export class StoredCluster {
     const { dns, fqdn } = this.config;
     const address = this.nodeAddress;
     return {
-      sans: text(this.configTriggers["sans"]).split(","),
+      sans: toText(this.configTriggers["sans"]).split(","),
       endpoint: dns.hasName ? fqdn : address,
       endpointAddresses: dns.hasName ? address.split(" ").filter(Boolean) : [],
     };
@@ -49,49 +49,51 @@ export class StoredCluster {
   /** Address of the APIs within the nodes' network; empty if it is unknown. */
   public get nodeAddress(): string {
     const { loadBalancer } = this.config;
-    return text(this.configTriggers["endpoint"]) || (loadBalancer.kind === "external" ? loadBalancer.nodeAddress : "");
+    return (
+      toText(this.configTriggers["endpoint"]) || (loadBalancer.kind === "external" ? loadBalancer.nodeAddress : "")
+    );
   }
 
   /** Server of a node; undefined if there is none. */
-  public server(node: string): StoredServer | undefined {
-    const found = this.attributesOf("openstack_compute_instance_v2").find(({ name }) => name === node);
+  public findServer(node: string): StoredServer | undefined {
+    const found = this.listAttributes("openstack_compute_instance_v2").find(({ name }) => name === node);
     if (found === undefined) return undefined;
-    const disk = rootVolumeOf(found);
+    const disk = findRootVolume(found);
     return {
-      id: text(found["id"]),
-      image: text(disk === undefined ? found["image_name"] : disk["uuid"]),
-      ...settingsOf(found),
+      id: toText(found["id"]),
+      image: toText(disk === undefined ? found["image_name"] : disk["uuid"]),
+      ...readServerSettings(found),
     };
   }
 
   /** ID of a data volume, by its name in Cinder; empty if there is none. */
-  public volumeId(name: string): string {
-    const volumes = this.attributesOf("openstack_blockstorage_volume_v3");
-    return text(volumes.find((volume) => volume["name"] === name)?.["id"]);
+  public getVolumeId(name: string): string {
+    const volumes = this.listAttributes("openstack_blockstorage_volume_v3");
+    return toText(volumes.find((volume) => volume["name"] === name)?.["id"]);
   }
 
   /** MAC address of a port, by its name in Neutron; empty if there is none. */
-  public macAddress(name: string): string {
-    const ports = this.attributesOf("openstack_networking_port_v2");
-    return text(ports.find((port) => port["name"] === name)?.["mac_address"]);
+  public getMacAddress(name: string): string {
+    const ports = this.listAttributes("openstack_networking_port_v2");
+    return toText(ports.find((port) => port["name"] === name)?.["mac_address"]);
   }
 
   /** True if an apply has rolled out machine configs. */
   public get isRolledOut(): boolean {
-    return this.state.resources.some((resource) => addressOf(resource) === ROLLOUT);
+    return this.state.resources.some((resource) => getResourceAddress(resource) === ROLLOUT);
   }
 
   /** Triggers of one of the machine configs. */
   private get configTriggers(): JsonObject {
-    const configs = this.attributesOf("null_resource").map(({ triggers }) => triggers as JsonObject | null);
+    const configs = this.listAttributes("null_resource").map(({ triggers }) => triggers as JsonObject | null);
     return configs.find((triggers) => typeof triggers?.["sans"] === "string") ?? {};
   }
 
-  private output(name: string): unknown {
+  private getOutput(name: string): unknown {
     return this.state.outputs?.[name]?.value;
   }
 
-  private attributesOf(type: string): readonly JsonObject[] {
+  private listAttributes(type: string): readonly JsonObject[] {
     return this.state.resources
       .filter((resource) => resource.mode === "managed" && resource.type === type)
       .flatMap(({ instances }) => instances.map(({ attributes }) => attributes));

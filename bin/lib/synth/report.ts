@@ -1,10 +1,88 @@
-import { join } from "node:path";
-import { AnnotationMetadataEntryType, type Manifest } from "cdktf";
+import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { AnnotationMetadataEntryType, Manifest } from "cdktf";
 import type { ResolvedFile } from "../../../constructs/config/cluster";
-import { summary } from "../cluster/summary";
-import { exportsForTofu } from "../openstack/exports";
-import { lockProviders } from "./lock-file";
-import { keepOtherStacks } from "./other-stacks";
+import { formatSummary } from "../cluster/summary";
+import { buildTofuExports } from "../openstack/exports";
+
+/** File name of OpenTofu: https://opentofu.org/docs/language/files/dependency-lock/ */
+const LOCK_FILE = ".terraform.lock.hcl";
+
+/**
+ * Copies the lock file beside the cluster file into the stack, so that all machines use the same providers.
+ *
+ * That file always takes precedence, since a pipeline runner may have an older one. If the stack had other versions, its lock file is
+ * kept under another name. Returns a note for the operator, or undefined.
+ */
+export function lockProviders(clusterFile: string, stackDirectory: string): string | undefined {
+  const committed = join(dirname(clusterFile), LOCK_FILE);
+  const own = join(stackDirectory, LOCK_FILE);
+  if (!existsSync(committed)) {
+    return existsSync(own)
+      ? `Other machines may install other versions of the providers. To pin them: ${formatLockCommand(stackDirectory)}, then cp ${own} ${committed}, and commit it.`
+      : undefined;
+  }
+  const backupFile = `${own}.replaced`;
+  const isOther = existsSync(own) && readVersions(own) !== readVersions(committed);
+  if (isOther) renameSync(own, backupFile);
+  copyFileSync(committed, own);
+  return isOther
+    ? `${committed} has replaced the stack's lock file, which had other providers (${readVersions(backupFile)}). To use those instead: cp ${backupFile} ${committed}, and synthesize again.`
+    : undefined;
+}
+
+/** Platforms of operators and pipelines. */
+const PLATFORMS = ["linux_amd64", "linux_arm64", "darwin_amd64", "darwin_arm64"];
+
+const formatLockCommand = (directory: string): string =>
+  `tofu -chdir=${directory} providers lock ${PLATFORMS.map((platform) => `-platform=${platform}`).join(" ")}`;
+
+/** Providers and versions of a lock file. */
+function readVersions(file: string): string {
+  const blocks = readFileSync(file, "utf8").matchAll(/^provider "(?:.*\/)?([^"/]+)" \{\s*version\s*=\s*"([^"]+)"/gm);
+  return Array.from(blocks, ([, name = "", version = ""]) => `${name} ${version}`)
+    .sort()
+    .join(", ");
+}
+
+/**
+ * Keeps the directories of other clusters, and returns their names.
+ *
+ * After a synth, the cdktf CLI deletes every directory below `stacks/` whose stack is not in the manifest. These are the other
+ * clusters' directories, which may hold saved plans and an `errored.tfstate`, the only copy of a state that OpenTofu could not store.
+ * So they are listed in the manifest too. Without the CLI, nothing is deleted.
+ */
+export function keepOtherStacks(manifest: Manifest): string[] {
+  const [own] = Object.values(manifest.stacks);
+  if (own === undefined) return [];
+  const others = listDirectories(join(manifest.outdir, Manifest.stacksFolder)).filter(
+    (name) => !(name in manifest.stacks),
+  );
+  for (const name of others) {
+    const workingDirectory = join(Manifest.stacksFolder, name);
+    const json = join(workingDirectory, manifest.stackFileName);
+    // The CLI reads the JSON of every stack, and fails if one is missing.
+    const synthesizedStackPath = existsSync(join(manifest.outdir, json)) ? json : own.synthesizedStackPath;
+    manifest.stacks[name] = {
+      ...own,
+      name,
+      constructPath: name,
+      workingDirectory,
+      synthesizedStackPath,
+      stackMetadataPath: join(workingDirectory, Manifest.stackMetadataPath),
+      annotations: [],
+      dependencies: [],
+    };
+  }
+  if (others.length > 0) manifest.writeToFile();
+  return others;
+}
+
+const listDirectories = (path: string): string[] =>
+  readdirSync(path, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name)
+    .sort();
 
 /** Set by the cdktf CLI, which prints annotations itself. */
 const BY_CLI = "CDKTF_CONTINUE_SYNTH_ON_ERROR_ANNOTATIONS";
@@ -24,16 +102,18 @@ export function reportSynth(file: string, resolved: ResolvedFile, manifest: Mani
   }
   const others = keepOtherStacks(manifest);
   const locked = lockProviders(file, join(manifest.outdir, stack.workingDirectory));
-  const path = (part: string) => join(manifest.outdir, part);
-  const directory = path(stack.workingDirectory);
-  console.log(`${path(stack.synthesizedStackPath)} is written from ${file}:\n\n${summary(resolved)}\n`);
+  const resolveOutputPath = (part: string) => join(manifest.outdir, part);
+  const directory = resolveOutputPath(stack.workingDirectory);
+  console.log(
+    `${resolveOutputPath(stack.synthesizedStackPath)} is written from ${file}:\n\n${formatSummary(resolved)}\n`,
+  );
   if (others.length > 0) {
     const kept = others.map((name) => join(manifest.outdir, "stacks", name)).join(" ");
     console.log(`Other clusters, unchanged: ${kept}\n`);
   }
   if (locked !== undefined) console.log(`${locked}\n`);
   const steps = [
-    ...exportsForTofu(resolved.settings),
+    ...buildTofuExports(resolved.settings),
     `tofu -chdir=${directory} init`,
     `tofu -chdir=${directory} apply`,
   ];

@@ -1,4 +1,4 @@
-import { addressOf, type JsonObject, type Stack, type State } from "./stack";
+import { getResourceAddress, type JsonObject, type Stack, type State } from "./stack";
 
 /** A resource of the stack. */
 export interface StackResource {
@@ -9,8 +9,8 @@ export interface StackResource {
 }
 
 /** OpenStack resources of the stack that are not in the state. */
-export function missing(stack: Stack, state: State | undefined): StackResource[] {
-  const present = new Set(state?.resources.filter(({ instances }) => instances.length > 0).map(addressOf));
+export function findMissingResources(stack: Stack, state: State | undefined): StackResource[] {
+  const present = new Set(state?.resources.filter(({ instances }) => instances.length > 0).map(getResourceAddress));
   return Object.entries(stack.resource ?? {})
     .filter(([type]) => type.startsWith("openstack_"))
     .flatMap(([type, bodies]) =>
@@ -20,7 +20,7 @@ export function missing(stack: Stack, state: State | undefined): StackResource[]
 }
 
 /** Addresses of the resources that this one refers to. */
-export function dependenciesOf({ body }: StackResource, stack: Stack): string[] {
+export function listDependencies({ body }: StackResource, stack: Stack): string[] {
   const found = JSON.stringify(body).match(/(?<![\w.-])\w+\.[\w-]+/g) ?? [];
   const exists = (address: string) => {
     const [type = "", name = ""] = address.split(".");

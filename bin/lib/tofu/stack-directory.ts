@@ -1,16 +1,47 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readIfExists, stacksDirectory } from "../../../runtime/files";
+import { getStacksDirectory, readIfExists } from "../../../runtime/files";
 import { Failure } from "../../../runtime/result";
+import { runTofu } from "../../../runtime/tofu";
 import type { Stack, State } from "./stack";
-import { messages, tofu } from "./tofu";
+
+/** Runs tofu in a directory and returns its output; errors contain its messages. */
+export async function runTofuIn(directory: string, args: readonly string[], input = ""): Promise<string> {
+  const all = [`-chdir=${directory}`, ...args];
+  const { status, stdout, stderr, reason } = await runTofu({ args: all, input, timeoutSeconds: Infinity });
+  if (reason === undefined) return stdout;
+  if (status === "missing") throw new Failure(`${reason}: https://opentofu.org/docs/intro/install/`);
+  const output = [stderr, summarizeErrors(stdout), reason].find(Boolean) ?? "";
+  throw new Failure(`tofu ${all.join(" ")} failed: ${output.trim()}`);
+}
+
+/** A line of OpenTofu's JSON output. https://opentofu.org/docs/internals/machine-readable-ui/ */
+interface Message {
+  readonly type?: string;
+  readonly change?: { readonly action: string; readonly resource: { readonly addr: string } };
+  readonly changes?: { readonly add: number; readonly change: number; readonly remove: number };
+  readonly diagnostic?: { readonly severity: string; readonly summary: string };
+}
+
+/** Parses the JSON lines in an output of tofu. */
+export const parseMessages = (text: string): Message[] =>
+  text
+    .split("\n")
+    .filter((line) => line.startsWith('{"@level":'))
+    .map((line) => JSON.parse(line) as Message);
+
+/** Summaries of the errors in an output of tofu, on one line. */
+export const summarizeErrors = (text: string): string =>
+  parseMessages(text)
+    .flatMap(({ diagnostic }) => (diagnostic?.severity === "error" ? [diagnostic.summary] : []))
+    .join("; ");
 
 /** Working directory of OpenTofu for one cluster. */
 export class StackDirectory {
   public readonly path: string;
 
   public constructor(cluster: string) {
-    this.path = join(stacksDirectory(), cluster);
+    this.path = join(getStacksDirectory(), cluster);
   }
 
   public get stack(): Stack {
@@ -18,22 +49,22 @@ export class StackDirectory {
   }
 
   /** The state, or undefined where there is none. */
-  public async state(): Promise<State | undefined> {
-    const text = await this.tofu(["state", "pull", "-no-color"]);
+  public async readState(): Promise<State | undefined> {
+    const text = await this.runTofu(["state", "pull", "-no-color"]);
     return text.trim() === "" ? undefined : (JSON.parse(text) as State);
   }
 
   /** Addresses in the state whose resources are missing in OpenStack, for example after an interrupted replacement. */
-  public async gone(): Promise<ReadonlySet<string>> {
+  public async findDeleted(): Promise<ReadonlySet<string>> {
     // Excludes data sources that look up new resources by name, since a refresh-only plan has no new resources.
     const lists = Object.entries(this.stack.data ?? {}).flatMap(([type, all]) =>
       Object.entries(all).flatMap(([name, { for_each: each }]) =>
         each === undefined ? [] : `-exclude=data.${type}.${name}`,
       ),
     );
-    const said = await this.tofu(["plan", "-refresh-only", "-json", "-input=false", "-lock=false", ...lists]);
+    const output = await this.runTofu(["plan", "-refresh-only", "-json", "-input=false", "-lock=false", ...lists]);
     return new Set(
-      messages(said).flatMap(({ type, change }) =>
+      parseMessages(output).flatMap(({ type, change }) =>
         type === "resource_drift" && change?.action === "delete" ? [change.resource.addr] : [],
       ),
     );
@@ -48,13 +79,13 @@ export class StackDirectory {
 
   /** Replaces the state; returns the file with the previous one, if there was one. */
   public async push(before: State | undefined, after: State): Promise<string | undefined> {
-    const kept = before === undefined ? undefined : this.keep(before);
-    await this.tofu(["state", "push", "-no-color", "-"], JSON.stringify(after));
-    return kept;
+    const backupFile = before === undefined ? undefined : this.saveBackup(before);
+    await this.runTofu(["state", "push", "-no-color", "-"], JSON.stringify(after));
+    return backupFile;
   }
 
   /** Writes a state into a new file, so that a second run does not overwrite the first copy. */
-  private keep(state: State): string {
+  private saveBackup(state: State): string {
     const time = new Date().toISOString().replaceAll(":", "");
     const file = join(this.path, `before-adopt-${time}.tfstate`);
     writeFileSync(file, JSON.stringify(state), { mode: 0o600, flag: "wx" });
@@ -62,8 +93,8 @@ export class StackDirectory {
   }
 
   /** Value of an output in the state. */
-  public async output(name: string): Promise<unknown> {
-    return JSON.parse(await this.tofu(["output", "-no-color", "-json", name]));
+  public async readOutput(name: string): Promise<unknown> {
+    return JSON.parse(await this.runTofu(["output", "-no-color", "-json", name]));
   }
 
   private read(file: string): string {
@@ -73,8 +104,8 @@ export class StackDirectory {
     return text;
   }
 
-  private tofu(args: readonly string[], input?: string): Promise<string> {
-    return tofu(this.path, args, input);
+  private runTofu(args: readonly string[], input?: string): Promise<string> {
+    return runTofuIn(this.path, args, input);
   }
 
   private get hint(): string {

@@ -53,9 +53,9 @@ export interface State {
 export const isEncrypted = (stored: object): boolean => "encrypted_data" in stored;
 
 /** Address of a resource of the state, as OpenTofu prints it. */
-export const addressOf = ({ mode, type, name }: StateResource): string =>
+export const getResourceAddress = ({ mode, type, name }: StateResource): string =>
   `${mode === "data" ? "data." : ""}${type}.${name}`;
 
 /** A copy of the state without these resources. */
-export const without = (state: State | undefined, addresses: ReadonlySet<string>): State | undefined =>
-  state && { ...state, resources: state.resources.filter((resource) => !addresses.has(addressOf(resource))) };
+export const omitResources = (state: State | undefined, addresses: ReadonlySet<string>): State | undefined =>
+  state && { ...state, resources: state.resources.filter((resource) => !addresses.has(getResourceAddress(resource))) };

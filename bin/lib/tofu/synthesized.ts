@@ -7,7 +7,7 @@ import type { ResolvedFile } from "../../../constructs/config/cluster";
 import type { Stack } from "./stack";
 
 /** Synthesizes a stack in memory, without comments. Relative paths in it start from a temporary directory. */
-export function synthesized(resolved: ResolvedFile): Stack {
+export function synthesizeStack(resolved: ResolvedFile): Stack {
   // An App always creates its output directory.
   const outdir = mkdtempSync(join(tmpdir(), "synth-"));
   try {

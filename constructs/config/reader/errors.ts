@@ -1,5 +1,5 @@
 import { formatPath, type KeyPath } from "../../../runtime/common/json";
-import { printable } from "./characters";
+import { toPrintable } from "./characters";
 
 /** Position in a text, counted from 1. */
 export interface Position {
@@ -30,7 +30,12 @@ export interface Problem {
 }
 
 /** Problem from its parts; a cluster composed in TypeScript has no positions. */
-export const problem = (source: string, position: Position | undefined, path: KeyPath, message: string): Problem => ({
+export const createProblem = (
+  source: string,
+  position: Position | undefined,
+  path: KeyPath,
+  message: string,
+): Problem => ({
   source,
   line: position?.line,
   column: position?.column,
@@ -42,14 +47,14 @@ const NO_COLON =
   'this key has no colon; write "key: value", or put the value before it in quotes if the comma belongs to that';
 
 /** Maximum number of problems in the message. */
-const SHOWN = 100;
+const MAX_SHOWN = 100;
 
 /** Error with every problem of a cluster, in the order of the file. */
 export class ConfigError extends Error {
   public readonly problems: readonly Problem[];
 
   public constructor(source: string, problems: readonly Problem[]) {
-    const sorted = distinct(problems).sort(
+    const sorted = deduplicate(problems).sort(
       (a, b) =>
         Number(a.source !== source) - Number(b.source !== source) ||
         a.source.localeCompare(b.source) ||
@@ -57,8 +62,8 @@ export class ConfigError extends Error {
         (a.column ?? 0) - (b.column ?? 0),
     );
     const count = sorted.length === 1 ? "1 problem" : `${sorted.length} problems`;
-    const rest = sorted.length > SHOWN ? [`and ${sorted.length - SHOWN} more`] : [];
-    super([printable(`${source}: ${count}`), ...sorted.slice(0, SHOWN).map(formatProblem), ...rest].join("\n"));
+    const rest = sorted.length > MAX_SHOWN ? [`and ${sorted.length - MAX_SHOWN} more`] : [];
+    super([toPrintable(`${source}: ${count}`), ...sorted.slice(0, MAX_SHOWN).map(formatProblem), ...rest].join("\n"));
     this.name = "ConfigError";
     this.problems = sorted;
   }
@@ -67,16 +72,16 @@ export class ConfigError extends Error {
 /** One line of the report, for example `cluster.yaml:12:3  controlPlane.count: must be odd …`. */
 function formatProblem({ source, line, column, path, message }: Problem): string {
   const place = line === undefined ? source : `${source}:${line}:${column}`;
-  return printable(`${place}  ${path === "" ? "" : `${path}: `}${message}`);
+  return toPrintable(`${place}  ${path === "" ? "" : `${path}: `}${message}`);
 }
 
 /** Removes duplicates, which a patch file has if it is used twice. */
-const distinct = (problems: readonly Problem[]): Problem[] => [
+const deduplicate = (problems: readonly Problem[]): Problem[] => [
   ...new Map(problems.map((p) => [formatProblem(p), p])).values(),
 ];
 
 /** Problems that all lists contain. */
-export function inAll([first = [], ...others]: readonly (readonly Problem[])[]): readonly Problem[] {
+export function intersectProblems([first = [], ...others]: readonly (readonly Problem[])[]): readonly Problem[] {
   const texts = others.map((list) => new Set(list.map(formatProblem)));
   return first.filter((p) => texts.every((known) => known.has(formatProblem(p))));
 }

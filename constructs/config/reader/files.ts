@@ -12,8 +12,8 @@ const MAX_BYTES = 256 * 1024;
 export function readText(path: string): ReadResult {
   try {
     const status = statSync(path);
-    const wrong = objectionTo(path, status);
-    if (wrong !== undefined) return { problem: wrong };
+    const typeProblem = checkFileType(path, status);
+    if (typeProblem !== undefined) return { problem: typeProblem };
     if (status.size > MAX_BYTES) {
       return { problem: `${path} has ${status.size} bytes; at most ${MAX_BYTES} are read; is it the right file?` };
     }
@@ -21,7 +21,7 @@ export function readText(path: string): ReadResult {
     if (isUtf16(bytes)) return { problem: `${path} is saved as UTF-16; save it as UTF-8` };
     return { text: bytes.toString("utf8") };
   } catch (error) {
-    return { problem: reasonOf(path, error) };
+    return { problem: describeReadError(path, error) };
   }
 }
 
@@ -33,28 +33,28 @@ const isUtf16 = (bytes: Buffer): boolean => {
 };
 
 /** Reason why a path has no file; undefined if it has one, whatever its content. */
-export function missingFile(path: string): string | undefined {
+export function checkFileExists(path: string): string | undefined {
   try {
-    return objectionTo(path, statSync(path));
+    return checkFileType(path, statSync(path));
   } catch (error) {
-    return reasonOf(path, error);
+    return describeReadError(path, error);
   }
 }
 
-function objectionTo(path: string, status: Stats): string | undefined {
+function checkFileType(path: string, status: Stats): string | undefined {
   if (status.isDirectory()) return `${path} is a directory; give the path of a file`;
   // A device may never end. A shell turns <(command) into a FIFO.
   return status.isFile() || status.isFIFO() ? undefined : `${path} is not a file; give the path of one`;
 }
 
-function reasonOf(path: string, error: unknown): string {
+function describeReadError(path: string, error: unknown): string {
   // Node throws only this type here; `instanceof` fails across realms, as in tests.
   const { code, message } = error as NodeJS.ErrnoException;
   return code === "ENOENT" ? `file ${path} does not exist` : `cannot read ${path}: ${message}`;
 }
 
 /** Path relative to the directory of the cluster file; `~/` is the home directory of the user who runs the synth. */
-export function pathFrom(directory: string, path: string): string {
+export function resolveFilePath(directory: string, path: string): string {
   if (path.startsWith("~/")) return join(homedir(), path.slice(2));
   return isAbsolute(path) ? path : join(directory, path);
 }

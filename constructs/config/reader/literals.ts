@@ -11,29 +11,29 @@ export class Literal {
 }
 
 /** Value of a literal for the program that a place of a document is written for; undefined if that is this program. */
-export type Meaning = (literal: Literal, document: unknown, path: KeyPath) => unknown;
+export type LiteralResolver = (literal: Literal, document: unknown, path: KeyPath) => unknown;
 
 /** Booleans of YAML 1.1, which are text in YAML 1.2. */
-export const OLD_BOOLEAN = /^(y|Y|yes|Yes|YES|on|On|ON|n|N|no|No|NO|off|Off|OFF)$/;
+export const YAML_1_1_BOOLEAN = /^(y|Y|yes|Yes|YES|on|On|ON|n|N|no|No|NO|off|Off|OFF)$/;
 
 /** True if programs differ in how they read an unquoted value, or in how they write it. */
 export const isAmbiguous = (value: unknown, text: string): boolean =>
   typeof value === "string"
-    ? OLD_BOOLEAN.test(text) || goNumber(text) !== undefined
+    ? YAML_1_1_BOOLEAN.test(text) || parseGoNumber(text) !== undefined
     : (typeof value === "number" || typeof value === "boolean") && (String(value) !== text || !isExact(value));
 
 /** Data in which `read` has given each literal its value; a literal with an anchor is read at each of its aliases. */
-export function withMeanings(data: unknown, read: Meaning): unknown {
-  const resolved = (value: unknown, path: KeyPath): unknown => {
+export function resolveLiterals(data: unknown, read: LiteralResolver): unknown {
+  const resolveValue = (value: unknown, path: KeyPath): unknown => {
     if (value instanceof Literal) return read(value, data, path);
     if (!Array.isArray(value) && !isMapping(value)) return value;
     const before = Object.entries(value);
-    const after = before.map(([key, item]) => resolved(item, [...path, Array.isArray(value) ? Number(key) : key]));
+    const after = before.map(([key, item]) => resolveValue(item, [...path, Array.isArray(value) ? Number(key) : key]));
     // Aliases of an unchanged value stay the same object, whose mistakes are reported once.
     if (before.every(([, item], i) => item === after[i])) return value;
     return Array.isArray(value) ? after : Object.fromEntries(before.map(([key], i) => [key, after[i]]));
   };
-  return resolved(data, []);
+  return resolveValue(data, []);
 }
 
 /** False for a number that JSON would not carry unchanged. */
@@ -41,7 +41,7 @@ export const isExact = (value: unknown): boolean =>
   typeof value !== "number" || (Number.isInteger(value) ? Number.isSafeInteger(value) : Number.isFinite(value));
 
 /** Number that Talos and Helm read in a text, with Go's prefixes and underscores: https://github.com/yaml/go-yaml */
-export function goNumber(text: string): number | undefined {
+export function parseGoNumber(text: string): number | undefined {
   const [, sign, digits = ""] = /^([-+]?)(.*)$/.exec(/^[-+\d]/.test(text) ? text.replaceAll("_", "") : text) ?? [];
   if (!/^(0x[\da-f]+|0o[0-7]+|0b[01]+|(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?)$/i.test(digits)) return undefined;
   const number = Number(digits.replace(/^0(?=[0-7]+$)/, "0o"));
@@ -49,4 +49,4 @@ export function goNumber(text: string): number | undefined {
 }
 
 /** Value of a literal at a place where Talos or Helm does not expect text. */
-export const goValue = ({ text, value }: Literal): unknown => goNumber(text) ?? value;
+export const toGoValue = ({ text, value }: Literal): unknown => parseGoNumber(text) ?? value;

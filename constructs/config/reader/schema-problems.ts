@@ -1,27 +1,27 @@
 import { z } from "zod";
-import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
-import { didYouMean, nearest } from "../../../runtime/common/nearest";
-import { familyOf, hostNetwork } from "../ip";
+import { getValueAt, isMapping, type KeyPath } from "../../../runtime/common/json";
+import { findNearest, formatSuggestion } from "../../../runtime/common/nearest";
+import { getFamily, toHostNetwork } from "../ip";
 import type { Finding } from "./errors";
 
 /** Messages for zod's issues; messages in a schema take precedence. */
-export const words: z.core.$ZodErrorMap = (issue) => {
+export const formatIssue: z.core.$ZodErrorMap = (issue) => {
   switch (issue.code) {
     case "invalid_type":
-      if (issue.input === undefined) return `is required${meaning(issue.inst)}`;
-      return `must be ${typeName(issue.expected)}${keysOf(issue.inst)}`;
+      if (issue.input === undefined) return `is required${formatDescription(issue.inst)}`;
+      return `must be ${formatTypeName(issue.expected)}${formatExpectedKeys(issue.inst)}`;
     case "unrecognized_keys":
       // Zod passes on `params`, but not the schema itself.
-      Object.assign(issue, { params: { allowed: allowedBy(issue.inst) } });
+      Object.assign(issue, { params: { allowed: listAllowedKeys(issue.inst) } });
       return "unknown key";
     case "invalid_value":
       return `must be ${issue.values.length > 1 ? "one of " : ""}${issue.values.join(", ")}`;
     case "invalid_union":
-      return unionWords(issue);
+      return describeUnionIssue(issue);
     case "too_small":
-      return `must ${bound(issue.origin, "at least", issue.minimum)}`;
+      return `must ${formatLimit(issue.origin, "at least", issue.minimum)}`;
     case "too_big":
-      return `must ${bound(issue.origin, "at most", issue.maximum)}`;
+      return `must ${formatLimit(issue.origin, "at most", issue.maximum)}`;
     case "invalid_key":
       return issue.issues[0]?.message;
     case "invalid_format":
@@ -35,7 +35,7 @@ export const words: z.core.$ZodErrorMap = (issue) => {
 export function explain(
   issue: z.core.$ZodIssue,
   raw: unknown,
-  numberAt: (path: KeyPath) => string | undefined = () => undefined,
+  getNumberText: (path: KeyPath) => string | undefined = () => undefined,
 ): readonly Finding[] {
   const path = issue.path.map((part) => (typeof part === "symbol" ? String(part) : part));
   if (issue.code === "unrecognized_keys") {
@@ -43,64 +43,66 @@ export function explain(
     const { allowed } = params;
     return issue.keys.map((key) => ({
       path: [...path, key],
-      message: `${issue.message} ${JSON.stringify(key)}${didYouMean(key, allowed) || ";"} allowed: ${allowed.join(", ")}`,
+      message: `${issue.message} ${JSON.stringify(key)}${formatSuggestion(key, allowed) || ";"} allowed: ${allowed.join(", ")}`,
     }));
   }
   if (issue.code === "invalid_union") {
     // If only one alternative can be meant, its own errors are more helpful.
-    const [meant, ...others] = issue.errors.filter((inner) => inner.every((one) => one.path.length > 0));
-    if (meant !== undefined && others.length === 0) {
-      return meant.flatMap((one) => explain({ ...one, path: [...issue.path, ...one.path] }, raw, numberAt));
+    const [intended, ...others] = issue.errors.filter((inner) => inner.every((one) => one.path.length > 0));
+    if (intended !== undefined && others.length === 0) {
+      return intended.flatMap((one) => explain({ ...one, path: [...issue.path, ...one.path] }, raw, getNumberText));
     }
   }
   // For an invalid key, the reported value is the key itself.
-  const value = issue.code === "invalid_key" ? path.at(-1) : valueAt(raw, path);
+  const value = issue.code === "invalid_key" ? path.at(-1) : getValueAt(raw, path);
   if (value === undefined) return [{ path, message: issue.message }];
   // Patches and values for Helm may contain secrets, so messages show only the type of the value.
   const got =
     path.includes("patches") || path.includes("values")
-      ? typeOf(value)
+      ? describeType(value)
       : typeof value === "number"
-        ? (numberAt(path) ?? show(value))
-        : show(value);
-  return [{ path, message: `${issue.message}; got ${got}${advice(issue, value)}` }];
+        ? (getNumberText(path) ?? formatValue(value))
+        : formatValue(value);
+  return [{ path, message: `${issue.message}; got ${got}${formatAdvice(issue, value)}` }];
 }
 
-function unionWords(issue: z.core.$ZodRawIssue<z.core.$ZodIssueInvalidUnion>): string {
+function describeUnionIssue(issue: z.core.$ZodRawIssue<z.core.$ZodIssueInvalidUnion>): string {
   if (issue.discriminator !== undefined) {
     // Undefined is among the options if there is a default kind.
     const options = Array.isArray(issue.options) ? issue.options.filter(Boolean).join(", ") : "";
-    return valueAt(issue.input, [issue.discriminator]) === undefined
-      ? `is required; allowed: ${options}${slipOf(issue.input, issue.discriminator)}`
+    return getValueAt(issue.input, [issue.discriminator]) === undefined
+      ? `is required; allowed: ${options}${formatTypoHint(issue.input, issue.discriminator)}`
       : `must be one of ${options}`;
   }
-  const expected = issue.errors.flat().flatMap((e) => (e.code === "invalid_type" ? [typeName(e.expected)] : []));
+  const expected = issue.errors.flat().flatMap((e) => (e.code === "invalid_type" ? [formatTypeName(e.expected)] : []));
   return expected.length > 0 ? `must be ${[...new Set(expected)].join(" or ")}` : "is not valid";
 }
 
 /** Hint at a key that is probably a misspelling of the missing one. */
-function slipOf(mapping: unknown, missing: string): string {
-  const slip = isMapping(mapping) ? nearest(missing, Object.keys(mapping)) : undefined;
-  return slip === undefined ? "" : `; is ${JSON.stringify(slip)} meant to be ${JSON.stringify(missing)}?`;
+function formatTypoHint(mapping: unknown, missing: string): string {
+  const typo = isMapping(mapping) ? findNearest(missing, Object.keys(mapping)) : undefined;
+  return typo === undefined ? "" : `; is ${JSON.stringify(typo)} meant to be ${JSON.stringify(missing)}?`;
 }
 
 /** Keys of an expected mapping, except those of the file itself. */
-function keysOf(schema: unknown): string {
-  const keys = schema instanceof z.ZodDiscriminatedUnion ? [schema.def.discriminator] : allowedBy(schema);
+function formatExpectedKeys(schema: unknown): string {
+  const keys = schema instanceof z.ZodDiscriminatedUnion ? [schema.def.discriminator] : listAllowedKeys(schema);
   return keys.length === 0 || keys.includes("$schema") ? "" : ` of ${keys.join(", ")}`;
 }
 
-const allowedBy = (schema: unknown): readonly string[] =>
+const listAllowedKeys = (schema: unknown): readonly string[] =>
   schema instanceof z.ZodObject ? Object.keys(schema.shape) : [];
 
-function advice(issue: z.core.$ZodIssue, value: unknown): string {
+function formatAdvice(issue: z.core.$ZodIssue, value: unknown): string {
   if (value === null) return "; give it a value or remove the key";
   if (issue.code === "invalid_format" && issue.path[0] === "access" && typeof value === "string") {
-    const network = hostNetwork(value);
+    const network = toHostNetwork(value);
     // The lists of the nodes take IPv4 only.
-    if (network !== undefined && issue.message.includes(`IPv${familyOf(value)}`)) return `; for one address ${network}`;
+    if (network !== undefined && issue.message.includes(`IPv${getFamily(value)}`))
+      return `; for one address ${network}`;
   }
-  if (issue.code === "invalid_type" && issue.expected === "record" && Array.isArray(value)) return asMapping(value);
+  if (issue.code === "invalid_type" && issue.expected === "record" && Array.isArray(value))
+    return formatMappingHint(value);
   const scalar = typeof value === "number" || typeof value === "boolean";
   if (issue.code === "invalid_type" && issue.expected === "string" && scalar && !issue.message.includes("quotes")) {
     return "; put it in quotes";
@@ -113,15 +115,16 @@ function advice(issue: z.core.$ZodIssue, value: unknown): string {
   ) {
     return "; write it without quotes";
   }
-  if (issue.code === "invalid_value" && typeof value === "string") return didYouMean(value, issue.values.map(String));
+  if (issue.code === "invalid_value" && typeof value === "string")
+    return formatSuggestion(value, issue.values.map(String));
   if (issue.code === "invalid_union" && typeof value === "string" && "options" in issue) {
-    return didYouMean(value, (issue.options as readonly unknown[]).filter(Boolean).map(String));
+    return formatSuggestion(value, (issue.options as readonly unknown[]).filter(Boolean).map(String));
   }
   return "";
 }
 
 /** Hint that shows a list of named items as a mapping; other tools use lists here. */
-function asMapping(list: readonly unknown[]): string {
+function formatMappingHint(list: readonly unknown[]): string {
   const [first] = list;
   const name = isMapping(first) ? first["name"] : undefined;
   if (!isMapping(first) || typeof name !== "string") return "";
@@ -132,12 +135,12 @@ function asMapping(list: readonly unknown[]): string {
     .join(", ")} }, and the others below it`;
 }
 
-function meaning(schema: unknown): string {
+function formatDescription(schema: unknown): string {
   const description = schema instanceof z.ZodType ? schema.meta()?.description : undefined;
   return description === undefined ? "" : `: ${description.replace(/\.$/, "")}`;
 }
 
-function bound(origin: string, words: string, limit: number | bigint): string {
+function formatLimit(origin: string, words: string, limit: number | bigint): string {
   if (origin === "string") return `have ${words} ${limit} characters`;
   return origin === "array" ? `have ${words} ${limit} items` : `be ${words} ${limit}`;
 }
@@ -152,13 +155,13 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
   record: "a mapping",
   null: "nothing",
 };
-const typeName = (type: string): string => TYPE_NAMES[type] ?? type;
+const formatTypeName = (type: string): string => TYPE_NAMES[type] ?? type;
 /** Type of a value for messages. */
-export const typeOf = (value: unknown): string =>
-  typeName(value === null ? "null" : Array.isArray(value) ? "array" : typeof value);
+export const describeType = (value: unknown): string =>
+  formatTypeName(value === null ? "null" : Array.isArray(value) ? "array" : typeof value);
 
 /** Value for messages, shortened. */
-export function show(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value.length > 60 ? `${value.slice(0, 57)}…` : value);
-  return typeof value === "number" || typeof value === "boolean" ? String(value) : typeOf(value);
+  return typeof value === "number" || typeof value === "boolean" ? String(value) : describeType(value);
 }

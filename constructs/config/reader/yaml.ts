@@ -16,10 +16,10 @@ import {
   YAMLMap,
 } from "yaml";
 import type { KeyPath } from "../../../runtime/common/json";
-import { objectionTo, strangeCharactersOf } from "./characters";
-import { type Position, type Problem, problem } from "./errors";
-import { isAmbiguous, isExact, Literal, type Meaning, withMeanings } from "./literals";
-import { strangeText } from "./strange-text";
+import { describeInvalidCharacter, locateInvalidCharacters } from "./characters";
+import { createProblem, type Position, type Problem } from "./errors";
+import { findInvalidText } from "./invalid-text";
+import { isAmbiguous, isExact, Literal, type LiteralResolver, resolveLiterals } from "./literals";
 
 /** Parsed YAML text. */
 interface YamlSource {
@@ -32,62 +32,68 @@ interface YamlSource {
   /** Position of the key or item at a path, or of its nearest existing parent. */
   readonly locate: (path: KeyPath, document?: number) => Position;
   /** Number at a path of the first document, as written, for example 0o17. */
-  readonly numberAt: (path: KeyPath) => string | undefined;
+  readonly getNumberText: (path: KeyPath) => string | undefined;
 }
 
 /** Reads a YAML text with one or more documents; throws nothing. No message quotes a value, which may be a secret. */
-export function readYaml(text: string, name: string, meaning?: Meaning): YamlSource {
+export function readYaml(text: string, name: string, literalResolver?: LiteralResolver): YamlSource {
   const lines = new LineCounter();
-  const position = (offset: number): Position => {
+  const toPosition = (offset: number): Position => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(line, 1), column: Math.max(col, 1) };
   };
-  const mistakes: YamlMistake[] = [];
-  const report = (more: readonly YamlMistake[]) => mistakes.push(...more);
-  const readable = () => mistakes.every((mistake) => mistake.readable);
-  const valueOf: Meaning = (literal, document, path) => {
-    const meant = meaning?.(literal, document, path);
-    const value = meant ?? literal.value;
-    const message = numberObjection(value, meant === undefined ? literal.text : "");
-    if (message !== undefined && mistakes.length < MANY) report([{ offset: literal.offset, message, readable: true }]);
+  const issues: YamlIssue[] = [];
+  const report = (more: readonly YamlIssue[]) => issues.push(...more);
+  const isReadable = () => issues.every((issue) => issue.readable);
+  const resolveLiteral: LiteralResolver = (literal, document, path) => {
+    const resolved = literalResolver?.(literal, document, path);
+    const value = resolved ?? literal.value;
+    const message = checkNumber(value, resolved === undefined ? literal.text : "");
+    if (message !== undefined && issues.length < MAX_ISSUES)
+      report([{ offset: literal.offset, message, readable: true }]);
     return value;
   };
-  const spent = { aliases: 0, size: 0 };
+  const usage = { aliases: 0, size: 0 };
   const read = parse(text, lines, report).flatMap((document) => {
-    const syntax = syntaxMistakes(document, text);
+    const syntax = findSyntaxIssues(document, text);
     report(syntax);
     // After a syntax error the data is unreliable, and may be too large.
-    if (syntax.every((mistake) => mistake.readable)) report(valueMistakes(document, spent));
-    const data: unknown = readable() ? dataOf(document, valueOf) : undefined;
-    return data === null || data === undefined ? [] : [{ data, placeOf: placesOf(document) }];
+    if (syntax.every((issue) => issue.readable)) report(findValueIssues(document, usage));
+    const data: unknown = isReadable() ? toData(document, resolveLiteral) : undefined;
+    return data === null || data === undefined ? [] : [{ data, placeOf: createPlaceFinder(document) }];
   });
-  const strange = strangeCharactersOf(text);
-  const reported = new Set(strange.map(({ character }) => objectionTo(character)));
+  const invalidCharacters = locateInvalidCharacters(text);
+  const reported = new Set(invalidCharacters.map(({ character }) => describeInvalidCharacter(character)));
   const problems = [
-    ...mistakes.map(({ offset, message }) => problem(name, position(offset), [], message)),
-    ...strange.map(({ character, offset, count }) =>
-      problem(name, position(offset), [], objectionTo(character) + (count > 1 ? ` (in ${count} places)` : "")),
+    ...issues.map(({ offset, message }) => createProblem(name, toPosition(offset), [], message)),
+    ...invalidCharacters.map(({ character, offset, count }) =>
+      createProblem(
+        name,
+        toPosition(offset),
+        [],
+        describeInvalidCharacter(character) + (count > 1 ? ` (in ${count} places)` : ""),
+      ),
     ),
     // Unescaped characters are reported above, with their exact positions.
     ...read.flatMap(({ data, placeOf: at }) =>
-      Array.from(strangeText(data))
+      Array.from(findInvalidText(data))
         .filter(({ message }) => !reported.has(message))
-        .map(({ path, message }) => problem(name, position(at(path).offset), path, message)),
+        .map(({ path, message }) => createProblem(name, toPosition(at(path).offset), path, message)),
     ),
   ];
-  const placeOf = (path: KeyPath, index: number) => read[index]?.placeOf(path) ?? { offset: 0, node: undefined };
+  const findPlace = (path: KeyPath, index: number) => read[index]?.placeOf(path) ?? { offset: 0, node: undefined };
   return {
     name,
     documents: read.map(({ data }) => data),
     problems,
-    readable: readable() && read.length > 0,
+    readable: isReadable() && read.length > 0,
     locate: (path, index = 0) => {
-      const { offset, node } = placeOf(path, index);
+      const { offset, node } = findPlace(path, index);
       // The parser gives only a key without a colon no node as its value.
-      return { ...position(offset), ...(node === null && path.length > 0 ? { isRest: true } : {}) };
+      return { ...toPosition(offset), ...(node === null && path.length > 0 ? { isRest: true } : {}) };
     },
-    numberAt: (path) => {
-      const { node } = placeOf(path, 0);
+    getNumberText: (path) => {
+      const { node } = findPlace(path, 0);
       return isScalar(node) && (typeof node.value === "number" || node.value instanceof Literal)
         ? node.source
         : undefined;
@@ -98,7 +104,7 @@ export function readYaml(text: string, name: string, meaning?: Meaning): YamlSou
 /** Parses a document that is written for another program, without the rules of this one. */
 export const parseForeign = (text: string): Document.Parsed => parseDocument(text, { uniqueKeys: false, merge: true });
 
-function dataOf(document: Document.Parsed, read: Meaning): unknown {
+function toData(document: Document.Parsed, read: LiteralResolver): unknown {
   let count = 0;
   visit(document, {
     Scalar: (key, node) => {
@@ -110,7 +116,7 @@ function dataOf(document: Document.Parsed, read: Meaning): unknown {
     },
   });
   const data: unknown = document.toJS({ maxAliasCount: -1 });
-  return count === 0 ? data : withMeanings(data, read);
+  return count === 0 ? data : resolveLiterals(data, read);
 }
 
 /** Maximum depth of a configuration. */
@@ -118,17 +124,17 @@ const MAX_DEPTH = 100;
 const TOO_DEEP = `is nested more than ${MAX_DEPTH} levels deep; is it the right file?`;
 
 /** Report at most this many mistakes: later ones are usually caused by earlier ones. */
-const MANY = 100;
+const MAX_ISSUES = 100;
 
 /** Mistake in a YAML text, with its offset in characters. */
-interface YamlMistake {
+interface YamlIssue {
   readonly offset: number;
   readonly message: string;
   /** True if the data is usable in spite of the mistake. */
   readonly readable: boolean;
 }
 
-function parse(text: string, lineCounter: LineCounter, report: (mistakes: readonly YamlMistake[]) => unknown) {
+function parse(text: string, lineCounter: LineCounter, report: (issues: readonly YamlIssue[]) => unknown) {
   try {
     // uniqueKeys and prettyErrors take quadratic time, so findValueIssues finds duplicate keys instead.
     const options = { lineCounter, merge: true, stringKeys: true, uniqueKeys: false, prettyErrors: false } as const;
@@ -141,29 +147,29 @@ function parse(text: string, lineCounter: LineCounter, report: (mistakes: readon
 }
 
 /** Readable messages for the parser's errors, without errors caused by others. */
-function syntaxMistakes(document: Document.Parsed, text: string): readonly YamlMistake[] {
+function findSyntaxIssues(document: Document.Parsed, text: string): readonly YamlIssue[] {
   const { errors, warnings, directives } = document;
   const { version, explicit } = directives.yaml;
   if (explicit === true && version !== "1.2") {
     const message = `"%YAML ${version}" changes the meaning of dates, "yes" and "no"; remove that line`;
     return [{ offset: 0, message, readable: false }];
   }
-  const found = [...errors, ...warnings].slice(0, MANY);
-  const pasted = found.length > 0 ? pastedFrom(text) : undefined;
+  const found = [...errors, ...warnings].slice(0, MAX_ISSUES);
+  const pasted = found.length > 0 ? findPasteIssue(text) : undefined;
   if (pasted !== undefined) return [pasted];
   const tabs = errors.filter(({ code }) => code === "TAB_AS_INDENT");
-  if (tabs[0] !== undefined) return [tabsFrom(tabs[0].pos[0], linesOf(tabs, text))];
+  if (tabs[0] !== undefined) return [createTabIssue(tabs[0].pos[0], countLines(tabs, text))];
   const offsets = new Set<number>();
   const first = found.filter(({ pos: [offset] }) => !offsets.has(offset) && offsets.add(offset));
   return first.map(({ pos: [offset], code, name, message }) => ({
-    offset: message.startsWith("Missing closing") ? lastQuote(document.contents, offset) : offset,
-    message: say(code, message, text, offset),
+    offset: message.startsWith("Missing closing") ? findLastQuote(document.contents, offset) : offset,
+    message: describeSyntaxError(code, message, text, offset),
     readable: name === "YAMLWarning",
   }));
 }
 
 /** Marks that chats, wikis and web pages add to copied YAML; the parser's errors do not name them. */
-function pastedFrom(text: string): YamlMistake | undefined {
+function findPasteIssue(text: string): YamlIssue | undefined {
   const fence = /^```/m.exec(text);
   if (fence !== null) {
     const message = "``` marks code in Markdown and is not YAML; remove the lines that begin with it";
@@ -176,37 +182,37 @@ function pastedFrom(text: string): YamlMistake | undefined {
 }
 
 /** A single message, since an editor that indents with tabs does so in every line. */
-const tabsFrom = (offset: number, lines: number): YamlMistake => ({
+const createTabIssue = (offset: number, lines: number): YamlIssue => ({
   offset,
   message: `YAML cannot be indented with tabs${lines > 1 ? `, here and in ${lines - 1} more line${lines > 2 ? "s" : ""}` : ""}; use spaces`,
   readable: false,
 });
 
-const linesOf = (errors: Document.Parsed["errors"], text: string): number =>
+const countLines = (errors: Document.Parsed["errors"], text: string): number =>
   new Set(errors.map(({ pos: [offset] }) => text.lastIndexOf("\n", offset - 1))).size;
 
 /** Start of the last text in quotes, since the parser reports only the place of the missing quote. */
-function lastQuote(node: unknown, otherwise: number): number {
-  if (isMap(node)) return lastQuote(node.items.at(-1)?.value, otherwise);
-  if (isSeq(node)) return lastQuote(node.items.at(-1), otherwise);
-  return isScalar(node) ? (node.range?.[0] ?? otherwise) : otherwise;
+function findLastQuote(node: unknown, fallback: number): number {
+  if (isMap(node)) return findLastQuote(node.items.at(-1)?.value, fallback);
+  if (isSeq(node)) return findLastQuote(node.items.at(-1), fallback);
+  return isScalar(node) ? (node.range?.[0] ?? fallback) : fallback;
 }
 
-function say(code: string, said: string, text: string, offset: number): string {
-  const rest = lineFrom(text, offset);
+function describeSyntaxError(code: string, parserMessage: string, text: string, offset: number): string {
+  const rest = getRestOfLine(text, offset);
   switch (code) {
     case "MULTILINE_IMPLICIT_KEY":
-      return noColon(rest);
+      return describeMissingColon(rest);
     case "MISSING_CHAR":
-      return said.startsWith("Missing closing")
-        ? `a text that begins with ${said.includes('"') ? '"' : "'"} has no closing quote; add it`
-        : noColon(rest);
+      return parserMessage.startsWith("Missing closing")
+        ? `a text that begins with ${parserMessage.includes('"') ? '"' : "'"} has no closing quote; add it`
+        : describeMissingColon(rest);
     case "BLOCK_AS_IMPLICIT_KEY":
       return /:(\s|$)/.test(rest)
         ? "the value contains a colon, like a key; put it in quotes, or on its own line if it is a key"
         : "the key has a value and also indented lines below it; indent those less, or remove the value";
     case "BAD_INDENT":
-      return badIndent(said);
+      return describeBadIndent(parserMessage);
     case "BAD_SCALAR_START":
       return "text that begins with this character must be in quotes; add them";
     case "UNEXPECTED_TOKEN":
@@ -220,39 +226,39 @@ function say(code: string, said: string, text: string, offset: number): string {
     case "TAG_RESOLVE_FAILED":
       return '"!" begins a tag, and this one is not supported; remove it, or put the text in quotes';
     default:
-      if (said.includes("call stack")) return TOO_DEEP;
+      if (parserMessage.includes("call stack")) return TOO_DEEP;
       // The parser's own messages quote the text.
       return `not valid YAML (${code.toLowerCase().replaceAll("_", " ")}); if this is text, put it in quotes`;
   }
 }
 
-const noColon = (line: string): string =>
+const describeMissingColon = (line: string): string =>
   /^[A-Za-z][\w.-]*:/.test(line)
     ? 'the key needs a space after its colon; write "key: value"'
     : 'this line has no colon; write "key: value", or "key:" above the lines that belong to it';
 
-function badIndent(said: string): string {
-  if (said.startsWith("Flow sequence")) return 'a list that begins with "[" has no closing "]"; add it';
-  if (said.startsWith("Flow map")) return 'a mapping that begins with "{" has no closing "}"; add it';
+function describeBadIndent(parserMessage: string): string {
+  if (parserMessage.startsWith("Flow sequence")) return 'a list that begins with "[" has no closing "]"; add it';
+  if (parserMessage.startsWith("Flow map")) return 'a mapping that begins with "{" has no closing "}"; add it';
   return "is indented differently from the lines beside it; start them in the same column";
 }
 
-const lineFrom = (text: string, offset: number): string =>
+const getRestOfLine = (text: string, offset: number): string =>
   /^[^\r\n]*/.exec(text.slice(offset, offset + 1000))?.[0].trimEnd() ?? "";
 
 /** Limits for all documents of a file together, since aliases and values take more than linear time. */
 const MAX_ALIASES = 1_000;
 const MAX_VALUES = 100_000;
 /** Length of a text that counts as one more value. */
-const CHARACTERS = 20;
+const CHARACTERS_PER_VALUE = 20;
 
 /** What the documents of a file have used of the limits. */
-interface Spent {
+interface Usage {
   aliases: number;
   size: number;
 }
 
-const isOver = ({ aliases, size }: Spent): boolean => aliases > MAX_ALIASES || size > MAX_VALUES;
+const isOverLimit = ({ aliases, size }: Usage): boolean => aliases > MAX_ALIASES || size > MAX_VALUES;
 
 /** Node with an anchor, and its number of values; undefined while they are counted. */
 interface Anchored {
@@ -264,82 +270,83 @@ interface Anchored {
  * Mistakes that the parser does not find, or not in bounded time: duplicate keys, aliases without an anchor, and aliases that
  * expand to too many values.
  */
-function valueMistakes({ contents }: Document.Parsed, spent: Spent): readonly YamlMistake[] {
-  if (isOver(spent)) return [];
-  const mistakes: YamlMistake[] = [];
+function findValueIssues({ contents }: Document.Parsed, usage: Usage): readonly YamlIssue[] {
+  if (isOverLimit(usage)) return [];
+  const issues: YamlIssue[] = [];
   const anchors = new Map<string, Anchored>();
-  const say = (node: Node | null, message: string, readable = false) =>
-    mistakes.push({ offset: node?.range?.[0] ?? 0, message, readable });
+  const addIssue = (node: Node | null, message: string, readable = false) =>
+    issues.push({ offset: node?.range?.[0] ?? 0, message, readable });
 
   /** Number of values of a node, with aliases expanded. */
-  const sizeOf = (node: unknown, depth: number): number => {
+  const measureNode = (node: unknown, depth: number): number => {
     if (isAlias(node)) {
-      spent.aliases++;
+      usage.aliases++;
       const target = anchors.get(node.source);
       if (target === undefined)
-        say(node, '"*" begins an alias, and this one has no anchor above; define it, or put the text in quotes');
+        addIssue(node, '"*" begins an alias, and this one has no anchor above; define it, or put the text in quotes');
       else if (target.size === undefined)
-        say(node, "this alias refers to a value that contains the alias itself; remove it");
+        addIssue(node, "this alias refers to a value that contains the alias itself; remove it");
       return target?.size ?? 1;
     }
     if (!isNode(node)) return 1;
     const counted: Anchored = { node };
     if (node.anchor !== undefined) anchors.set(node.anchor, counted);
-    if (depth > MAX_DEPTH) say(node, TOO_DEEP);
-    counted.size = 1 + (depth > MAX_DEPTH ? 0 : sizeBelow(node, depth + 1));
+    if (depth > MAX_DEPTH) addIssue(node, TOO_DEEP);
+    counted.size = 1 + (depth > MAX_DEPTH ? 0 : measureChildren(node, depth + 1));
     return counted.size;
   };
 
-  const sizeBelow = (node: Node, depth: number): number => {
-    if (isSeq(node)) return node.items.reduce<number>((sum, item) => sum + sizeOf(item, depth), 0);
+  const measureChildren = (node: Node, depth: number): number => {
+    if (isSeq(node)) return node.items.reduce<number>((sum, item) => sum + measureNode(item, depth), 0);
     if (isMap(node)) {
       const keys = new Set<string>();
       return node.items.reduce((sum, { key, value }) => {
         if (isScalar(key)) checkKey(key, value, keys);
-        return sum + lengthOf(key) + sizeOf(value, depth);
+        return sum + measureScalar(key) + measureNode(value, depth);
       }, 0);
     }
-    return lengthOf(node);
+    return measureScalar(node);
   };
 
-  const lengthOf = (node: unknown): number => (isScalar(node) ? (node.source?.length ?? 0) / CHARACTERS : 0);
+  const measureScalar = (node: unknown): number =>
+    isScalar(node) ? (node.source?.length ?? 0) / CHARACTERS_PER_VALUE : 0;
 
   const checkKey = (key: Scalar, value: unknown, keys: Set<string>) => {
     const name = String(key.value);
     if (name === "<<" && key.type === "PLAIN") {
       if (!isMergeable(value))
-        say(
+        addIssue(
           key,
           '"<<" merges mappings into this one; its value must be a mapping, an alias of one, or a list of these',
         );
-    } else if (keys.has(name)) say(key, `key ${JSON.stringify(name)} is given twice; keep one of them`, true);
+    } else if (keys.has(name)) addIssue(key, `key ${JSON.stringify(name)} is given twice; keep one of them`, true);
     else keys.add(name);
   };
 
   const isMergeable = (value: unknown): boolean => {
-    const target = meantBy(value);
-    return isSeq(target) ? target.items.map(meantBy).every(isMap) : isMap(target);
+    const target = resolveAlias(value);
+    return isSeq(target) ? target.items.map(resolveAlias).every(isMap) : isMap(target);
   };
 
   /** Target of an alias, or the value itself; an alias without an anchor is reported separately. */
-  const meantBy = (value: unknown): unknown =>
+  const resolveAlias = (value: unknown): unknown =>
     isAlias(value) ? (anchors.get(value.source)?.node ?? new YAMLMap()) : value;
 
-  spent.size += sizeOf(contents, 0);
-  if (spent.aliases > MAX_ALIASES) say(contents, `has more than ${MAX_ALIASES} aliases; write out their values`);
-  else if (spent.size > MAX_VALUES) {
-    const limits = `${MAX_VALUES} values or ${(MAX_VALUES * CHARACTERS) / 1e6} MB of text`;
-    say(contents, `expands to more than ${limits}; use fewer aliases, or make it shorter`);
+  usage.size += measureNode(contents, 0);
+  if (usage.aliases > MAX_ALIASES) addIssue(contents, `has more than ${MAX_ALIASES} aliases; write out their values`);
+  else if (usage.size > MAX_VALUES) {
+    const limits = `${MAX_VALUES} values or ${(MAX_VALUES * CHARACTERS_PER_VALUE) / 1e6} MB of text`;
+    addIssue(contents, `expands to more than ${limits}; use fewer aliases, or make it shorter`);
   }
   // The limit must be among the mistakes, or the data would be expanded.
-  return [...mistakes.filter(({ readable }) => !readable), ...mistakes.filter(({ readable }) => readable)].slice(
+  return [...issues.filter(({ readable }) => !readable), ...issues.filter(({ readable }) => readable)].slice(
     0,
-    MANY,
+    MAX_ISSUES,
   );
 }
 
 /** Error message for a number as it was written; undefined for a valid one, and for other values. */
-function numberObjection(value: unknown, source: string): string | undefined {
+function checkNumber(value: unknown, source: string): string | undefined {
   if (typeof value !== "number") return undefined;
   if (!Number.isFinite(value))
     return "is not a number that a configuration can contain; put it in quotes if it is text";
@@ -357,10 +364,10 @@ interface Place {
 }
 
 /** Finds places in a document; each mapping is indexed only once. */
-function placesOf(document: Document.Parsed): (path: KeyPath) => Place {
+function createPlaceFinder(document: Document.Parsed): (path: KeyPath) => Place {
   const indexes = new WeakMap<YAMLMap, ReadonlyMap<string, Pair>>();
-  const indexOf = (map: YAMLMap): ReadonlyMap<string, Pair> => {
-    const known = indexes.get(map) ?? new Map(map.items.flatMap((pair) => entryOf(pair)));
+  const getIndex = (map: YAMLMap): ReadonlyMap<string, Pair> => {
+    const known = indexes.get(map) ?? new Map(map.items.flatMap((pair) => toEntries(pair)));
     indexes.set(map, known);
     return known;
   };
@@ -370,7 +377,7 @@ function placesOf(document: Document.Parsed): (path: KeyPath) => Place {
     for (const part of path) {
       if (isAlias(node)) node = node.resolve(document);
       if (isMap(node)) {
-        const pair = indexOf(node).get(String(part));
+        const pair = getIndex(node).get(String(part));
         if (pair === undefined) return { offset, node: undefined };
         offset = (pair.key as Node).range?.[0] ?? offset;
         node = pair.value;
@@ -385,4 +392,4 @@ function placesOf(document: Document.Parsed): (path: KeyPath) => Place {
   };
 }
 
-const entryOf = (pair: Pair): [string, Pair][] => (isScalar(pair.key) ? [[String(pair.key.value), pair]] : []);
+const toEntries = (pair: Pair): [string, Pair][] => (isScalar(pair.key) ? [[String(pair.key.value), pair]] : []);

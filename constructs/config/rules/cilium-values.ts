@@ -1,7 +1,7 @@
 /** Values of Cilium that contradict what the rest of the cluster file fixes. */
-import { type KeyPath, valueAt } from "../../../runtime/common/json";
-import { documentsByNode, lastAt } from "./patch-order";
-import { ciliumPort, KUBE_PRISM, usesKubePrism } from "./patch-values";
+import { getValueAt, type KeyPath } from "../../../runtime/common/json";
+import { findLastSetter, listDocumentsByNode } from "./patch-order";
+import { getCiliumPort, KUBE_PRISM, usesKubePrism } from "./patch-values";
 import { PATCH_SECTIONS } from "./patches";
 import { rule } from "./rule";
 
@@ -14,24 +14,25 @@ export const ciliumValues = rule({
   *check(config) {
     const { kind, cilium } = config.cni;
     if (kind !== "cilium" || !cilium.install) return;
-    const of = (...path: KeyPath) => valueAt(cilium.values, path);
+    const getValue = (...path: KeyPath) => getValueAt(cilium.values, path);
     const refuse = (message: string, ...path: KeyPath) => ({ path: ["cni", "cilium", "values", ...path], message });
-    if ((of("ipam", "mode") ?? "kubernetes") === "kubernetes") {
-      if (of("ipv6", "enabled") === true)
+    if ((getValue("ipam", "mode") ?? "kubernetes") === "kubernetes") {
+      if (getValue("ipv6", "enabled") === true)
         yield refuse(`${NO_RANGE}; remove it, or set another ipam.mode`, "ipv6", "enabled");
-      if (of("k8s", "requireIPv6PodCIDR") === true) yield refuse(`${NO_RANGE}; remove it`, "k8s", "requireIPv6PodCIDR");
+      if (getValue("k8s", "requireIPv6PodCIDR") === true)
+        yield refuse(`${NO_RANGE}; remove it`, "k8s", "requireIPv6PodCIDR");
     }
-    if (of("ipv4", "enabled") === false) {
+    if (getValue("ipv4", "enabled") === false) {
       yield refuse("pods need IPv4, the family of kubernetes.podCidr and serviceCidr; remove it", "ipv4", "enabled");
     }
     for (const part of ["ciliumAgent", "cleanCiliumState"]) {
       const path = ["securityContext", "capabilities", part];
-      if (![of(...path)].flat().includes("SYS_MODULE")) continue;
+      if (![getValue(...path)].flat().includes("SYS_MODULE")) continue;
       yield refuse("Talos gives SYS_MODULE to no pod, so Cilium would not start; remove it from the list", ...path);
     }
     const port = ["machine", "features", "kubePrism", "port"];
-    const isMoved = (documents: Parameters<typeof lastAt>[0]) => lastAt(documents, port) !== undefined;
-    if (usesKubePrism(config) && ciliumPort(config) !== KUBE_PRISM && !documentsByNode(config).every(isMoved)) {
+    const isMoved = (documents: Parameters<typeof findLastSetter>[0]) => findLastSetter(documents, port) !== undefined;
+    if (usesKubePrism(config) && getCiliumPort(config) !== KUBE_PRISM && !listDocumentsByNode(config).every(isMoved)) {
       yield refuse(
         `KubePrism listens on ${KUBE_PRISM}; remove it, or set ${port.join(".")} to the same port in patches.global`,
         "k8sServicePort",

@@ -2,45 +2,45 @@
 import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY, isTrueForNova } from "../guest-agent";
-import { allPools, imageOf, poolPath, type ResolvedPool } from "../nodes";
-import { deletes, lastAt, patchedNodes } from "./patch-order";
+import { getPoolImage, getPoolPath, listPools, type ResolvedPool } from "../nodes";
+import { deletes, findLastSetter, listPatchedNodes } from "./patch-order";
 import { type Rule, rule } from "./rule";
 
 /** Extensions whose service of the same name has `configuration: true` in https://github.com/siderolabs/extensions/tree/v1.13.9 */
 const NEED_CONFIG = "bird2 cloudflared lldpd nebula netbird newt nut-client tailscale zerotier".split(" ");
 
-const imagePath = (pool: ResolvedPool): KeyPath =>
-  pool.image === undefined ? ["image"] : [...poolPath(pool), "image"];
+const getImagePath = (pool: ResolvedPool): KeyPath =>
+  pool.image === undefined ? ["image"] : [...getPoolPath(pool), "image"];
 
 const extensionNeeds = rule({
   id: "extension-needs",
   needs: ["name", "image", "controlPlane", "workers", "patches"],
   *check(config) {
-    const told = new Set<string>();
-    for (const pool of allPools(config)) {
-      const image = imageOf(pool, config);
+    const reported = new Set<string>();
+    for (const pool of listPools(config)) {
+      const image = getPoolImage(pool, config);
       if (image.kind !== "factory" || pool.nodes.length === 0) continue;
       const { extensions } = image.schematic;
       const value = image.properties[GUEST_AGENT_PROPERTY] ?? "yes";
-      const lacks =
+      const missing =
         extensions.includes(GUEST_AGENT) && !isTrueForNova(value)
           ? [[GUEST_AGENT, `its channel, which ${GUEST_AGENT_PROPERTY}: "${value}" turns off; remove that property`]]
           : [];
       // Only the apply reads secret patches, and it waits for the end of each boot.
       for (const name of config.patches.secret.length > 0 ? [] : NEED_CONFIG) {
         if (!extensions.includes(`siderolabs/${name}`)) continue;
-        const own = patchedNodes(config).filter((one) => one.pool.name === pool.name);
+        const own = listPatchedNodes(config).filter((one) => one.pool.name === pool.name);
         const isConfigured = own.every(({ documents }) => {
-          const last = lastAt(documents, ["name"], { kind: "ExtensionServiceConfig", name });
+          const last = findLastSetter(documents, ["name"], { kind: "ExtensionServiceConfig", name });
           return last !== undefined && !deletes(last, []);
         });
-        const way = `add an ExtensionServiceConfig with the name ${name} to the patches of all its nodes, or to patches.secret`;
-        if (!isConfigured) lacks.push([`siderolabs/${name}`, `its config in the pool ${pool.name}; ${way}`]);
+        const remedy = `add an ExtensionServiceConfig with the name ${name} to the patches of all its nodes, or to patches.secret`;
+        if (!isConfigured) missing.push([`siderolabs/${name}`, `its config in the pool ${pool.name}; ${remedy}`]);
       }
-      for (const [extension = "", what = ""] of lacks) {
-        const path = imagePath(pool);
-        if (told.has([...path, extension].join())) continue;
-        told.add([...path, extension].join());
+      for (const [extension = "", what = ""] of missing) {
+        const path = getImagePath(pool);
+        if (reported.has([...path, extension].join())) continue;
+        reported.add([...path, extension].join());
         yield {
           path,
           message: `nodes would never end their boot, since ${extension} waits for ${what}, or remove the extension`,
@@ -51,16 +51,16 @@ const extensionNeeds = rule({
 });
 
 /** A `console=` of a schematic replaces Talos' own, `tty1` and `ttyS0`: `buildCmdline` in pkg/imager/imager.go of Talos. */
-export function consoleWarnings(config: ResolvedClusterConfig): readonly string[] {
-  const warnings = allPools(config).flatMap((pool) => {
-    const image = imageOf(pool, config);
+export function listConsoleWarnings(config: ResolvedClusterConfig): readonly string[] {
+  const warnings = listPools(config).flatMap((pool) => {
+    const image = getPoolImage(pool, config);
     if (image.kind !== "factory") return [];
     const { kernelArgs } = image.schematic;
     const port = image.architecture === "arm64" ? "ttyAMA0" : "ttyS0";
     const cause = kernelArgs.find((arg) => /^(console=|-console(=ttyS0)?$)/.test(arg));
     return cause === undefined || kernelArgs.some((arg) => arg.split(",")[0] === `console=${port}`)
       ? []
-      : `${formatPath(imagePath(pool))}: with the kernel argument ${cause}, "openstack console log show" has nothing of Talos; add console=${port} after it`;
+      : `${formatPath(getImagePath(pool))}: with the kernel argument ${cause}, "openstack console log show" has nothing of Talos; add console=${port} after it`;
   });
   return [...new Set(warnings)];
 }

@@ -1,6 +1,7 @@
 import { ciliumValues } from "./cilium-values";
-import { IPV6_RULES } from "./ipv6";
+import { SYSTEM_RULES } from "./conflicts";
 import { EXTENSION_RULES } from "./extensions";
+import { IPV6_RULES } from "./ipv6";
 import { LOAD_BALANCER_RULES } from "./load-balancer";
 import { OWNED_RULES } from "./machine-config";
 import { NAME_RULES } from "./names";
@@ -13,7 +14,6 @@ import { patchValue } from "./patch-values";
 import { PATCH_RULES } from "./patches";
 import { POOL_RULES } from "./pools";
 import type { Rule } from "./rule";
-import { SYSTEM_RULES } from "./said-twice";
 import { SERVICE_ADDRESS_RULES } from "./service-addresses";
 import { VERSION_RULES } from "./versions";
 

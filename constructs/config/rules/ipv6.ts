@@ -1,15 +1,15 @@
 /** Rules about IPv6, which ends at the load balancer. */
-import { below } from "../check";
+import { prefixSection } from "../check";
 import type { ResolvedClusterConfig } from "../cluster";
-import { familiesOf, servesIpv6 } from "../families";
+import { resolveFamilies, servesIpv6 } from "../families";
 import { isIpv6 } from "../ip";
 import type { Finding } from "../reader/errors";
-import { accessLists, type WrittenAccess } from "../sections/access";
+import { listAccessNetworks, type WrittenAccess } from "../sections/access";
 import type { ResolvedLoadBalancer } from "../sections/load-balancer";
 import { type Rule, rule } from "./rule";
 
 /** Keys of a load balancer that conflict with IPv6, with paths below `loadBalancer`. */
-export function* conflictingKeys(settings: ResolvedLoadBalancer): Iterable<Finding> {
+export function* findConflictingKeys(settings: ResolvedLoadBalancer): Iterable<Finding> {
   if (settings.kind === "external" && settings.addresses.every(isIpv6)) {
     yield {
       path: ["addresses"],
@@ -27,10 +27,10 @@ export function* conflictingKeys(settings: ResolvedLoadBalancer): Iterable<Findi
 const keys = rule({
   id: "ipv6-keys",
   needs: ["loadBalancer"],
-  check: ({ loadBalancer }) => Array.from(conflictingKeys(loadBalancer), below("loadBalancer")),
+  check: ({ loadBalancer }) => Array.from(findConflictingKeys(loadBalancer), prefixSection("loadBalancer")),
 });
 
-const WAY_IN = {
+const REMEDIES = {
   haproxy: "set loadBalancer.ipv6: true, or remove it",
   external: "add one to loadBalancer.addresses, or remove it",
   octavia: "remove it, or use loadBalancer.kind: haproxy",
@@ -38,13 +38,13 @@ const WAY_IN = {
 };
 
 /** IPv6 networks that would have no effect, with paths below `access`. */
-export function* unservedNetworks(loadBalancer: ResolvedLoadBalancer, written: WrittenAccess): Iterable<Finding> {
-  for (const { path, cidrs } of accessLists(written)) {
+export function* findUnservedNetworks(loadBalancer: ResolvedLoadBalancer, written: WrittenAccess): Iterable<Finding> {
+  for (const { path, cidrs } of listAccessNetworks(written)) {
     for (const [i, network] of cidrs.entries()) {
       if (!isIpv6(network)) continue;
       if (!servesIpv6(loadBalancer)) {
         const message = `${network} is an IPv6 network, but the load balancer has no IPv6 address`;
-        yield { path: [...path, i], message: `${message}; ${WAY_IN[loadBalancer.kind]}` };
+        yield { path: [...path, i], message: `${message}; ${REMEDIES[loadBalancer.kind]}` };
       } else if (path[0] === "ingress" && loadBalancer.ingress === undefined) {
         const message = `${network} is an IPv6 network, but Services have IPv4 addresses only`;
         yield { path: [...path, i], message: `${message}; add loadBalancer.ingress, or remove it` };
@@ -56,10 +56,11 @@ export function* unservedNetworks(loadBalancer: ResolvedLoadBalancer, written: W
 const clients = rule({
   id: "ipv6-clients",
   needs: ["loadBalancer", "access"],
-  check: ({ loadBalancer }, { access }) => Array.from(unservedNetworks(loadBalancer, access), below("access")),
+  check: ({ loadBalancer }, { access }) =>
+    Array.from(findUnservedNetworks(loadBalancer, access), prefixSection("access")),
 });
 
-const keyOf = ({ kind }: ResolvedLoadBalancer): string => (kind === "external" ? "addresses" : "ipv6");
+const getIpv6Key = ({ kind }: ResolvedLoadBalancer): string => (kind === "external" ? "addresses" : "ipv6");
 
 /** Certificates have no IPv6 address, so that IPv6 can be turned on and off without changing the nodes. */
 const name = rule({
@@ -68,7 +69,7 @@ const name = rule({
   *check({ loadBalancer, dns }) {
     if (!servesIpv6(loadBalancer) || dns.hasName) return;
     yield {
-      path: ["loadBalancer", keyOf(loadBalancer)],
+      path: ["loadBalancer", getIpv6Key(loadBalancer)],
       message:
         "clients reach IPv6 by the cluster's name only; got dns.kind: none; do without IPv6, or give a new cluster a name",
     };
@@ -95,11 +96,11 @@ export const IPV6_RULES: readonly Rule[] = [keys, clients, name, network];
 const APIS = ["kubernetesApi", "talosApi"] as const;
 
 /** Warning if the name of the APIs gets no AAAA record, unless IPv6 is for the ingress alone. */
-export function ipv6Warnings(config: ResolvedClusterConfig): readonly string[] {
-  const { api, wildcard } = familiesOf(config);
+export function listIpv6Warnings(config: ResolvedClusterConfig): readonly string[] {
+  const { api, wildcard } = resolveFamilies(config);
   const without = APIS.filter((list) => !config.access[list].some(isIpv6)).map((list) => `access.${list}`);
   if (!servesIpv6(config.loadBalancer) || api.ipv6 || (wildcard.ipv6 && without.length === APIS.length)) return [];
   return [
-    `loadBalancer.${keyOf(config.loadBalancer)}: ${config.fqdn} gets no AAAA record, since clients would prefer an address that drops their packets; add an IPv6 network to ${without.join(" and ")}`,
+    `loadBalancer.${getIpv6Key(config.loadBalancer)}: ${config.fqdn} gets no AAAA record, since clients would prefer an address that drops their packets; add an IPv6 network to ${without.join(" and ")}`,
   ];
 }

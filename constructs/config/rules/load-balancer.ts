@@ -1,5 +1,5 @@
 /** Rules about the load balancer, its network, and ports 80 and 443. */
-import { didYouMean } from "../../../runtime/common/nearest";
+import { formatSuggestion } from "../../../runtime/common/nearest";
 import { isShared } from "../sections/load-balancer";
 import { isUuid } from "../texts";
 import { type Rule, rule } from "./rule";
@@ -14,7 +14,7 @@ const ingressPool = rule({
       path: ["loadBalancer", "ingress", "pool"],
       message:
         `there is no such worker pool; got ${JSON.stringify(ingress.pool)}` +
-        didYouMean(ingress.pool, pools) +
+        formatSuggestion(ingress.pool, pools) +
         (pools.length > 0 ? `; pools: ${pools.join(", ")}` : "; add one to workers"),
     };
   },
@@ -103,7 +103,7 @@ const noLoadBalancer = rule({
 });
 
 /** Talos assigns the shared address only when etcd runs, so the bootstrap needs the address of each control plane. */
-const sharedAddressWay = rule({
+const sharedAddressRoute = rule({
   id: "shared-address-way",
   needs: ["loadBalancer", "network"],
   *check({ loadBalancer, network }) {
@@ -157,7 +157,7 @@ export const LOAD_BALANCER_RULES: readonly Rule[] = [
   loadBalancerNetwork,
   octaviaNetwork,
   noLoadBalancer,
-  sharedAddressWay,
+  sharedAddressRoute,
   addressesWithoutName,
   cloudProviderClients,
 ];

@@ -3,11 +3,11 @@
  *
  * A test fails if a key or kind of Talos is missing here.
  */
-import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
+import { getValueAt, isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { isPrefix } from "./patch-forms";
-import { documentsByNode, lastAt, type Patched } from "./patch-order";
-import { at, directives, patchRule, setAt } from "./patches";
+import { findLastSetter, listDocumentsByNode, type Patched } from "./patch-order";
+import { createViolation, definePatchRule, findDirectives, getPatchValue } from "./patches";
 import type { Rule } from "./rule";
 
 /** Key that patches can neither set nor delete, with the alternative. */
@@ -20,13 +20,13 @@ interface Owned {
 type Sections = Pick<ResolvedClusterConfig, "name" | "cni" | "kubernetes" | "controlPlane">;
 
 /** `patch` for free use in patches; any other text is the id of the rule with the limits. */
-type Whose = string | Owned;
+type Owner = string | Owned;
 
-interface Places {
-  readonly [key: string]: Whose | Places;
+interface OwnerTable {
+  readonly [key: string]: Owner | OwnerTable;
 }
 
-const from = (key: string, same: NonNullable<Owned["same"]>): Owned => ({
+const createDerivedKey = (key: string, same: NonNullable<Owned["same"]>): Owned => ({
   same,
   owned: `follows from ${key} of the cluster file; set it there and remove it here`,
 });
@@ -39,7 +39,7 @@ const SECRETS: Owned = {
 const COMPONENT = { env: "patch", extraArgs: "patch-arguments", extraVolumes: "patch", resources: "patch" };
 
 /** Main document, down to the keys that are not free for patches. */
-export const MACHINE_CONFIG: Places = {
+export const MACHINE_CONFIG: OwnerTable = {
   version: "patch",
   debug: "patch",
   persist: "patch",
@@ -105,7 +105,7 @@ export const MACHINE_CONFIG: Places = {
   cluster: {
     id: SECRETS,
     secret: SECRETS,
-    clusterName: from("name", ({ name }) => name),
+    clusterName: createDerivedKey("name", ({ name }) => name),
     controlPlane: {
       endpoint: { owned: "follows from name and domain of the cluster file; set it there and remove it here" },
       localAPIServerPort: {
@@ -115,8 +115,8 @@ export const MACHINE_CONFIG: Places = {
     },
     network: {
       dnsDomain: "patch",
-      podSubnets: from("kubernetes.podCidr", ({ kubernetes }) => [kubernetes.podCidr]),
-      serviceSubnets: from("kubernetes.serviceCidr", ({ kubernetes }) => [kubernetes.serviceCidr]),
+      podSubnets: createDerivedKey("kubernetes.podCidr", ({ kubernetes }) => [kubernetes.podCidr]),
+      serviceSubnets: createDerivedKey("kubernetes.serviceCidr", ({ kubernetes }) => [kubernetes.serviceCidr]),
       cni: {
         name: {
           owned:
@@ -167,7 +167,10 @@ export const MACHINE_CONFIG: Places = {
     inlineManifests: "patch-manifest-name",
     adminKubeconfig: "patch",
     allowSchedulingOnMasters: "patch",
-    allowSchedulingOnControlPlanes: from("controlPlane.schedulable", ({ controlPlane }) => controlPlane.schedulable),
+    allowSchedulingOnControlPlanes: createDerivedKey(
+      "controlPlane.schedulable",
+      ({ controlPlane }) => controlPlane.schedulable,
+    ),
   },
 };
 
@@ -264,33 +267,40 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   ZswapConfig: "patch",
 };
 
-const isOwned = (value: Whose | Places): value is Owned => isMapping(value) && typeof value["owned"] === "string";
+const isOwned = (value: Owner | OwnerTable): value is Owned => isMapping(value) && typeof value["owned"] === "string";
 
 /** Keys of the main document in the table, with their owners. */
-export const places = (table: Places = MACHINE_CONFIG, path: KeyPath = []): readonly (readonly [KeyPath, Whose])[] =>
+export const listKeyOwners = (
+  table: OwnerTable = MACHINE_CONFIG,
+  path: KeyPath = [],
+): readonly (readonly [KeyPath, Owner])[] =>
   Object.entries(table).flatMap(([key, value]) =>
-    typeof value === "string" || isOwned(value) ? [[[...path, key], value] as const] : places(value, [...path, key]),
+    typeof value === "string" || isOwned(value)
+      ? [[[...path, key], value] as const]
+      : listKeyOwners(value, [...path, key]),
   );
 
 /** Keys that patches can neither set nor delete, with the alternatives. */
-const OWNED_PLACES: readonly (readonly [path: KeyPath, owned: Owned])[] = places().flatMap(([path, whose]) =>
-  typeof whose === "string" ? [] : [[path, whose] as const],
+const OWNED_KEYS: readonly (readonly [path: KeyPath, owned: Owned])[] = listKeyOwners().flatMap(([path, owner]) =>
+  typeof owner === "string" ? [] : [[path, owner] as const],
 );
 
 const ETCD_CA = ["cluster", "etcd", "ca"];
 
 /** True if patches give all control planes the same complete CA of etcd, which no other machine uses. */
 function hasOwnEtcdCa(config: Patched): boolean {
-  const controlPlanes = documentsByNode(config, "controlplane");
+  const controlPlanes = listDocumentsByNode(config, "controlplane");
   return ["crt", "key"].every((part) => {
     const path = [...ETCD_CA, part];
-    const [first, ...others] = controlPlanes.map((documents) => valueAt(lastAt(documents, path)?.content, path));
+    const [first, ...others] = controlPlanes.map((documents) =>
+      getValueAt(findLastSetter(documents, path)?.content, path),
+    );
     return typeof first === "string" && others.every((other) => other === first);
   });
 }
 
 /** Warning about a CA of etcd in patches. */
-export const etcdCaWarnings = (config: Patched): readonly string[] =>
+export const listEtcdCaWarnings = (config: Patched): readonly string[] =>
   hasOwnEtcdCa(config)
     ? [
         "patches: cluster.etcd.ca replaces the CA of secrets.yaml; never add, change or remove it in a running cluster, since members of etcd with different CAs refuse each other",
@@ -298,16 +308,16 @@ export const etcdCaWarnings = (config: Patched): readonly string[] =>
     : [];
 
 /** Keys that are not for patches. With cni.kind none, patches configure the pod network. */
-const ownedIn = ({ cni }: Pick<ResolvedClusterConfig, "cni">): typeof OWNED_PLACES =>
-  cni.kind === "none" ? OWNED_PLACES.filter(([path]) => !path.includes("cni")) : OWNED_PLACES;
+const listOwnedKeys = ({ cni }: Pick<ResolvedClusterConfig, "cni">): typeof OWNED_KEYS =>
+  cni.kind === "none" ? OWNED_KEYS.filter(([path]) => !path.includes("cni")) : OWNED_KEYS;
 
-const patchOwned = patchRule(
+const patchOwned = definePatchRule(
   "patch-owned",
   function* (document, config) {
-    for (const [path, { owned, same }] of ownedIn(config)) {
-      const value = setAt(document, path);
+    for (const [path, { owned, same }] of listOwnedKeys(config)) {
+      const value = getPatchValue(document, path);
       if (value === undefined || JSON.stringify(value) === JSON.stringify(same?.(config))) continue;
-      if (!isPrefix(ETCD_CA, path) || !hasOwnEtcdCa(config)) yield at(document, path, owned);
+      if (!isPrefix(ETCD_CA, path) || !hasOwnEtcdCa(config)) yield createViolation(document, path, owned);
     }
   },
   ["cni", "kubernetes"],
@@ -316,22 +326,22 @@ const patchOwned = patchRule(
 /** Documents that every node gets, for its name and the address of the API. */
 const OWNED_KINDS: readonly unknown[] = ["HostnameConfig", "StaticHostConfig"];
 
-const patchDeletesOwned = patchRule(
+const patchDeletesOwned = definePatchRule(
   "patch-deletes-owned",
   function* (document, config: Pick<ResolvedClusterConfig, "cni">) {
-    const owned = document.isMain ? [["machine", "type"], ...ownedIn(config).map(([path]) => path)] : [];
-    for (const { path, value } of directives(document.content)) {
+    const owned = document.isMain ? [["machine", "type"], ...listOwnedKeys(config).map(([path]) => path)] : [];
+    for (const { path, value } of findDirectives(document.content)) {
       const lost = owned.find((place) => isPrefix(path, place) || isPrefix(place, path));
       if (value !== "delete") continue;
       if (lost !== undefined) {
-        yield at(
+        yield createViolation(
           document,
           [...path, "$patch"],
           `deletes ${lost.join(".")}, which every node needs; delete only the key that you mean`,
         );
       } else if (path.length === 0 && OWNED_KINDS.includes(document.content["kind"])) {
         const kind = String(document.content["kind"]);
-        yield at(
+        yield createViolation(
           document,
           ["$patch"],
           `deletes the ${kind}, which every node needs for its name or to find the API; remove it`,

@@ -1,6 +1,6 @@
 /** Rules about names in OpenStack, Kubernetes and DNS that depend on several sections. */
-import { fqdnOf, isInZone, nodeName } from "../names";
-import { allPools, poolPath } from "../nodes";
+import { formatFqdn, formatNodeName, isInZone } from "../names";
+import { getPoolPath, listPools } from "../nodes";
 import { type Rule, rule } from "./rule";
 
 /** Longest host name and DNS label; a server's name becomes the name of its Kubernetes node. */
@@ -12,12 +12,12 @@ const serverNameLength = rule({
   id: "server-name-length",
   needs: ["name", "controlPlane", "workers"],
   *check(config) {
-    for (const pool of allPools(config)) {
-      const longest = pool.nodes.at(-1)?.name ?? nodeName(config.name, pool.name, 0);
+    for (const pool of listPools(config)) {
+      const longest = pool.nodes.at(-1)?.name ?? formatNodeName(config.name, pool.name, 0);
       const excess = longest.length - MAX_LABEL;
       if (excess > 0) {
         yield {
-          path: pool.machineType === "worker" ? poolPath(pool) : ["name"],
+          path: pool.machineType === "worker" ? getPoolPath(pool) : ["name"],
           message:
             `servers of pool "${pool.name}" get names such as ${longest}: ${longest.length} characters, ` +
             `${excess} more than the ${MAX_LABEL} that a node name can have; shorten the name of the cluster or of the pool`,
@@ -42,7 +42,7 @@ const fqdnLength = rule({
   needs: ["name", "domain"],
   *check(config) {
     const { domain = "" } = config;
-    const fqdn = fqdnOf(config);
+    const fqdn = formatFqdn(config);
     const label = domain.split(".").find((part) => part.length > MAX_LABEL);
     if (label !== undefined) {
       yield {
@@ -64,7 +64,7 @@ const dnsZone = rule({
   needs: ["name", "domain", "dns"],
   *check(config) {
     const { dns, domain } = config;
-    const fqdn = fqdnOf(config);
+    const fqdn = formatFqdn(config);
     if (domain === undefined) return;
     // Kinds without a zone create no records.
     if (!("zone" in dns) || isInZone(fqdn, dns.zone)) return;
@@ -81,8 +81,8 @@ const dnsNames = rule({
   *check(config) {
     const { names } = config.dns;
     for (const [i, name] of names.entries()) {
-      const twice = name === fqdnOf(config) ? "is the cluster's own name" : "is given twice";
-      if (name === fqdnOf(config) || names.indexOf(name) < i) {
+      const twice = name === formatFqdn(config) ? "is the cluster's own name" : "is given twice";
+      if (name === formatFqdn(config) || names.indexOf(name) < i) {
         yield { path: ["dns", "names", i], message: `${name} ${twice}; remove it` };
       }
     }

@@ -1,9 +1,9 @@
 /** Rules about address ranges: valid, separate, and large enough. */
 import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { familyOf, networkOf, overlap, prefixOf, reservedIn, sizeOf } from "../ip";
-import { nodeCount } from "../nodes";
-import { accessLists } from "../sections/access";
+import { countAddresses, findReservedNetworks, getFamily, getPrefixLength, overlaps, toNetworkCidr } from "../ip";
+import { countNodes } from "../nodes";
+import { listAccessNetworks } from "../sections/access";
 import { NETWORK_SOURCES } from "../sections/network";
 import { type Rule, rule } from "./rule";
 
@@ -13,33 +13,35 @@ interface Range {
 }
 
 /** Address range of the nodes, if the file has it. */
-function nodeRange({ network }: Pick<ResolvedClusterConfig, "network">): readonly Range[] {
+function listNodeRanges({ network }: Pick<ResolvedClusterConfig, "network">): readonly Range[] {
   if (network.kind === "create") return [{ path: ["network", "create", "cidr"], cidr: network.cidr }];
   return network.cidr === undefined ? [] : [{ path: ["network", "cidr"], cidr: network.cidr }];
 }
 
 /** The nodes' range is last: an overlap is reported at the later one, and this one is most often in the file. */
-const clusterRanges = (config: Pick<ResolvedClusterConfig, "kubernetes" | "network">): readonly Range[] => [
+const listClusterRanges = (config: Pick<ResolvedClusterConfig, "kubernetes" | "network">): readonly Range[] => [
   { path: ["kubernetes", "podCidr"], cidr: config.kubernetes.podCidr },
   { path: ["kubernetes", "serviceCidr"], cidr: config.kubernetes.serviceCidr },
-  ...nodeRange(config),
+  ...listNodeRanges(config),
 ];
 
-const accessRanges = ({ access }: Pick<ResolvedClusterConfig, "access">): readonly Range[] =>
-  accessLists(access).flatMap(({ path, cidrs }) => cidrs.map((cidr, i) => ({ path: ["access", ...path, i], cidr })));
+const listAccessRanges = ({ access }: Pick<ResolvedClusterConfig, "access">): readonly Range[] =>
+  listAccessNetworks(access).flatMap(({ path, cidrs }) =>
+    cidrs.map((cidr, i) => ({ path: ["access", ...path, i], cidr })),
+  );
 
 const cidrHostBits = rule({
   id: "cidr-host-bits",
   needs: ["network", "kubernetes", "access"],
   *check(config, file) {
     // Without access.ssh, its networks are those of talosApi, which are reported there.
-    const written = accessRanges(config).filter(({ path }) => path[1] !== "ssh" || file.access.ssh !== undefined);
-    for (const { path, cidr } of [...clusterRanges(config), ...written]) {
-      if (networkOf(cidr) !== cidr) {
-        const single = path[0] === "access" ? `, or /${familyOf(cidr) === 4 ? 32 : 128} for one address` : "";
+    const written = listAccessRanges(config).filter(({ path }) => path[1] !== "ssh" || file.access.ssh !== undefined);
+    for (const { path, cidr } of [...listClusterRanges(config), ...written]) {
+      if (toNetworkCidr(cidr) !== cidr) {
+        const single = path[0] === "access" ? `, or /${getFamily(cidr) === 4 ? 32 : 128} for one address` : "";
         yield {
           path,
-          message: `must not have host bits set; got ${cidr}; use ${networkOf(cidr)}${single}`,
+          message: `must not have host bits set; got ${cidr}; use ${toNetworkCidr(cidr)}${single}`,
         };
       }
     }
@@ -50,10 +52,10 @@ const cidrOverlap = rule({
   id: "cidr-overlap",
   needs: ["network", "kubernetes"],
   *check(config) {
-    const ranges = clusterRanges(config);
+    const ranges = listClusterRanges(config);
     for (const [i, a] of ranges.entries()) {
       for (const b of ranges.slice(i + 1)) {
-        if (overlap(a.cidr, b.cidr)) {
+        if (overlaps(a.cidr, b.cidr)) {
           yield {
             path: b.path,
             message: `must not overlap ${formatPath(a.path)} (${a.cidr}); got ${b.cidr}; change one of them`,
@@ -68,8 +70,8 @@ const cidrReserved = rule({
   id: "cidr-reserved",
   needs: ["network", "kubernetes"],
   *check(config) {
-    for (const { path, cidr } of clusterRanges(config)) {
-      for (const { network, purpose } of reservedIn(cidr)) {
+    for (const { path, cidr } of listClusterRanges(config)) {
+      for (const { network, purpose } of findReservedNetworks(cidr)) {
         yield {
           path,
           message: `must not overlap ${network} (${purpose}); got ${cidr}; use a private network, for example of 10.0.0.0/8`,
@@ -86,10 +88,10 @@ const networkSize = rule({
   id: "network-size",
   needs: ["network", "controlPlane", "workers", "loadBalancer", "cloudProvider"],
   *check(config) {
-    const ofServices = config.cloudProvider.serviceAddresses?.names.length ?? 0;
-    const machines = nodeCount(config) + config.loadBalancer.machines + ofServices;
-    for (const { path, cidr } of nodeRange(config)) {
-      const free = sizeOf(cidr) - RESERVED_ADDRESSES;
+    const serviceAddressCount = config.cloudProvider.serviceAddresses?.names.length ?? 0;
+    const machines = countNodes(config) + config.loadBalancer.machines + serviceAddressCount;
+    for (const { path, cidr } of listNodeRanges(config)) {
+      const free = countAddresses(cidr) - RESERVED_ADDRESSES;
       if (machines > free) {
         yield {
           path,
@@ -108,14 +110,14 @@ const podCidrSize = rule({
   needs: ["kubernetes", "controlPlane", "workers"],
   *check(config) {
     const { podCidr } = config.kubernetes;
-    const nodes = nodeCount(config);
-    const room = Math.floor(2 ** (NODE_PREFIX - prefixOf(podCidr)));
-    if (prefixOf(podCidr) < NODE_PREFIX - 16) {
+    const nodes = countNodes(config);
+    const capacity = Math.floor(2 ** (NODE_PREFIX - getPrefixLength(podCidr)));
+    if (getPrefixLength(podCidr) < NODE_PREFIX - 16) {
       yield { path: ["kubernetes", "podCidr"], message: `must be /8 or smaller; got ${podCidr}; use a longer prefix` };
-    } else if (room < nodes) {
+    } else if (capacity < nodes) {
       yield {
         path: ["kubernetes", "podCidr"],
-        message: `must have a /${NODE_PREFIX} for each of ${nodes} nodes; ${podCidr} has only ${room}; use a shorter prefix, at most /${NODE_PREFIX - Math.ceil(Math.log2(nodes))}`,
+        message: `must have a /${NODE_PREFIX} for each of ${nodes} nodes; ${podCidr} has only ${capacity}; use a shorter prefix, at most /${NODE_PREFIX - Math.ceil(Math.log2(nodes))}`,
       };
     }
   },

@@ -1,7 +1,7 @@
 /** Rules about fixed addresses of nodes: valid in their network, free, and unique. */
 import { formatPath, type KeyPath } from "../../../runtime/common/json";
-import { isHostIn, routerIn } from "../ip";
-import { allPools, poolPath, type Pools } from "../nodes";
+import { getRouterAddress, isHostIn } from "../ip";
+import { getPoolPath, listPools, type Pools } from "../nodes";
 import { type Rule, rule } from "./rule";
 
 interface FixedAddress {
@@ -9,10 +9,10 @@ interface FixedAddress {
   readonly address: string;
 }
 
-const fixedIn = (pools: Pools): readonly FixedAddress[] =>
-  allPools(pools).flatMap((pool) =>
+const findFixedAddresses = (pools: Pools): readonly FixedAddress[] =>
+  listPools(pools).flatMap((pool) =>
     pool.nodes.flatMap(({ name, address }) =>
-      address === undefined ? [] : [{ path: [...poolPath(pool), "addresses", name], address }],
+      address === undefined ? [] : [{ path: [...getPoolPath(pool), "addresses", name], address }],
     ),
   );
 
@@ -23,13 +23,13 @@ const addressesNetwork = rule({
     const { cidr } = network;
     // Only Neutron knows the addresses of this network.
     if (cidr === undefined) return;
-    for (const { path, address } of fixedIn(pools)) {
+    for (const { path, address } of findFixedAddresses(pools)) {
       if (!isHostIn(address, cidr)) {
         yield {
           path,
           message: `must be a host address in the nodes' network ${cidr}; got ${address}`,
         };
-      } else if (network.kind === "create" && address === routerIn(cidr)) {
+      } else if (network.kind === "create" && address === getRouterAddress(cidr)) {
         yield { path, message: `${address} is the router's address; use one near the end of ${cidr}` };
       }
     }
@@ -41,13 +41,13 @@ const addressesSubnet = rule({
   needs: ["network", "controlPlane", "workers"],
   *check({ network, ...pools }) {
     if (!("subnet" in network) || network.subnet !== undefined) return;
-    for (const { path } of fixedIn(pools).slice(0, 1)) {
+    for (const { path } of findFixedAddresses(pools).slice(0, 1)) {
       yield { path, message: "needs the subnet of the address; set network.subnet" };
     }
   },
 });
 
-const addressesTwice = rule({
+const duplicateAddresses = rule({
   id: "addresses-twice",
   needs: ["loadBalancer", "controlPlane", "workers"],
   *check({ loadBalancer, ...pools }) {
@@ -56,7 +56,7 @@ const addressesTwice = rule({
       taken.set(loadBalancer.nodeAddress, ["loadBalancer", "nodeAddress"]);
       for (const [i, address] of loadBalancer.addresses.entries()) taken.set(address, ["loadBalancer", "addresses", i]);
     }
-    for (const { path, address } of fixedIn(pools)) {
+    for (const { path, address } of findFixedAddresses(pools)) {
       const other = taken.get(address);
       if (other !== undefined) {
         yield { path, message: `${address} is already the address of ${formatPath(other)}; use another one` };
@@ -67,4 +67,4 @@ const addressesTwice = rule({
 });
 
 /** Rules about fixed addresses of nodes. */
-export const ADDRESS_RULES: readonly Rule[] = [addressesNetwork, addressesSubnet, addressesTwice];
+export const ADDRESS_RULES: readonly Rule[] = [addressesNetwork, addressesSubnet, duplicateAddresses];

@@ -4,7 +4,7 @@
  * Talos refuses both forms together, and machine configs have the keys, since they use the version contract of 1.13. See
  * `V1Alpha1ConflictValidate` and v1alpha1_k8s_bridge.go in https://github.com/siderolabs/talos/tree/v1.14.1/pkg/machinery/config/types
  */
-import { changed, isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
+import { getValueAt, isMapping, type KeyPath, updateAt } from "../../../runtime/common/json";
 import { isLabelValue, isQualifiedName } from "../kubernetes-names";
 
 /** Content of a document. */
@@ -35,23 +35,23 @@ interface Form {
 const DELETE = { $patch: "delete" };
 
 /** True for `$patch: delete`. */
-export const isDeletion = (value: unknown): boolean => valueAt(value, ["$patch"]) === "delete";
+export const isDeletion = (value: unknown): boolean => getValueAt(value, ["$patch"]) === "delete";
 
 /** Talos' decoder also accepts the booleans of YAML 1.1. */
 const isTrue = (value: unknown): boolean => /^(true|yes|on|y)$/i.test(String(value));
 
-const below = (place: string, ...keys: readonly string[]) =>
+const mapKeysUnder = (place: string, ...keys: readonly string[]) =>
   Object.fromEntries(keys.map((key) => [key, `${place}.${key}`]));
 
-const opposite =
+const moveNegated =
   (place: string): Move =>
   (value) => [[place, isDeletion(value) ? false : !isTrue(value)]];
 
 /** A key that the main document lacks; its default, or an empty mapping, needs none. */
-const lacking =
-  (advice: string, ...usual: readonly unknown[]): Move =>
+const refuseUnlessDefault =
+  (advice: string, ...defaults: readonly unknown[]): Move =>
   (value) =>
-    usual.includes(value) || isDeletion(value) || JSON.stringify(value) === "{}" ? [] : { refused: advice };
+    defaults.includes(value) || isDeletion(value) || JSON.stringify(value) === "{}" ? [] : { refused: advice };
 
 const NO_KEY = "has no equivalent in the machine configs of this program, which have the form of Talos 1.13; remove it";
 const POD = ["image", "extraArgs", "env", "resources"];
@@ -66,41 +66,45 @@ export const AUTHENTICATION_FILE = "/system/config/kubernetes/kube-apiserver/aut
 
 /** True for a configuration of authentication that the API server refuses beside --anonymous-auth. */
 export const setsAnonymous = (configuration: unknown): boolean =>
-  isMapping(valueAt(configuration, ["anonymous"])) && !isDeletion(valueAt(configuration, ["anonymous"]));
+  isMapping(getValueAt(configuration, ["anonymous"])) && !isDeletion(getValueAt(configuration, ["anonymous"]));
 
 /** Entries of a document's `taints`, without that of control planes, which follows from a key of the main document. */
-export const taintsIn = (taints: unknown): readonly { readonly key: string; readonly text: unknown }[] =>
+export const listTaintEntries = (taints: unknown): readonly { readonly key: string; readonly text: unknown }[] =>
   Object.entries(isMapping(taints) && !isDeletion(taints) ? taints : {})
     .filter(([key]) => key !== CONTROL_PLANE)
     .map(([key, text]) => ({ key, text }));
 
 /** Parts of a taint that is written as EFFECT or VALUE:EFFECT. */
-export function taintOf(text: unknown): { readonly value: string; readonly effect: string } {
+export function parseTaint(text: unknown): { readonly value: string; readonly effect: string } {
   const [effect = "", ...value] = String(text).split(":").reverse();
   return { value: value.reverse().join(":"), effect };
 }
 
 /** The other taints are merged for each node: see `mergeTaints`. */
-const taints: Move = (written, isForControlPlanes) => {
-  for (const { key, text } of taintsIn(written).filter((one) => !isDeletion(one.text))) {
-    const { value, effect } = taintOf(text);
+const moveTaints: Move = (written, isForControlPlanes) => {
+  for (const { key, text } of listTaintEntries(written).filter((one) => !isDeletion(one.text))) {
+    const { value, effect } = parseTaint(text);
     if (isQualifiedName(key) && isLabelValue(value) && /^(NoExecute|(Prefer)?NoSchedule)$/.test(effect)) continue;
     return {
       refused: `each taint must be EFFECT or VALUE:EFFECT, with NoSchedule, PreferNoSchedule or NoExecute, and a key and value as for a label; correct ${key}`,
     };
   }
-  const own = isDeletion(written) ? written : valueAt(written, [CONTROL_PLANE]);
+  const own = isDeletion(written) ? written : getValueAt(written, [CONTROL_PLANE]);
   return isForControlPlanes && own !== undefined ? [["cluster.allowSchedulingOnControlPlanes", isDeletion(own)]] : [];
 };
 
-const staticPod = (name: string, more: Form["keys"] = {}): Form => ({
+const createStaticPodForm = (name: string, more: Form["keys"] = {}): Form => ({
   replaces: `cluster.${name}`,
-  keys: { ...below(`cluster.${name}`, ...POD), enabled: opposite(`machine.controlPlane.${name}.disabled`), ...more },
+  keys: {
+    ...mapKeysUnder(`cluster.${name}`, ...POD),
+    enabled: moveNegated(`machine.controlPlane.${name}.disabled`),
+    ...more,
+  },
   deleted: [`machine.controlPlane.${name}.disabled`, true],
   isForControlPlanes: true,
 });
 
-const whole = (replaces: string, key: string, isForControlPlanes = true): Form => ({
+const createSingleKeyForm = (replaces: string, key: string, isForControlPlanes = true): Form => ({
   replaces,
   keys: { [key]: replaces },
   isForControlPlanes,
@@ -125,17 +129,17 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
     KubeAPIServerConfig: {
       replaces: "cluster.apiServer",
       keys: {
-        ...below("cluster.apiServer", ...POD),
+        ...mapKeysUnder("cluster.apiServer", ...POD),
         apiPort: "cluster.controlPlane.localAPIServerPort",
         certExtraSANs: "cluster.apiServer.certSANs",
-        startupProbes: lacking(NO_KEY, false),
+        startupProbes: refuseUnlessDefault(NO_KEY, false),
       },
       deleted: ["cluster.controlPlane.localAPIServerPort", DELETE],
       isForControlPlanes: true,
     },
     KubeAdmissionControlConfig: { replaces: "cluster.apiServer.admissionControl", isForControlPlanes: true },
-    KubeAggregatorCAConfig: whole("cluster.aggregatorCA", "issuingCA"),
-    KubeAuditPolicyConfig: whole("cluster.apiServer.auditPolicy", "configuration"),
+    KubeAggregatorCAConfig: createSingleKeyForm("cluster.aggregatorCA", "issuingCA"),
+    KubeAuditPolicyConfig: createSingleKeyForm("cluster.apiServer.auditPolicy", "configuration"),
     // Talos writes its file, but sets these arguments only with a KubeAPIServerConfig; an empty list removes an argument.
     KubeAuthenticationConfig: {
       replaces: "cluster.apiServer",
@@ -152,18 +156,22 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
       replaces: "cluster.clusterName",
       keys: { clusterName: "cluster.clusterName", endpoint: "cluster.controlPlane.endpoint" },
     },
-    KubeControllerManagerConfig: staticPod("controllerManager"),
-    KubeCredentialProviderConfig: whole("machine.kubelet.credentialProviderConfig", "configuration", false),
-    KubeEtcdEncryptionConfig: whole("cluster.secretboxEncryptionSecret", "config"),
+    KubeControllerManagerConfig: createStaticPodForm("controllerManager"),
+    KubeCredentialProviderConfig: createSingleKeyForm(
+      "machine.kubelet.credentialProviderConfig",
+      "configuration",
+      false,
+    ),
+    KubeEtcdEncryptionConfig: createSingleKeyForm("cluster.secretboxEncryptionSecret", "config"),
     KubeFlannelCNIConfig: {
       replaces: `${CNI}.flannel`,
       keys: {
-        ...below(`${CNI}.flannel`, "extraArgs", "kubeNetworkPoliciesEnabled"),
-        backendType: lacking(
+        ...mapKeysUnder(`${CNI}.flannel`, "extraArgs", "kubeNetworkPoliciesEnabled"),
+        backendType: refuseUnlessDefault(
           "must be vxlan, the only traffic of Flannel that the security groups allow; remove it",
           "vxlan",
         ),
-        backendPort: lacking("must be 4789, the port that the security groups allow; remove it", 4789),
+        backendPort: refuseUnlessDefault("must be 4789, the port that the security groups allow; remove it", 4789),
       },
       present: [`${CNI}.name`, "flannel"],
       deleted: [`${CNI}.name`, "none"],
@@ -172,47 +180,49 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
     KubeNetworkConfig: {
       replaces: "cluster.network",
       keys: {
-        ...below("cluster.network", "dnsDomain", "podSubnets", "serviceSubnets"),
+        ...mapKeysUnder("cluster.network", "dnsDomain", "podSubnets", "serviceSubnets"),
         // 0 is Talos' default.
         nodeCIDRMaskSizeIPv4: (size) =>
           size === 0 ? [] : [["cluster.controllerManager.extraArgs.node-cidr-mask-size-ipv4", String(size)]],
-        nodeCIDRMaskSizeIPv6: lacking("has no effect, since pods have IPv4 only; remove it", 64, 0),
+        nodeCIDRMaskSizeIPv6: refuseUnlessDefault("has no effect, since pods have IPv4 only; remove it", 64, 0),
       },
     },
     KubeNodeConfig: {
       replaces: "machine.nodeLabels",
       keys: {
-        ...below("machine.kubelet", "skipNodeRegistration", "registerWithFQDN"),
+        ...mapKeysUnder("machine.kubelet", "skipNodeRegistration", "registerWithFQDN"),
         nodeIP: (value) => (JSON.stringify(value) === "{}" ? [] : [["machine.kubelet.nodeIP", value]]),
         labels: "machine.nodeLabels",
         annotations: "machine.nodeAnnotations",
-        taints,
+        taints: moveTaints,
       },
     },
     KubePrismConfig: {
       replaces: "machine.features.kubePrism",
-      keys: below("machine.features.kubePrism", "port"),
+      keys: mapKeysUnder("machine.features.kubePrism", "port"),
       present: ["machine.features.kubePrism.enabled", true],
       deleted: ["machine.features.kubePrism.enabled", false],
     },
     KubeProxyConfig: {
       replaces: "cluster.proxy",
       keys: {
-        ...below("cluster.proxy", "image", "mode", "extraArgs"),
-        enabled: opposite("cluster.proxy.disabled"),
-        config: lacking("kube-proxy has no configuration file here; remove it, and use its flags in extraArgs"),
+        ...mapKeysUnder("cluster.proxy", "image", "mode", "extraArgs"),
+        enabled: moveNegated("cluster.proxy.disabled"),
+        config: refuseUnlessDefault(
+          "kube-proxy has no configuration file here; remove it, and use its flags in extraArgs",
+        ),
       },
       deleted: ["cluster.proxy.disabled", true],
       isForControlPlanes: true,
     },
-    KubeSchedulerConfig: staticPod("scheduler", below("cluster.scheduler", "config")),
+    KubeSchedulerConfig: createStaticPodForm("scheduler", mapKeysUnder("cluster.scheduler", "config")),
     KubeServiceAccountConfig: {
       replaces: "cluster.serviceAccount",
       keys: {
         "issuer.privateKey": "cluster.serviceAccount",
         "issuer.issuerURL": (url) =>
           ["service-account-issuer", "api-audiences"].map((name): Setting => [[...API_ARGUMENTS, name], url]),
-        accepted: lacking(
+        accepted: refuseUnlessDefault(
           "has no equivalent here; remove it, and list service-account-issuer or api-audiences in extraArgs of KubeAPIServerConfig",
         ),
       },
@@ -220,25 +230,25 @@ export const FORMS: ReadonlyMap<unknown, Form> = new Map<unknown, Form>(
     },
     KubeTalosAPIAccessConfig: {
       replaces: API_ACCESS,
-      keys: below(API_ACCESS, "allowedRoles", "allowedKubernetesNamespaces"),
+      keys: mapKeysUnder(API_ACCESS, "allowedRoles", "allowedKubernetesNamespaces"),
       present: [`${API_ACCESS}.enabled`, true],
       isForControlPlanes: true,
     },
     KubeletConfig: {
       replaces: "machine.kubelet",
       keys: {
-        ...below("machine.kubelet", "image", "extraArgs", "clusterDNS", "defaultRuntimeSeccompProfileEnabled"),
+        ...mapKeysUnder("machine.kubelet", "image", "extraArgs", "clusterDNS", "defaultRuntimeSeccompProfileEnabled"),
         config: "machine.kubelet.extraConfig",
       },
       deleted: ["machine.kubelet.skipNodeRegistration", true],
     },
-    ResolverConfig: whole("machine.features.hostDNS", "hostDNS", false),
+    ResolverConfig: createSingleKeyForm("machine.features.hostDNS", "hostDNS", false),
     UnattendedInstallConfig: {
       replaces: "machine.install",
       keys: Object.fromEntries(
         ["reboot", "installer", "provisioning"].map((key) => [
           key,
-          lacking(
+          refuseUnlessDefault(
             "has no effect, since servers boot from an installed image; remove the document, and see the key image",
           ),
         ]),
@@ -257,10 +267,10 @@ export interface Translation {
   /** Keys that the main document cannot express, with the advice. */
   readonly refused: readonly (readonly [path: KeyPath, message: string])[];
   /** Path in the document as it is written, for a path in `main`. */
-  readonly asWritten: (path: KeyPath) => KeyPath;
+  readonly toWrittenPath: (path: KeyPath) => KeyPath;
 }
 
-const pathOf = (place: string | KeyPath): KeyPath => (typeof place === "string" ? place.split(".") : place);
+const toKeyPath = (place: string | KeyPath): KeyPath => (typeof place === "string" ? place.split(".") : place);
 
 /** True if the second path begins with the first. */
 export const isPrefix = (path: KeyPath, of: KeyPath): boolean => path.every((key, i) => key === of[i]);
@@ -277,11 +287,11 @@ export function translate(content: Content, isForControlPlanes: boolean): Transl
   const rest: Record<string, unknown> = {};
   const move = (from: KeyPath, value: unknown): void => {
     const name = from.join(".");
-    const how = keys !== undefined && Object.hasOwn(keys, name) ? keys[name] : undefined;
+    const mapping = keys !== undefined && Object.hasOwn(keys, name) ? keys[name] : undefined;
     if (value === null) return;
-    if (typeof how === "string") moved.push([from, how, value]);
-    else if (how !== undefined) {
-      const result = how(value, isForControlPlanes);
+    if (typeof mapping === "string") moved.push([from, mapping, value]);
+    else if (mapping !== undefined) {
+      const result = mapping(value, isForControlPlanes);
       if ("refused" in result) refused.push([from, result.refused]);
       else moved.push(...result.map((setting) => [from, ...setting] as const));
     } else if (isResolver) rest[name] = value;
@@ -296,13 +306,13 @@ export function translate(content: Content, isForControlPlanes: boolean): Transl
     for (const [key, value] of Object.entries(body)) move([key], value);
   }
   return {
-    replaces: pathOf(replaces),
-    main: moved.reduce<unknown>((main, [, to, value]) => changed(main, pathOf(to), () => value), {}) as Content,
+    replaces: toKeyPath(replaces),
+    main: moved.reduce<unknown>((main, [, to, value]) => updateAt(main, toKeyPath(to), () => value), {}) as Content,
     rest: stays ? [content] : Object.keys(rest).length === 0 ? [] : [{ apiVersion, kind, ...rest }],
     refused,
-    asWritten: (path) => {
-      const [from = [], to = []] = moved.find(([, place]) => isPrefix(pathOf(place), path)) ?? [];
-      const inner = path.slice(pathOf(to).length + (keys === undefined ? 1 : 0));
+    toWrittenPath: (path) => {
+      const [from = [], to = []] = moved.find(([, place]) => isPrefix(toKeyPath(place), path)) ?? [];
+      const inner = path.slice(toKeyPath(to).length + (keys === undefined ? 1 : 0));
       return to.length === 0 || from[0] === "$patch" ? from : [...from, ...inner];
     },
   };

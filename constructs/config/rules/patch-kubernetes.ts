@@ -1,48 +1,55 @@
 /** Rules about Kubernetes in patches: images, arguments, feature gates and kubelets. */
 import { isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { nodeRestriction } from "../kubernetes-names";
-import { fateOfGate, isNewerThan, minorOf } from "../releases";
+import { checkNodeRestriction } from "../kubernetes-names";
+import { findGateFate, isNewerThan, toMinorVersion } from "../releases";
 import { type Patched, reachesComponent } from "./patch-order";
-import { at, type PatchDocument, patchDocuments, patchRule, setAt } from "./patches";
+import { createViolation, definePatchRule, getPatchValue, listPatchDocuments, type PatchDocument } from "./patches";
 import type { Rule } from "./rule";
 
 /** Components whose images a patch can set. Their tags are versions, which belong in kubernetes.version. */
 const COMPONENTS = ["kubelet", "apiServer", "controllerManager", "scheduler", "proxy"] as const;
 
 /** Images in a document, with their versions. */
-const imagesIn = (document: PatchDocument) =>
+const listComponentImages = (document: PatchDocument) =>
   COMPONENTS.flatMap((component) => {
     const path = [component === "kubelet" ? "machine" : "cluster", component, "image"];
-    const image = setAt(document, path);
+    const image = getPatchValue(document, path);
     if (typeof image !== "string") return [];
     // As Talos reads it: registry.example.org:5000/kubelet:v1.36.3@sha256:…
     const [, name = "", version] = /^(.*?)(?::(v[^:@/]+))?(?:@.*)?$/.exec(image) ?? [];
     return [{ component, path, name, version }];
   });
 
-const advice = ({ component, name }: { component: string; name: string }): string =>
+const formatImageAdvice = ({ component, name }: { component: string; name: string }): string =>
   `use kubernetes.images.${component}: ${name} instead`;
 
-const patchImage = patchRule(
+const patchImage = definePatchRule(
   "patch-image",
   function* (document, config) {
     const { kubernetes } = config;
-    for (const image of imagesIn(document)) {
+    for (const image of listComponentImages(document)) {
       const { path, component, version } = image;
       if (kubernetes.images[component] !== undefined) {
-        yield at(document, path, `is also set by kubernetes.images.${component} of the cluster file; remove it here`);
+        yield createViolation(
+          document,
+          path,
+          `is also set by kubernetes.images.${component} of the cluster file; remove it here`,
+        );
       } else if (component === "proxy" || !reachesComponent(document, path, config)) {
         // Talos does not look at the tag of kube-proxy.
         continue;
       } else if (version === undefined) {
-        yield at(document, path, `has no version, which Talos requires; ${advice(image)}`);
-      } else if (component !== "kubelet" && minorOf(version) !== minorOf(kubernetes.upgradeTo ?? version)) {
+        yield createViolation(document, path, `has no version, which Talos requires; ${formatImageAdvice(image)}`);
+      } else if (
+        component !== "kubelet" &&
+        toMinorVersion(version) !== toMinorVersion(kubernetes.upgradeTo ?? version)
+      ) {
         // Kubernetes supports older kubelets and other patch releases, but no downgrade of its control plane.
-        yield at(
+        yield createViolation(
           document,
           path,
-          `sets version ${version}, but kubernetes.version is ${kubernetes.version}: every change of a node would undo the upgrade; ${advice(image)}`,
+          `sets version ${version}, but kubernetes.version is ${kubernetes.version}: every change of a node would undo the upgrade; ${formatImageAdvice(image)}`,
         );
       }
     }
@@ -51,20 +58,20 @@ const patchImage = patchRule(
 );
 
 /** Warnings about images that the next upgrade would replace with Talos' defaults. */
-export const imageWarnings = (config: ResolvedClusterConfig): readonly string[] =>
-  patchDocuments(config).flatMap((document) =>
-    imagesIn(document).map(
+export const listImageWarnings = (config: ResolvedClusterConfig): readonly string[] =>
+  listPatchDocuments(config).flatMap((document) =>
+    listComponentImages(document).map(
       (image) =>
-        `${document.patch.source}: ${image.path.join(".")} sets ${image.version === undefined ? "an image" : `version ${image.version}`} in addition to kubernetes.version, and upgrades would use other images; ${advice(image)}`,
+        `${document.patch.source}: ${image.path.join(".")} sets ${image.version === undefined ? "an image" : `version ${image.version}`} in addition to kubernetes.version, and upgrades would use other images; ${formatImageAdvice(image)}`,
     ),
   );
 
 /** Warnings about nodes that would wait for a cloud controller which is not the one of `cloudProvider`. */
-export const initializationWarnings = (config: ResolvedClusterConfig): readonly string[] =>
+export const listInitializationWarnings = (config: ResolvedClusterConfig): readonly string[] =>
   config.cloudProvider.loadBalancers === undefined
     ? []
-    : patchDocuments(config)
-        .filter((document) => setAt(document, ["cluster", "externalCloudProvider", "enabled"]) === true)
+    : listPatchDocuments(config)
+        .filter((document) => getPatchValue(document, ["cluster", "externalCloudProvider", "enabled"]) === true)
         .map(
           ({ patch }) =>
             `${patch.source}: cluster.externalCloudProvider lets no pods on new nodes until a cloud controller initializes them, which that of cloudProvider.loadBalancers does not; remove it, unless another one does`,
@@ -101,8 +108,8 @@ const DENIED: readonly (readonly [component: KeyPath, denied: string, since?: st
 ];
 
 /** Arguments that etcd 3.7 no longer has, the default of Talos 1.14: it exits immediately if it gets one. */
-const GONE_FROM_ETCD = /^(experimental-.*|discovery|discovery-proxy)$/;
-const WITHOUT_THEM = "1.14";
+const REMOVED_ETCD_ARGUMENTS = /^(experimental-.*|discovery|discovery-proxy)$/;
+const ETCD_3_7_TALOS = "1.14";
 
 type WithKubernetes = Pick<ResolvedClusterConfig, "kubernetes">;
 
@@ -139,55 +146,57 @@ const RANGES = [
 ] as const;
 
 /** Warnings about ranges of addresses that only one component knows. */
-export const rangeWarnings = (config: ResolvedClusterConfig): readonly string[] =>
-  patchDocuments(config).flatMap((document) =>
+export const listRangeWarnings = (config: ResolvedClusterConfig): readonly string[] =>
+  listPatchDocuments(config).flatMap((document) =>
     RANGES.flatMap(([component, argument, key]) => {
       const path = ["cluster", component, "extraArgs", argument];
-      const [ranges, wanted] = [textOf(setAt(document, path)), config.kubernetes[key]];
-      if (ranges === undefined || ranges === wanted || !reachesComponent(document, path, config)) return [];
+      const [ranges, expected] = [formatArgument(getPatchValue(document, path)), config.kubernetes[key]];
+      if (ranges === undefined || ranges === expected || !reachesComponent(document, path, config)) return [];
       return [
-        `${document.patch.source}: ${path.join(".")} is ${ranges}, but Talos and the firewall use ${wanted} of kubernetes.${key}; remove it, unless the cluster needs both`,
+        `${document.patch.source}: ${path.join(".")} is ${ranges}, but Talos and the firewall use ${expected} of kubernetes.${key}; remove it, unless the cluster needs both`,
       ];
     }),
   );
 
 /** Value of an argument as the component gets it; undefined if there is none. */
-const textOf = (value: unknown): string | undefined =>
+const formatArgument = (value: unknown): string | undefined =>
   value === undefined || value === null ? undefined : [value].flat().map(String).join(",");
 
-const patchArguments = patchRule(
+const patchArguments = definePatchRule(
   "patch-arguments",
   function* (document, config) {
     const isBefore = (minor: string) => isNewerThan(minor, config.talos.version);
     // An older etcd still has them.
-    const hasOwnEtcd = () => patchDocuments(config).some((one) => setAt(one, [...ETCD, "image"]) !== undefined);
-    const isSet = (path: KeyPath) => setAt(document, path) !== undefined && reachesComponent(document, path, config);
-    const given = (component: KeyPath) =>
-      Object.keys(Object(setAt(document, [...component, "extraArgs"])) as object).filter((name) =>
+    const hasOwnEtcd = () =>
+      listPatchDocuments(config).some((one) => getPatchValue(one, [...ETCD, "image"]) !== undefined);
+    const isSet = (path: KeyPath) =>
+      getPatchValue(document, path) !== undefined && reachesComponent(document, path, config);
+    const listSetArguments = (component: KeyPath) =>
+      Object.keys(Object(getPatchValue(document, [...component, "extraArgs"])) as object).filter((name) =>
         isSet([...component, "extraArgs", name]),
       );
     for (const [component, denied, since] of DENIED) {
       if (since !== undefined && isBefore(since)) continue;
-      for (const argument of given(component).filter((name) => denied.split(" ").includes(name))) {
-        yield at(
+      for (const argument of listSetArguments(component).filter((name) => denied.split(" ").includes(name))) {
+        yield createViolation(
           document,
           [...component, "extraArgs", argument],
           "Talos sets this argument itself and refuses another value, so the component would never start; remove it",
         );
       }
     }
-    for (const argument of isBefore(WITHOUT_THEM) ? [] : given(ETCD)) {
-      if (!GONE_FROM_ETCD.test(argument) || hasOwnEtcd()) continue;
-      const stays = argument.replace("experimental-", "");
-      yield at(
+    for (const argument of isBefore(ETCD_3_7_TALOS) ? [] : listSetArguments(ETCD)) {
+      if (!REMOVED_ETCD_ARGUMENTS.test(argument) || hasOwnEtcd()) continue;
+      const stableName = argument.replace("experimental-", "");
+      yield createViolation(
         document,
         [...ETCD, "extraArgs", argument],
-        `etcd 3.7, which comes with Talos ${WITHOUT_THEM}, does not start with this argument; remove it${stays === argument ? "" : `, or see whether etcd has ${stays} now`}`,
+        `etcd 3.7, which comes with Talos ${ETCD_3_7_TALOS}, does not start with this argument; remove it${stableName === argument ? "" : `, or see whether etcd has ${stableName} now`}`,
       );
     }
     for (const { path, agrees, advice } of OWNED) {
-      if (isSet(path) && !agrees(textOf(setAt(document, path)) ?? "", document, config))
-        yield at(document, path, advice);
+      if (isSet(path) && !agrees(formatArgument(getPatchValue(document, path)) ?? "", document, config))
+        yield createViolation(document, path, advice);
     }
   },
   ["talos", "kubernetes"],
@@ -195,31 +204,31 @@ const patchArguments = patchRule(
 
 const KUBELET_CONFIG = ["machine", "kubelet", "extraConfig"];
 
-const patchNodeLabels = patchRule("patch-node-labels", function* (document) {
-  const labels = setAt(document, ["machine", "nodeLabels"]);
+const patchNodeLabels = definePatchRule("patch-node-labels", function* (document) {
+  const labels = getPatchValue(document, ["machine", "nodeLabels"]);
   if (!isMapping(labels) || !document.machineTypes.includes("worker")) return;
   for (const [key, value] of Object.entries(labels)) {
-    const message = isMapping(value) ? undefined : nodeRestriction(key);
-    if (message !== undefined) yield at(document, ["machine", "nodeLabels", key], message);
+    const message = isMapping(value) ? undefined : checkNodeRestriction(key);
+    if (message !== undefined) yield createViolation(document, ["machine", "nodeLabels", key], message);
   }
 });
 
-const patchNodeTaints = patchRule("patch-node-taints", function* (document) {
+const patchNodeTaints = definePatchRule("patch-node-taints", function* (document) {
   const path = ["machine", "nodeTaints"];
-  if (!document.machineTypes.includes("worker") || setAt(document, path) === undefined) return;
-  yield at(
+  if (!document.machineTypes.includes("worker") || getPatchValue(document, path) === undefined) return;
+  yield createViolation(
     document,
     path,
     "Kubernetes refuses taints that a worker sets on itself after joining (NodeRestriction), and its labels and annotations with them; use workers.<pool>.taints, or move it to patches.controlPlane",
   );
 });
 
-const patchKubeletLabels = patchRule("patch-kubelet-labels", function* (document) {
+const patchKubeletLabels = definePatchRule("patch-kubelet-labels", function* (document) {
   const path = ["machine", "kubelet", "extraArgs", "node-labels"];
-  for (const pair of listOf(setAt(document, path))) {
+  for (const pair of splitArgument(getPatchValue(document, path))) {
     const key = pair.split("=")[0] ?? "";
-    if (nodeRestriction(key) !== undefined) {
-      yield at(
+    if (checkNodeRestriction(key) !== undefined) {
+      yield createViolation(
         document,
         path,
         `the kubelet exits on ${key}, an unknown label of kubernetes.io; remove it from node-labels`,
@@ -237,12 +246,13 @@ const GATES: readonly KeyPath[] = [
   ["cluster", "scheduler", "extraArgs", "feature-gates"],
 ];
 
-const patchFeatureGates = patchRule(
+const patchFeatureGates = definePatchRule(
   "patch-feature-gates",
   function* (document, config) {
-    for (const { path, gate, on } of gatesOf(document)) {
-      const message = brokenGate({ path, gate, on }, config);
-      if (message !== undefined && reachesComponent(document, path, config)) yield at(document, path, message);
+    for (const { path, gate, on } of listGates(document)) {
+      const message = checkGate({ path, gate, on }, config);
+      if (message !== undefined && reachesComponent(document, path, config))
+        yield createViolation(document, path, message);
     }
   },
   ["kubernetes"],
@@ -250,24 +260,24 @@ const patchFeatureGates = patchRule(
 
 /** True if the component of a key behaves like an older Kubernetes, in which a gate may not be locked yet. */
 const isEmulating = (path: KeyPath, config: Patched): boolean =>
-  patchDocuments(config).some(
-    (one) => setAt(one, [...path.slice(0, 2), "extraArgs", "emulated-version"]) !== undefined,
+  listPatchDocuments(config).some(
+    (one) => getPatchValue(one, [...path.slice(0, 2), "extraArgs", "emulated-version"]) !== undefined,
   );
 
-function brokenGate({ path, gate, on }: Gate, config: Patched & WithKubernetes): string | undefined {
+function checkGate({ path, gate, on }: Gate, config: Patched & WithKubernetes): string | undefined {
   const { kubernetes } = config;
-  const known = fateOfGate(gate, kubernetes.version);
+  const known = findGateFate(gate, kubernetes.version);
   if (known === undefined || known.fate === `locked to ${on}`) return undefined;
   if (known.fate !== "gone" && isEmulating(path, config)) return undefined;
   return `feature gate ${gate} is ${known.fate} since Kubernetes 1.${known.since}; Kubernetes ${kubernetes.version} would not start; remove it`;
 }
 
 /** Warnings about gates that still work but that a later Kubernetes version refuses. */
-export const gateWarnings = (config: ResolvedClusterConfig): readonly string[] => [
+export const listGateWarnings = (config: ResolvedClusterConfig): readonly string[] => [
   ...new Set(
-    patchDocuments(config).flatMap((document) =>
-      gatesOf(document).flatMap(({ gate, on }) => {
-        const known = fateOfGate(gate, config.kubernetes.version);
+    listPatchDocuments(config).flatMap((document) =>
+      listGates(document).flatMap(({ gate, on }) => {
+        const known = findGateFate(gate, config.kubernetes.version);
         if (known?.fate !== `locked to ${on}`) return [];
         const { source } = document.patch;
         return [
@@ -284,9 +294,9 @@ interface Gate {
   readonly on: boolean;
 }
 
-const gatesOf = (document: PatchDocument): readonly Gate[] =>
+const listGates = (document: PatchDocument): readonly Gate[] =>
   GATES.flatMap((path): readonly Gate[] => {
-    const value = setAt(document, path);
+    const value = getPatchValue(document, path);
     if (isMapping(value)) {
       return Object.entries(value).map(([gate, on]) => ({
         path: [...path, gate],
@@ -294,7 +304,7 @@ const gatesOf = (document: PatchDocument): readonly Gate[] =>
         on: /^(true|yes|on|y)$/i.test(String(on)),
       }));
     }
-    return listOf(value).map((pair) => {
+    return splitArgument(value).map((pair) => {
       const [gate = "", on = ""] = pair.split("=").map((part) => part.trim());
       // As Go reads a boolean.
       return { path, gate, on: /^(1|t|true)$/i.test(on) };
@@ -302,7 +312,7 @@ const gatesOf = (document: PatchDocument): readonly Gate[] =>
   });
 
 /** Items of an argument, which is a comma-separated text or a list of such texts. */
-const listOf = (value: unknown): readonly string[] =>
+const splitArgument = (value: unknown): readonly string[] =>
   (Array.isArray(value) ? value : [value])
     .flatMap((item) => (typeof item === "string" ? item.split(",") : []))
     .map((item) => item.trim());

@@ -1,10 +1,10 @@
 /** The result of each node's patches after Talos has merged them. */
-import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
+import { getValueAt, isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { allPools, type ResolvedPool } from "../nodes";
+import { listPools, type ResolvedPool } from "../nodes";
 import type { MachineType, ResolvedNode } from "../sections/pool";
 import { isDeletion } from "./patch-forms";
-import { type PatchDocument, type PatchSection, reach } from "./patches";
+import { type PatchDocument, type PatchSection, toPatchDocuments } from "./patches";
 
 /** Sections that define patches and the nodes that they apply to. */
 export type Patched = Pick<ResolvedClusterConfig, PatchSection>;
@@ -17,23 +17,23 @@ export interface PatchedNode {
   readonly documents: readonly PatchDocument[];
 }
 
-const known = new WeakMap<Patched, readonly PatchedNode[]>();
+const cache = new WeakMap<Patched, readonly PatchedNode[]>();
 
 /** One node for each distinct set of patches in a pool. Cached by config, since rules ask once for each document. */
-export function patchedNodes(config: Patched): readonly PatchedNode[] {
-  const nodes = known.get(config) ?? distinctNodes(config);
-  known.set(config, nodes);
+export function listPatchedNodes(config: Patched): readonly PatchedNode[] {
+  const nodes = cache.get(config) ?? findDistinctNodes(config);
+  cache.set(config, nodes);
   return nodes;
 }
 
-const distinctNodes = (config: Patched): readonly PatchedNode[] =>
-  allPools(config).flatMap((pool) => {
+const findDistinctNodes = (config: Patched): readonly PatchedNode[] =>
+  listPools(config).flatMap((pool) => {
     const { machineType, nodes } = pool;
     const { global, worker, controlPlane } = config.patches;
-    const ofRole = machineType === "worker" ? worker : controlPlane;
+    const rolePatches = machineType === "worker" ? worker : controlPlane;
     const shared = [
-      ...global.flatMap(reach(["controlplane", "worker"])),
-      ...[...ofRole, ...pool.patches].flatMap(reach([machineType])),
+      ...global.flatMap(toPatchDocuments(["controlplane", "worker"])),
+      ...[...rolePatches, ...pool.patches].flatMap(toPatchDocuments([machineType])),
     ];
     const plain = nodes.find(({ patches }) => patches.length === 0);
     return nodes
@@ -41,35 +41,39 @@ const distinctNodes = (config: Patched): readonly PatchedNode[] =>
       .map((node) => ({
         pool,
         node,
-        documents: [...shared, ...node.patches.flatMap(reach([machineType], node))],
+        documents: [...shared, ...node.patches.flatMap(toPatchDocuments([machineType], node))],
       }));
   });
 
 /** Documents of each such node, or of those of one type. */
-export const documentsByNode = (config: Patched, only?: MachineType): readonly (readonly PatchDocument[])[] =>
-  patchedNodes(config).flatMap(({ pool, documents }) =>
+export const listDocumentsByNode = (config: Patched, only?: MachineType): readonly (readonly PatchDocument[])[] =>
+  listPatchedNodes(config).flatMap(({ pool, documents }) =>
     (only ?? pool.machineType) === pool.machineType ? [documents] : [],
   );
 
 /** True if a document deletes a key, or a mapping above it. */
 export const deletes = ({ content }: Pick<PatchDocument, "content">, path: KeyPath): boolean =>
-  [...path.keys(), path.length].some((length) => isDeletion(valueAt(content, path.slice(0, length))));
+  [...path.keys(), path.length].some((length) => isDeletion(getValueAt(content, path.slice(0, length))));
 
 /** The last of a node's documents that sets or deletes a key in a document of this kind and name; by default in the main one. */
-export const lastAt = (
+export const findLastSetter = (
   documents: readonly PatchDocument[],
   path: KeyPath,
   { kind, name }: PatchDocument["content"] = {},
 ): PatchDocument | undefined =>
   documents
     .filter(({ content }) => content["kind"] === kind && content["name"] === name)
-    .filter((document) => (valueAt(document.content, path) ?? null) !== null || deletes(document, path))
+    .filter((document) => (getValueAt(document.content, path) ?? null) !== null || deletes(document, path))
     .at(-1);
 
 /** Value of a key that a node's documents leave; undefined if they set none, or delete it. */
-export function lastValue(documents: readonly PatchDocument[], path: KeyPath, of?: PatchDocument["content"]): unknown {
-  const last = lastAt(documents, path, of);
-  return last === undefined || deletes(last, path) ? undefined : valueAt(last.content, path);
+export function getMergedValue(
+  documents: readonly PatchDocument[],
+  path: KeyPath,
+  selector?: PatchDocument["content"],
+): unknown {
+  const last = findLastSetter(documents, path, selector);
+  return last === undefined || deletes(last, path) ? undefined : getValueAt(last.content, path);
 }
 
 /** Item of a merged list, with the place where it is written. */
@@ -80,31 +84,33 @@ export interface Item {
 }
 
 /** Items that a node's documents leave in a list: Talos deletes the items that a document names, then appends its others. */
-export function itemsAt(
+export function listMergedItems(
   documents: readonly PatchDocument[],
   list: KeyPath,
   { kind, name }: PatchDocument["content"] = {},
 ): readonly Item[] {
   let items: readonly Item[] = [];
   for (const document of documents.filter(({ content }) => content["kind"] === kind && content["name"] === name)) {
-    const written = valueAt(document.content, list);
+    const written = getValueAt(document.content, list);
     const own = (Array.isArray(written) ? written : []).map((value: unknown, i) => ({
       value,
       document,
       path: [...list, i],
     }));
-    const gone = own.map(({ value }) => value).filter(isDeletion);
-    const kept = deletes(document, list) ? [] : items.filter(({ value }) => !gone.some((one) => selects(one, value)));
+    const deletions = own.map(({ value }) => value).filter(isDeletion);
+    const kept = deletes(document, list)
+      ? []
+      : items.filter(({ value }) => !deletions.some((one) => selects(one, value)));
     items = [...kept, ...own.filter(({ value }) => !isDeletion(value))];
   }
   return items;
 }
 
 const selects = (deletion: unknown, item: unknown): boolean =>
-  isMapping(deletion) && Object.entries(deletion).some(([key, value]) => valueAt(item, [key]) === value);
+  isMapping(deletion) && Object.entries(deletion).some(([key, value]) => getValueAt(item, [key]) === value);
 
 /** Documents of a kind that a node ends up with: the last one of each name, unless it is a deletion. */
-export const ofKind = (documents: readonly PatchDocument[], kind: string): readonly PatchDocument[] =>
+export const listDocumentsOfKind = (documents: readonly PatchDocument[], kind: string): readonly PatchDocument[] =>
   [
     ...new Map(
       documents.filter(({ content }) => content["kind"] === kind).map((one) => [one.content["name"], one]),
@@ -113,8 +119,8 @@ export const ofKind = (documents: readonly PatchDocument[], kind: string): reado
 
 /** True if some node, or some node of one type, ends up with what a document does to a key. */
 export const takesEffect = (document: PatchDocument, path: KeyPath, config: Patched, only?: MachineType): boolean =>
-  documentsByNode(config, only).some((documents) => {
-    const last = lastAt(documents, path, document.content);
+  listDocumentsByNode(config, only).some((documents) => {
+    const last = findLastSetter(documents, path, document.content);
     return last?.patch === document.patch && last.index === document.index;
   });
 

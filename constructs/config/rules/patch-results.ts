@@ -1,26 +1,41 @@
 /** Rules about what a node ends up with, where talosctl accepts a config that does not work, or a patch without an effect. */
-import { type KeyPath, valueAt } from "../../../runtime/common/json";
+import { getValueAt, type KeyPath } from "../../../runtime/common/json";
 import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
-import { prefixOf } from "../ip";
-import { nodeCount } from "../nodes";
+import { getPrefixLength } from "../ip";
+import { countNodes } from "../nodes";
 import { parseForeign } from "../reader/yaml";
-import { ADMISSION, EXEMPT, isDeleted, keepsPodSecurity, kindOf, lastToName, standsAlone } from "./patch-fitting";
+import {
+  ADMISSION,
+  EXEMPT,
+  findLastArgumentSetter,
+  getDocumentKind,
+  isDeleted,
+  keepsPodSecurity,
+  standsAlone,
+} from "./patch-fitting";
 import { API_ARGUMENTS, AUTHENTICATION_FILE, FORMS, isDeletion, setsAnonymous } from "./patch-forms";
 import {
-  documentsByNode,
+  findLastSetter,
+  getMergedValue,
   type Item,
-  itemsAt,
-  lastAt,
-  lastValue,
-  ofKind,
+  listDocumentsByNode,
+  listDocumentsOfKind,
+  listMergedItems,
+  listPatchedNodes,
   type PatchedNode,
-  patchedNodes,
 } from "./patch-order";
-import { at, PATCH_SECTIONS, type PatchDocument, patchRule, type PatchSection, setAt } from "./patches";
+import {
+  createViolation,
+  definePatchRule,
+  getPatchValue,
+  PATCH_SECTIONS,
+  type PatchDocument,
+  type PatchSection,
+} from "./patches";
 import { type Rule, rule, type Violation } from "./rule";
 
 /** Rule about the merged patches of each node. */
-export const nodeRule = <const S extends ClusterSection = never>(
+export const defineNodeRule = <const S extends ClusterSection = never>(
   id: string,
   check: (node: PatchedNode, config: Pick<ResolvedClusterConfig, PatchSection | S>) => Iterable<Violation>,
   more: readonly S[] = [],
@@ -28,81 +43,90 @@ export const nodeRule = <const S extends ClusterSection = never>(
   rule<PatchSection | S>({
     id,
     needs: [...PATCH_SECTIONS, ...more],
-    check: (config) => patchedNodes(config).flatMap((node) => [...check(node, config)]),
+    check: (config) => listPatchedNodes(config).flatMap((node) => [...check(node, config)]),
   });
 
-const patchForm = patchRule("patch-form", function* (document, config) {
+const patchForm = definePatchRule("patch-form", function* (document, config) {
   const { translation, patch, index, machineTypes } = document;
   if (translation === undefined || standsAlone(document, config)) return;
   const inPatch = { patch, document: index };
   // The first one is enough for a document that must be removed.
   for (const [path, message] of translation.refused.slice(0, 1)) yield { path, message, inPatch };
-  if (!machineTypes.includes("controlplane") && FORMS.get(kindOf(document))?.isForControlPlanes) {
+  if (!machineTypes.includes("controlplane") && FORMS.get(getDocumentKind(document))?.isForControlPlanes) {
     yield { path: ["kind"], message: "has no effect on workers; move it to patches.controlPlane", inPatch };
   }
 });
 
 /** Talos validates the size in its document only, not as an argument. */
-const patchNodeRange = nodeRule(
+const patchNodeRange = defineNodeRule(
   "patch-node-range",
   function* ({ pool, documents }, config) {
     const path = ["cluster", "controllerManager", "extraArgs", "node-cidr-mask-size-ipv4"];
-    const document = lastAt(documents, path);
-    if (pool.machineType === "worker" || document === undefined || kindOf(document) !== "KubeNetworkConfig") return;
-    const [{ podCidr }, nodes, size] = [config.kubernetes, nodeCount(config), Number(lastValue(documents, path))];
-    const [least, most] = [prefixOf(podCidr) + Math.ceil(Math.log2(nodes)), Math.min(32, prefixOf(podCidr) + 16)];
-    if (size < least || size > most) {
-      const message = `must be from ${least} to ${most} for ${nodes} nodes in ${podCidr} of kubernetes.podCidr; got ${size}; correct or remove it`;
-      yield at(document, path, message);
+    const document = findLastSetter(documents, path);
+    if (pool.machineType === "worker" || document === undefined || getDocumentKind(document) !== "KubeNetworkConfig")
+      return;
+    const [{ podCidr }, nodes, size] = [config.kubernetes, countNodes(config), Number(getMergedValue(documents, path))];
+    const [min, max] = [
+      getPrefixLength(podCidr) + Math.ceil(Math.log2(nodes)),
+      Math.min(32, getPrefixLength(podCidr) + 16),
+    ];
+    if (size < min || size > max) {
+      const message = `must be from ${min} to ${max} for ${nodes} nodes in ${podCidr} of kubernetes.podCidr; got ${size}; correct or remove it`;
+      yield createViolation(document, path, message);
     }
   },
   ["kubernetes"],
 );
 
 /** The API server does not start with both a file and arguments for the same thing. */
-const patchAuthentication = nodeRule(
+const patchAuthentication = defineNodeRule(
   "patch-authentication",
   function* ({ pool, documents }, config) {
-    const [document] = ofKind(documents, "KubeAuthenticationConfig");
+    const [document] = listDocumentsOfKind(documents, "KubeAuthenticationConfig");
     if (pool.machineType === "worker" || document === undefined || isDeleted(documents, ["cluster", "apiServer"]))
       return;
     const isFitted = documents.some(
       (one) => one.patch === document.patch && one.index === document.index && !standsAlone(one, config),
     );
     /** Text of an argument that a patch names; empty if that removes it from the API server. */
-    const named = (name: string): string | undefined => {
-      const last = lastToName(documents, name);
-      const value = valueAt(last?.content, [...API_ARGUMENTS, name]);
+    const getNamedArgument = (name: string): string | undefined => {
+      const last = findLastArgumentSetter(documents, name);
+      const value = getValueAt(last?.content, [...API_ARGUMENTS, name]);
       return value === undefined || isDeletion(value) ? undefined : [value].flat().map(String).join(",");
     };
     const place = API_ARGUMENTS.join(".");
     const oidc = documents
-      .flatMap((one) => Object.keys(Object(setAt(one, API_ARGUMENTS)) as object))
-      .find((name) => name.startsWith("oidc-") && (named(name) ?? "") !== "");
-    if (!isFitted && named("authentication-config") !== AUTHENTICATION_FILE) {
+      .flatMap((one) => Object.keys(Object(getPatchValue(one, API_ARGUMENTS)) as object))
+      .find((name) => name.startsWith("oidc-") && (getNamedArgument(name) ?? "") !== "");
+    if (!isFitted && getNamedArgument("authentication-config") !== AUTHENTICATION_FILE) {
       const message = `has no effect unless ${place}.authentication-config is ${AUTHENTICATION_FILE}; set that, or remove the document`;
-      yield at(document, ["kind"], message);
+      yield createViolation(document, ["kind"], message);
     } else if (config.kubernetes.oidc !== undefined || oidc !== undefined) {
       const other = oidc === undefined ? "kubernetes.oidc" : `${place}.${oidc}`;
-      yield at(document, ["kind"], `the API server does not start with both this and ${other}; keep one of them`);
+      yield createViolation(
+        document,
+        ["kind"],
+        `the API server does not start with both this and ${other}; keep one of them`,
+      );
     } else if (
       setsAnonymous(document.content["configuration"]) &&
-      (named("anonymous-auth") ?? (isFitted ? "" : "false")) !== ""
+      (getNamedArgument("anonymous-auth") ?? (isFitted ? "" : "false")) !== ""
     ) {
       const message = `the API server does not start with both this and --anonymous-auth; remove it, or set ${place}.anonymous-auth to []`;
-      yield at(document, ["configuration", "anonymous"], message);
+      yield createViolation(document, ["configuration", "anonymous"], message);
     }
   },
   ["kubernetes"],
 );
 
-const patchNoEffect = nodeRule(
+const patchNoEffect = defineNodeRule(
   "patch-no-effect",
   function* ({ pool, documents }, config) {
     const { cni } = config;
     function* refuse(path: KeyPath, message: string): Iterable<Violation> {
-      const [document, value] = [lastAt(documents, path), lastValue(documents, path) ?? ""];
-      if (document !== undefined && !/^(""|\[]|{})$/.test(JSON.stringify(value))) yield at(document, path, message);
+      const [document, value] = [findLastSetter(documents, path), getMergedValue(documents, path) ?? ""];
+      if (document !== undefined && !/^(""|\[]|{})$/.test(JSON.stringify(value)))
+        yield createViolation(document, path, message);
     }
     for (const key of ["extensions", "extraKernelArgs"]) {
       yield* refuse(
@@ -111,17 +135,18 @@ const patchNoEffect = nodeRule(
       );
     }
     if (pool.machineType === "worker") return;
-    if (cni.kind === "cilium" && lastValue(documents, ["cluster", "network", "cni", "name"]) !== "flannel") {
+    if (cni.kind === "cilium" && getMergedValue(documents, ["cluster", "network", "cni", "name"]) !== "flannel") {
       yield* refuse(
         ["cluster", "network", "cni", "flannel"],
         "has no effect with Cilium; remove it, or set cni.kind: flannel",
       );
     }
     const disabled = ["cluster", "proxy", "disabled"];
-    const isOff = lastAt(documents, disabled) === undefined ? cni.kind === "cilium" : lastValue(documents, disabled);
+    const isOff =
+      findLastSetter(documents, disabled) === undefined ? cni.kind === "cilium" : getMergedValue(documents, disabled);
     // Talos installs what any control plane has.
     const runsSomewhere = () =>
-      documentsByNode(config, "controlplane").some((all) => lastValue(all, disabled) === false);
+      listDocumentsByNode(config, "controlplane").some((all) => getMergedValue(all, disabled) === false);
     for (const key of isOff === true && !runsSomewhere() ? ["mode", "extraArgs"] : []) {
       yield* refuse(["cluster", "proxy", key], "has no effect, since this cluster runs no kube-proxy; remove it");
     }
@@ -132,11 +157,11 @@ const patchNoEffect = nodeRule(
 /** Where Talos creates files: see WriteUserFiles in its v1alpha1_sequencer_tasks.go. */
 const CREATED = /^\/*var\/|^\/etc\/kubernetes\/manifests\/[^/]+$|^\/etc\/cri\/conf\.d\/20-customization\.part$/;
 
-const patchFiles = nodeRule("patch-files", function* ({ documents }) {
-  for (const { value, document, path } of itemsAt(documents, ["machine", "files"])) {
-    const file = valueAt(value, ["path"]);
-    if (valueAt(value, ["op"]) !== "create" || typeof file !== "string" || CREATED.test(file)) continue;
-    yield at(
+const patchFiles = defineNodeRule("patch-files", function* ({ documents }) {
+  for (const { value, document, path } of listMergedItems(documents, ["machine", "files"])) {
+    const file = getValueAt(value, ["path"]);
+    if (getValueAt(value, ["op"]) !== "create" || typeof file !== "string" || CREATED.test(file)) continue;
+    yield createViolation(
       document,
       [...path, "path"],
       "Talos creates files below /var only, and stops its boot for any other; use a path there, or /etc/cri/conf.d/20-customization.part for containerd",
@@ -145,34 +170,36 @@ const patchFiles = nodeRule("patch-files", function* ({ documents }) {
 });
 
 /** Items whose name an earlier one has. */
-const repeated = (items: readonly Item[], taken: readonly unknown[] = []): readonly Item[] =>
+const findDuplicates = (items: readonly Item[], taken: readonly unknown[] = []): readonly Item[] =>
   items.filter(({ value }, i) => [...taken, ...items.slice(0, i).map((item) => item.value)].includes(value));
 
-const partOf = ({ value, document, path }: Item, ...keys: KeyPath): Item => ({
-  value: valueAt(value, keys),
+const getChildItem = ({ value, document, path }: Item, ...keys: KeyPath): Item => ({
+  value: getValueAt(value, keys),
   document,
   path: [...path, ...keys],
 });
 
-const patchDuplicates = nodeRule("patch-duplicates", function* ({ pool, documents }, config) {
+const patchDuplicates = defineNodeRule("patch-duplicates", function* ({ pool, documents }, config) {
   if (pool.machineType === "worker") return;
-  const plugins = itemsAt(documents, ADMISSION).filter(({ value }) => valueAt(value, ["name"]) === "PodSecurity");
-  const exempt = (key: string) =>
+  const plugins = listMergedItems(documents, ADMISSION).filter(
+    ({ value }) => getValueAt(value, ["name"]) === "PodSecurity",
+  );
+  const listExemptions = (key: string) =>
     plugins.flatMap((plugin) => {
       const path = [...EXEMPT.slice(0, -1), key];
-      const list = valueAt(plugin.value, path);
-      return Array.isArray(list) ? list.map((_, i) => partOf(plugin, ...path, i)) : [];
+      const list = getValueAt(plugin.value, path);
+      return Array.isArray(list) ? list.map((_, i) => getChildItem(plugin, ...path, i)) : [];
     });
   // Where all control planes keep Talos' list, kube-system is taken out of the patches.
-  const isFitted = documentsByNode(config, "controlplane").every(keepsPodSecurity);
-  const namespaces = exempt("namespaces").filter(({ value }) => !isFitted || value !== "kube-system");
-  const authorizers = itemsAt(documents, ["cluster", "apiServer", "authorizationConfig"]);
+  const isFitted = listDocumentsByNode(config, "controlplane").every(keepsPodSecurity);
+  const namespaces = listExemptions("namespaces").filter(({ value }) => !isFitted || value !== "kube-system");
+  const authorizers = listMergedItems(documents, ["cluster", "apiServer", "authorizationConfig"]);
   for (const { document, path } of [
-    ...repeated(namespaces, keepsPodSecurity(documents) ? ["kube-system"] : []),
-    ...["runtimeClasses", "usernames"].flatMap((key) => repeated(exempt(key))),
-    ...repeated(authorizers.map((item) => partOf(item, "name"))),
+    ...findDuplicates(namespaces, keepsPodSecurity(documents) ? ["kube-system"] : []),
+    ...["runtimeClasses", "usernames"].flatMap((key) => findDuplicates(listExemptions(key))),
+    ...findDuplicates(authorizers.map((item) => getChildItem(item, "name"))),
   ]) {
-    yield at(
+    yield createViolation(
       document,
       path,
       "is in this list already, since Talos appends to lists, and the API server does not start with it twice; remove it",
@@ -181,13 +208,15 @@ const patchDuplicates = nodeRule("patch-duplicates", function* ({ pool, document
 });
 
 /** Names and texts of the inline manifests that a node ends up with, in both forms. */
-export const manifestsIn = (documents: readonly PatchDocument[]): readonly (readonly [name: Item, text: Item])[] => [
-  ...itemsAt(documents, ["cluster", "inlineManifests"]).map(
-    (item) => [partOf(item, "name"), partOf(item, "contents")] as const,
+export const listInlineManifests = (
+  documents: readonly PatchDocument[],
+): readonly (readonly [name: Item, text: Item])[] => [
+  ...listMergedItems(documents, ["cluster", "inlineManifests"]).map(
+    (item) => [getChildItem(item, "name"), getChildItem(item, "contents")] as const,
   ),
-  ...ofKind(documents, "KubeInlineManifestConfig").map((document) => {
+  ...listDocumentsOfKind(documents, "KubeInlineManifestConfig").map((document) => {
     const item = { value: document.content, document, path: [] };
-    return [partOf(item, "name"), partOf(item, "manifest")] as const;
+    return [getChildItem(item, "name"), getChildItem(item, "manifest")] as const;
   }),
 ];
 
@@ -195,7 +224,7 @@ export const manifestsIn = (documents: readonly PatchDocument[]): readonly (read
 const FATAL = /^(TAB_AS_INDENT|BLOCK_AS_IMPLICIT_KEY|MULTILINE_IMPLICIT_KEY|BAD_INDENT (?!Flow))/;
 
 /** Why Talos cannot load a text, without quoting it: see SetYAML in its adapters/k8s/manifest.go. */
-function unloadable(text: string): string | undefined {
+function checkManifestText(text: string): string | undefined {
   const parts = [""];
   for (const line of text.split("\n")) {
     if (/^---\s*[^\s#]/.test(line)) return "has text after ---, which Talos cannot load; move it to the next line";
@@ -216,18 +245,18 @@ function unloadable(text: string): string | undefined {
       return `line ${error.linePos?.[0].line ?? 1} in ${which} is not valid YAML, so Talos cannot load it; correct it`;
     }
     const isEmpty = parsed.contents === null || /^(null|{})$/.test(JSON.stringify(parsed.contents));
-    const lacks = ["apiVersion", "kind"].find((key) => !parsed.has(key));
-    if (!isEmpty && lacks !== undefined && !part.includes("<<")) {
-      return `${which} has no ${lacks}, so Talos cannot apply it; make it an object of Kubernetes`;
+    const missingKey = ["apiVersion", "kind"].find((key) => !parsed.has(key));
+    if (!isEmpty && missingKey !== undefined && !part.includes("<<")) {
+      return `${which} has no ${missingKey}, so Talos cannot apply it; make it an object of Kubernetes`;
     }
   }
   return undefined;
 }
 
-const patchManifest = nodeRule("patch-manifest", function* ({ pool, documents }) {
-  for (const [, { value, document, path }] of pool.machineType === "worker" ? [] : manifestsIn(documents)) {
-    const message = typeof value === "string" ? unloadable(value) : undefined;
-    if (message !== undefined) yield at(document, path, message);
+const patchManifest = defineNodeRule("patch-manifest", function* ({ pool, documents }) {
+  for (const [, { value, document, path }] of pool.machineType === "worker" ? [] : listInlineManifests(documents)) {
+    const message = typeof value === "string" ? checkManifestText(value) : undefined;
+    if (message !== undefined) yield createViolation(document, path, message);
   }
 });
 

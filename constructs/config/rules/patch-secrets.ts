@@ -1,7 +1,7 @@
 /** Secrets in patches, which would be readable in the JSON and in saved plans. */
 import { formatPath, isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { patchDocuments } from "./patches";
+import { listPatchDocuments } from "./patches";
 
 /**
  * Keys of Talos' machine config whose values are secrets.
@@ -28,29 +28,29 @@ const SECRET_TEXT =
   /PRIVATE KEY-----|^LS0tLS1CRUdJTiB(?!DRVJU)|:\/\/[^/\s:@]+:[^/\s@]+@|^[A-Z0-9_]*(PASSWORD|TOKEN|SECRET|AUTHKEY|API_KEY)[A-Z0-9_]*=./;
 
 /** Patches with secrets, each with the path of its first secret. */
-export function patchSecrets(config: ResolvedClusterConfig): ReadonlyMap<string, string> {
+export function findPatchSecrets(config: ResolvedClusterConfig): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  for (const { patch, content } of patchDocuments(config)) {
-    const path = secretIn(content, []);
+  for (const { patch, content } of listPatchDocuments(config)) {
+    const path = findSecretPath(content, []);
     if (path !== undefined && !found.has(patch.source)) found.set(patch.source, formatPath(path));
   }
   return found;
 }
 
 /** Warnings about secrets in patches. */
-export const secretWarnings = (config: ResolvedClusterConfig): string[] =>
+export const listSecretWarnings = (config: ResolvedClusterConfig): string[] =>
   Array.from(
-    patchSecrets(config),
+    findPatchSecrets(config),
     ([source, path]) =>
       `${source}: ${path} looks like a secret, which would be readable in cdktf.out and in saved plans; move it to a file in patches.secret, which only the apply reads`,
   );
 
 /** Path of the first secret in a value. */
-function secretIn(value: unknown, path: KeyPath): KeyPath | undefined {
+function findSecretPath(value: unknown, path: KeyPath): KeyPath | undefined {
   if (typeof value === "string") return isSecret(value, path) ? path : undefined;
   const entries = Array.isArray(value) ? value.entries() : isMapping(value) ? Object.entries(value) : [];
   for (const [key, inner] of entries) {
-    const found = secretIn(inner, [...path, key]);
+    const found = findSecretPath(inner, [...path, key]);
     if (found !== undefined) return found;
   }
   return undefined;

@@ -1,10 +1,10 @@
 /** Values in patches with which a node cannot work, given the rest of the cluster file. */
-import { type KeyPath, valueAt } from "../../../runtime/common/json";
+import { getValueAt, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import type { MachineType } from "../sections/pool";
 import { isPrefix } from "./patch-forms";
 import { deletes, takesEffect } from "./patch-order";
-import { at, directives, patchDocuments, patchRule } from "./patches";
+import { createViolation, definePatchRule, findDirectives, listPatchDocuments } from "./patches";
 
 const VALUE_SECTIONS = ["cni", "talos", "backup"] as const;
 type Sections = Pick<ResolvedClusterConfig, (typeof VALUE_SECTIONS)[number]>;
@@ -23,7 +23,7 @@ interface Limit {
   readonly message: string | ((config: Sections) => string);
 }
 
-const is =
+const equals =
   (wrong: unknown) =>
   (value: unknown): boolean =>
     value === wrong;
@@ -32,7 +32,7 @@ const is =
 export const KUBE_PRISM = 7445;
 
 /** Port at which Cilium expects the Kubernetes API. */
-export const ciliumPort = ({ cni }: Pick<Sections, "cni">): number =>
+export const getCiliumPort = ({ cni }: Pick<Sections, "cni">): number =>
   Number(cni.cilium.values["k8sServicePort"] ?? KUBE_PRISM);
 
 /** True if the values that Cilium gets lead to a port of its node, other than that of the API server itself. */
@@ -40,11 +40,11 @@ export function usesKubePrism(config: Pick<Sections, "cni">): boolean {
   const { kind, cilium } = config.cni;
   const { k8sServiceHost: host = "localhost" } = cilium.values;
   const isLocal = host === "localhost" || host === "127.0.0.1";
-  return kind === "cilium" && cilium.install && isLocal && ciliumPort(config) !== 6443;
+  return kind === "cilium" && cilium.install && isLocal && getCiliumPort(config) !== 6443;
 }
 
-const withoutDiscovery = ({ talos }: Sections) => !talos.discovery;
-const backsUp = ({ backup }: Pick<Sections, "backup">) => backup.etcd !== undefined;
+const isDiscoveryDisabled = ({ talos }: Sections) => !talos.discovery;
+const hasEtcdBackup = ({ backup }: Pick<Sections, "backup">) => backup.etcd !== undefined;
 const API_ACCESS = ["machine", "features", "kubernetesTalosAPIAccess"];
 const BACKUP = "the backup gets its snapshots from the Talos API; remove it, or backup.etcd";
 
@@ -55,23 +55,23 @@ const LIMITS: readonly Limit[] = [
   {
     path: ["machine", "controlPlane", "controllerManager", "disabled"],
     only: "controlplane",
-    isWrong: is(true),
+    isWrong: equals(true),
     message: STATIC_POD,
   },
   {
     path: ["machine", "controlPlane", "scheduler", "disabled"],
     only: "controlplane",
-    isWrong: is(true),
+    isWrong: equals(true),
     message: STATIC_POD,
   },
   {
     path: ["machine", "kubelet", "skipNodeRegistration"],
-    isWrong: is(true),
+    isWrong: equals(true),
     message: "the node would never join Kubernetes, and the apply waits until it does; remove it",
   },
   {
     path: ["machine", "features", "kubePrism", "enabled"],
-    isWrong: is(false),
+    isWrong: equals(false),
     isNeeded: true,
     when: usesKubePrism,
     message:
@@ -79,42 +79,48 @@ const LIMITS: readonly Limit[] = [
   },
   {
     path: ["machine", "features", "kubePrism", "port"],
-    isWrong: (port, config) => port !== ciliumPort(config),
+    isWrong: (port, config) => port !== getCiliumPort(config),
     when: usesKubePrism,
     message: (config) =>
-      `must be ${ciliumPort(config)}, where Cilium expects the Kubernetes API; use the same port here and in cni.cilium.values.k8sServicePort`,
+      `must be ${getCiliumPort(config)}, where Cilium expects the Kubernetes API; use the same port here and in cni.cilium.values.k8sServicePort`,
   },
   {
     path: [...API_ACCESS, "enabled"],
     only: "controlplane",
-    isWrong: is(false),
+    isWrong: equals(false),
     isNeeded: true,
-    when: backsUp,
+    when: hasEtcdBackup,
     message: BACKUP,
   },
   {
     path: ["machine", "network", "kubespan", "enabled"],
-    isWrong: is(true),
-    when: withoutDiscovery,
+    isWrong: equals(true),
+    when: isDiscoveryDisabled,
     message: NO_DISCOVERY,
   },
-  { kind: "KubeSpanConfig", path: ["enabled"], isWrong: is(true), when: withoutDiscovery, message: NO_DISCOVERY },
+  {
+    kind: "KubeSpanConfig",
+    path: ["enabled"],
+    isWrong: equals(true),
+    when: isDiscoveryDisabled,
+    message: NO_DISCOVERY,
+  },
 ];
 
 /** Refuses the values of `LIMITS`, unless no node gets them. */
-export const patchValue = patchRule(
+export const patchValue = definePatchRule(
   "patch-value",
   function* (document, config) {
     for (const { kind, path, only, isWrong, isNeeded = false, when = () => true, message } of LIMITS) {
       if (document.content["kind"] !== kind) continue;
-      const value = valueAt(document.content, path);
+      const value = getValueAt(document.content, path);
       const isDeleted = deletes(document, path);
       const isBroken = isDeleted ? isNeeded : value !== undefined && value !== null && isWrong(value, config);
       if (isBroken && when(config) && takesEffect(document, path, config, only)) {
-        const [deletion = path] = [...directives(document.content)]
+        const [deletion = path] = [...findDirectives(document.content)]
           .map((one) => one.path)
           .filter((one) => isPrefix(one, path));
-        yield at(
+        yield createViolation(
           document,
           isDeleted ? [...deletion, "$patch"] : path,
           typeof message === "string" ? message : message(config),
@@ -126,14 +132,17 @@ export const patchValue = patchRule(
 );
 
 /** Warnings about patches that do not restrict the pods' access to the Talos API: Talos appends them to the shipped list. */
-export function accessOfPods(config: ResolvedClusterConfig): readonly string[] {
-  const said = patchDocuments(config).map(({ patch, content }) => ({ patch, value: valueAt(content, API_ACCESS) }));
+export function listPodAccessWarnings(config: ResolvedClusterConfig): readonly string[] {
+  const accessSettings = listPatchDocuments(config).map(({ patch, content }) => ({
+    patch,
+    value: getValueAt(content, API_ACCESS),
+  }));
   // An earlier patch can delete the shipped list. With a backup the access cannot be restricted.
-  const isDeleted = said.some(({ value }) => valueAt(value, ["$patch"]) === "delete");
-  if (isDeleted || backsUp(config)) return [];
-  return said
+  const isDeleted = accessSettings.some(({ value }) => getValueAt(value, ["$patch"]) === "delete");
+  if (isDeleted || hasEtcdBackup(config)) return [];
+  return accessSettings
     .filter(({ value }) => {
-      const namespaces = valueAt(value, ["allowedKubernetesNamespaces"]);
+      const namespaces = getValueAt(value, ["allowedKubernetesNamespaces"]);
       return Array.isArray(namespaces) && !namespaces.includes("kube-system");
     })
     .map(

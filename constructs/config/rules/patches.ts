@@ -1,10 +1,10 @@
 /** Rules about patches of Talos' machine config, and the nodes that each patch applies to. */
-import { isMapping, type KeyPath, valueAt } from "../../../runtime/common/json";
-import { didYouMean } from "../../../runtime/common/nearest";
+import { getValueAt, isMapping, type KeyPath } from "../../../runtime/common/json";
+import { formatSuggestion } from "../../../runtime/common/nearest";
 import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
-import { allPools, nodeNames } from "../nodes";
+import { listNodeNames, listPools } from "../nodes";
 import type { ResolvedPatch } from "../reader/patches";
-import { show } from "../reader/schema-problems";
+import { formatValue } from "../reader/schema-problems";
 import type { MachineType, ResolvedNode } from "../sections/pool";
 import { translate, type Translation } from "./patch-forms";
 import { type Rule, rule, type Violation } from "./rule";
@@ -29,16 +29,16 @@ export const PATCH_SECTIONS = ["name", "controlPlane", "workers", "patches"] as 
 export type PatchSection = (typeof PATCH_SECTIONS)[number];
 
 /** Patch documents of the cluster, without patches of unknown nodes. */
-export function patchDocuments(config: Pick<ResolvedClusterConfig, PatchSection>): readonly PatchDocument[] {
+export function listPatchDocuments(config: Pick<ResolvedClusterConfig, PatchSection>): readonly PatchDocument[] {
   const { patches, controlPlane, workers } = config;
   return [
-    ...patches.global.flatMap(reach(["controlplane", "worker"])),
-    ...patches.controlPlane.flatMap(reach(["controlplane"])),
-    ...patches.worker.flatMap(reach(["worker"])),
-    ...controlPlane.patches.flatMap(reach(["controlplane"])),
-    ...workers.flatMap((pool) => pool.patches.flatMap(reach(["worker"]))),
-    ...allPools(config).flatMap(({ machineType, nodes }) =>
-      nodes.flatMap((node) => node.patches.flatMap(reach([machineType], node))),
+    ...patches.global.flatMap(toPatchDocuments(["controlplane", "worker"])),
+    ...patches.controlPlane.flatMap(toPatchDocuments(["controlplane"])),
+    ...patches.worker.flatMap(toPatchDocuments(["worker"])),
+    ...controlPlane.patches.flatMap(toPatchDocuments(["controlplane"])),
+    ...workers.flatMap((pool) => pool.patches.flatMap(toPatchDocuments(["worker"]))),
+    ...listPools(config).flatMap(({ machineType, nodes }) =>
+      nodes.flatMap((node) => node.patches.flatMap(toPatchDocuments([machineType], node))),
     ),
   ];
 }
@@ -47,7 +47,7 @@ export function patchDocuments(config: Pick<ResolvedClusterConfig, PatchSection>
  * Documents of a patch for nodes of these types, or for a single node. One that replaces keys of the main document is followed
  * by its translation, so that every rule about those keys holds for it too.
  */
-export const reach =
+export const toPatchDocuments =
   (machineTypes: readonly MachineType[], node?: ResolvedNode) =>
   (patch: ResolvedPatch): readonly PatchDocument[] =>
     patch.documents.flatMap((content, index) => {
@@ -60,7 +60,7 @@ export const reach =
     });
 
 /** Rule about each patch document, with access to more sections if it needs them. */
-export const patchRule = <const S extends ClusterSection = never>(
+export const definePatchRule = <const S extends ClusterSection = never>(
   id: string,
   check: (document: PatchDocument, config: Pick<ResolvedClusterConfig, PatchSection | S>) => Iterable<Violation>,
   more: readonly S[] = [],
@@ -69,20 +69,24 @@ export const patchRule = <const S extends ClusterSection = never>(
     id,
     needs: [...PATCH_SECTIONS, ...more],
     *check(config) {
-      for (const document of patchDocuments(config)) yield* check(document, config);
+      for (const document of listPatchDocuments(config)) yield* check(document, config);
     },
   });
 
 /** Violation inside a patch document. */
-export const at = ({ patch, index, translation }: PatchDocument, path: KeyPath, message: string): Violation => ({
-  path: translation?.asWritten(path) ?? path,
+export const createViolation = (
+  { patch, index, translation }: PatchDocument,
+  path: KeyPath,
+  message: string,
+): Violation => ({
+  path: translation?.toWrittenPath(path) ?? path,
   message,
   inPatch: { patch, document: index },
 });
 
 /** Value that a document sets at a path; undefined if it sets none, or deletes it. */
-export function setAt(document: PatchDocument, path: KeyPath): unknown {
-  const value = document.isMain ? valueAt(document.content, path) : undefined;
+export function getPatchValue(document: PatchDocument, path: KeyPath): unknown {
+  const value = document.isMain ? getValueAt(document.content, path) : undefined;
   return isMapping(value) && value["$patch"] === "delete" ? undefined : value;
 }
 
@@ -90,46 +94,46 @@ const patchUnknownNode = rule({
   id: "patch-unknown-node",
   needs: ["name", "controlPlane", "workers", "patches"],
   *check(config) {
-    const nodes = nodeNames(config);
+    const nodes = listNodeNames(config);
     for (const name of Object.keys(config.patches.nodes)) {
       if (!nodes.includes(name)) {
         yield {
           path: ["patches", "nodes", name],
-          message: `there is no node ${JSON.stringify(name)}${didYouMean(name, nodes) || ";"} nodes: ${list(nodes)}`,
+          message: `there is no node ${JSON.stringify(name)}${formatSuggestion(name, nodes) || ";"} nodes: ${formatNames(nodes)}`,
         };
       }
     }
   },
 });
 
-const list = (names: readonly string[]): string =>
+const formatNames = (names: readonly string[]): string =>
   names.length > 9 ? `${names.slice(0, 9).join(", ")} and ${names.length - 9} more` : names.join(", ");
 
 const MAIN_KEYS = ["version", "debug", "persist", "machine", "cluster"];
 
-const patchDocument = patchRule("patch-document", function* (document) {
+const patchDocument = definePatchRule("patch-document", function* (document) {
   const { content, isMain } = document;
   if (isMain) {
     for (const key of Object.keys(content).filter(
       (k) => !MAIN_KEYS.includes(k) && k !== "apiVersion" && k !== "$patch",
     )) {
-      yield at(
+      yield createViolation(
         document,
         [key],
-        `unknown key ${JSON.stringify(key)}${didYouMean(key, MAIN_KEYS) || ";"} allowed: ${MAIN_KEYS.join(", ")}, or a document with a kind`,
+        `unknown key ${JSON.stringify(key)}${formatSuggestion(key, MAIN_KEYS) || ";"} allowed: ${MAIN_KEYS.join(", ")}, or a document with a kind`,
       );
     }
   }
   if (isMain === (content["apiVersion"] !== undefined)) {
     const missing = isMain ? "kind" : "apiVersion";
-    yield at(document, [], `a document must have both apiVersion and kind, or neither; add ${missing}`);
+    yield createViolation(document, [], `a document must have both apiVersion and kind, or neither; add ${missing}`);
   }
 });
 
-const patchMachineType = patchRule("patch-machine-type", function* (document) {
-  const type = setAt(document, ["machine", "type"]);
+const patchMachineType = definePatchRule("patch-machine-type", function* (document) {
+  const type = getPatchValue(document, ["machine", "type"]);
   if (type !== undefined && document.machineTypes.some((role) => role !== type)) {
-    yield at(
+    yield createViolation(
       document,
       ["machine", "type"],
       `applies to nodes of type ${document.machineTypes.join(" and ")}, and must not change their type; remove it`,
@@ -137,9 +141,9 @@ const patchMachineType = patchRule("patch-machine-type", function* (document) {
   }
 });
 
-const patchHostname = patchRule("patch-hostname", function* (document) {
-  if (setAt(document, ["machine", "network", "hostname"]) !== undefined) {
-    yield at(
+const patchHostname = definePatchRule("patch-hostname", function* (document) {
+  if (getPatchValue(document, ["machine", "network", "hostname"]) !== undefined) {
+    yield createViolation(
       document,
       ["machine", "network", "hostname"],
       "conflicts with the HostnameConfig document of Talos 1.12 and newer; remove it, since nodes have the names of their servers",
@@ -147,27 +151,35 @@ const patchHostname = patchRule("patch-hostname", function* (document) {
   }
   const { kind, hostname, auto = "off" } = document.content;
   if (kind === "HostnameConfig" && auto !== "off" && hostname === undefined) {
-    yield at(document, ["auto"], "has no effect, since nodes have the names of their servers; remove the document");
+    yield createViolation(
+      document,
+      ["auto"],
+      "has no effect, since nodes have the names of their servers; remove the document",
+    );
   }
   if (kind === "HostnameConfig" && hostname !== undefined && hostname !== document.node?.name) {
-    yield at(document, ["hostname"], "must be the name of the node's server; remove it");
+    yield createViolation(document, ["hostname"], "must be the name of the node's server; remove it");
   }
 });
 
 /** talosctl accepts the key, and Talos ignores it. */
-const patchRbac = patchRule("patch-rbac", function* (document) {
-  if (setAt(document, ["machine", "features", "rbac"]) === false) {
-    yield at(document, ["machine", "features", "rbac"], "RBAC of the Talos API cannot be turned off; remove it");
+const patchRbac = definePatchRule("patch-rbac", function* (document) {
+  if (getPatchValue(document, ["machine", "features", "rbac"]) === false) {
+    yield createViolation(
+      document,
+      ["machine", "features", "rbac"],
+      "RBAC of the Talos API cannot be turned off; remove it",
+    );
   }
 });
 
-const patchKubeProxy = patchRule(
+const patchKubeProxy = definePatchRule(
   "patch-kube-proxy",
   function* (document, { cni }) {
     const path = ["cluster", "proxy", "disabled"];
     const replaced = cni.kind === "cilium" && cni.cilium.values["kubeProxyReplacement"] !== false;
-    if (!replaced || setAt(document, path) !== false) return;
-    yield at(
+    if (!replaced || getPatchValue(document, path) !== false) return;
+    yield createViolation(
       document,
       path,
       "Cilium replaces kube-proxy, and the two conflict; remove it, or set kubeProxyReplacement: false in cni.cilium.values",
@@ -177,11 +189,14 @@ const patchKubeProxy = patchRule(
 );
 
 /** Warning about a cluster in which neither Cilium nor kube-proxy serves node ports; another tool may install kube-proxy. */
-export function nobodyProxies(config: ResolvedClusterConfig): readonly string[] {
+export function listKubeProxyWarnings(config: ResolvedClusterConfig): readonly string[] {
   const { kind, cilium } = config.cni;
   if (kind !== "cilium" || cilium.values["kubeProxyReplacement"] !== false) return [];
-  if (valueAt(cilium.values, ["nodePort", "enabled"]) === true) return [];
-  if (patchDocuments(config).some((document) => setAt(document, ["cluster", "proxy", "disabled"]) === false)) return [];
+  if (getValueAt(cilium.values, ["nodePort", "enabled"]) === true) return [];
+  if (
+    listPatchDocuments(config).some((document) => getPatchValue(document, ["cluster", "proxy", "disabled"]) === false)
+  )
+    return [];
   return [
     "cni.cilium.values.kubeProxyReplacement: with false, node ports do not work, since Talos installs no kube-proxy beside Cilium; remove it, or add { cluster: { proxy: { disabled: false } } } to patches.controlPlane",
   ];
@@ -199,23 +214,23 @@ interface Directive {
 }
 
 /** Every `$patch` in a document, from its top. */
-export function* directives(content: unknown, path: KeyPath = []): Iterable<Directive> {
+export function* findDirectives(content: unknown, path: KeyPath = []): Iterable<Directive> {
   if (Array.isArray(content)) {
-    for (const [i, item] of content.entries()) yield* directives(item, [...path, i]);
+    for (const [i, item] of content.entries()) yield* findDirectives(item, [...path, i]);
   } else if (isMapping(content)) {
     const keys = Object.keys(content);
     if (keys.includes("$patch")) yield { path, value: content["$patch"] };
-    for (const key of keys) yield* directives(content[key], [...path, key]);
+    for (const key of keys) yield* findDirectives(content[key], [...path, key]);
   }
 }
 
-const patchDirective = patchRule("patch-directive", function* (document) {
-  for (const { path, value } of document.translation === undefined ? directives(document.content) : []) {
+const patchDirective = definePatchRule("patch-directive", function* (document) {
+  for (const { path, value } of document.translation === undefined ? findDirectives(document.content) : []) {
     if (value === "delete") continue;
-    yield at(
+    yield createViolation(
       document,
       [...path, "$patch"],
-      `must be delete, the only value that Talos supports; got ${show(value)}; write the new value instead`,
+      `must be delete, the only value that Talos supports; got ${formatValue(value)}; write the new value instead`,
     );
   }
 });

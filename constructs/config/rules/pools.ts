@@ -1,24 +1,24 @@
 /** Rules about pools: names of nodes, images, labels, volumes and additional networks. */
 import type { KeyPath } from "../../../runtime/common/json";
-import { didYouMean } from "../../../runtime/common/nearest";
+import { formatSuggestion } from "../../../runtime/common/nearest";
 import type { WrittenFile } from "../cluster";
-import { isLabelValue, isQualifiedName, nodeRestriction } from "../kubernetes-names";
-import { CONTROL_PLANE, nodeName, RESERVED_WORD } from "../names";
-import { allPools, poolPath, type ResolvedPool } from "../nodes";
+import { checkNodeRestriction, isLabelValue, isQualifiedName } from "../kubernetes-names";
+import { CONTROL_PLANE, formatNodeName, RESERVED_WORD } from "../names";
+import { getPoolPath, listPools, type ResolvedPool } from "../nodes";
 import type { Finding } from "../reader/errors";
 import { canMoveEtcd } from "../releases";
-import { poolImageMistakes } from "../sections/image";
+import { checkPoolImage } from "../sections/image";
 import { EVERY_NODE } from "../sections/pool";
 import { type Rule, rule } from "./rule";
 
 /** Rule about each pool, including the control plane; paths start at the pool. */
-const poolRule = (id: string, check: (pool: ResolvedPool) => Iterable<Finding>): Rule =>
+const definePoolRule = (id: string, check: (pool: ResolvedPool) => Iterable<Finding>): Rule =>
   rule({
     id,
     needs: ["name", "controlPlane", "workers"],
     *check(config) {
-      for (const pool of allPools(config)) {
-        for (const { path, message } of check(pool)) yield { path: [...poolPath(pool), ...path], message };
+      for (const pool of listPools(config)) {
+        for (const { path, message } of check(pool)) yield { path: [...getPoolPath(pool), ...path], message };
       }
     },
   });
@@ -26,7 +26,7 @@ const poolRule = (id: string, check: (pool: ResolvedPool) => Iterable<Finding>):
 type WrittenPools = Pick<WrittenFile, "controlPlane" | "workers">;
 
 /** Pools as written, including the control plane, with their paths. */
-const writtenPools = ({ controlPlane, workers }: WrittenPools) => [
+const listWrittenPools = ({ controlPlane, workers }: WrittenPools) => [
   { name: CONTROL_PLANE, place: ["controlPlane"] as KeyPath, pool: controlPlane },
   ...Object.entries(workers).map(([name, pool]) => ({ name, place: ["workers", name] as KeyPath, pool })),
 ];
@@ -35,12 +35,12 @@ const withoutNode = rule({
   id: "without-node",
   needs: ["name", "controlPlane", "workers"],
   *check(config, file) {
-    for (const { name, place, pool } of writtenPools(file)) {
-      const beginning = nodeName(config.name, name, 0).slice(0, -1);
+    for (const { name, place, pool } of listWrittenPools(file)) {
+      const prefix = formatNodeName(config.name, name, 0).slice(0, -1);
       for (const [i, node] of pool.without.entries()) {
         const path = [...place, "without", i];
-        if (!node.startsWith(beginning) || !/^(0|[1-9]\d{0,4})$/.test(node.slice(beginning.length))) {
-          yield { path, message: `must be the name of a node of this pool, such as ${beginning}0; got "${node}"` };
+        if (!node.startsWith(prefix) || !/^(0|[1-9]\d{0,4})$/.test(node.slice(prefix.length))) {
+          yield { path, message: `must be the name of a node of this pool, such as ${prefix}0; got "${node}"` };
         } else if (pool.without.indexOf(node) < i) {
           yield { path, message: `"${node}" is given twice; remove one` };
         }
@@ -50,27 +50,27 @@ const withoutNode = rule({
 });
 
 /** Rule that keys below `key` are existing nodes of the pool; `besides` is a name for all of them. */
-const ownNodes = (id: string, key: "replace" | "addresses", besides?: string) =>
+const defineNodeKeyRule = (id: string, key: "replace" | "addresses", wildcard?: string) =>
   rule({
     id,
     needs: ["name", "controlPlane", "workers"],
     *check(config, file) {
-      const pools = allPools(config);
-      for (const { name, place, pool } of writtenPools(file)) {
+      const pools = listPools(config);
+      for (const { name, place, pool } of listWrittenPools(file)) {
         const nodes = (pools.find((one) => one.name === name)?.nodes ?? []).map((node) => node.name);
         for (const node of Object.keys(pool[key])) {
-          if (node === besides || nodes.includes(node)) continue;
-          const all = besides === undefined ? "" : `${besides}, or `;
+          if (node === wildcard || nodes.includes(node)) continue;
+          const all = wildcard === undefined ? "" : `${wildcard}, or `;
           yield {
             path: [...place, key, node],
-            message: `the pool has no node ${JSON.stringify(node)}${didYouMean(node, nodes) || ";"} use ${all}the name of an existing node, or remove the line`,
+            message: `the pool has no node ${JSON.stringify(node)}${formatSuggestion(node, nodes) || ";"} use ${all}the name of an existing node, or remove the line`,
           };
         }
       }
     },
   });
 
-const networkNames = poolRule("further-network-names", function* ({ networks }) {
+const networkNames = definePoolRule("further-network-names", function* ({ networks }) {
   const names = networks.map(({ name }) => name);
   for (const [i, name] of names.entries()) {
     const path = ["networks", i, "name"];
@@ -90,12 +90,12 @@ const ownNetwork = rule({
   needs: ["network", "controlPlane", "workers"],
   *check({ network, ...pools }) {
     const own = network.kind === "id" ? network.id : network.kind === "name" ? network.name : undefined;
-    for (const pool of allPools(pools)) {
-      for (const [i, { name, network: called = name }] of pool.networks.entries()) {
-        if (called !== own) continue;
+    for (const pool of listPools(pools)) {
+      for (const [i, { name, network: networkName = name }] of pool.networks.entries()) {
+        if (networkName !== own) continue;
         yield {
-          path: [...poolPath(pool), "networks", i],
-          message: `${JSON.stringify(called)} is the network of the cluster, which every node has anyway; remove it`,
+          path: [...getPoolPath(pool), "networks", i],
+          message: `${JSON.stringify(networkName)} is the network of the cluster, which every node has anyway; remove it`,
         };
       }
     }
@@ -106,24 +106,24 @@ const poolImage = rule({
   id: "pool-image",
   needs: ["image", "controlPlane", "workers"],
   *check(_, file) {
-    for (const { place, pool } of writtenPools(file)) {
-      for (const { path, message } of pool.image === undefined ? [] : poolImageMistakes(file.image, pool.image)) {
+    for (const { place, pool } of listWrittenPools(file)) {
+      for (const { path, message } of pool.image === undefined ? [] : checkPoolImage(file.image, pool.image)) {
         yield { path: [...place, "image", ...path], message };
       }
     }
   },
 });
 
-const metadataNames = poolRule("metadata-names", function* ({ metadata }) {
+const metadataNames = definePoolRule("metadata-names", function* ({ metadata }) {
   for (const key of ["cluster", "pool"].filter((name) => Object.hasOwn(metadata, name))) {
     yield { path: ["metadata", key], message: `${key} is already set on every server; remove it` };
   }
 });
 
-const labels = poolRule("labels", function* (pool) {
+const labels = definePoolRule("labels", function* (pool) {
   for (const [key, value] of Object.entries(pool.labels)) {
     const path: KeyPath = ["labels", key];
-    yield* qualified(path, key);
+    yield* checkQualifiedName(path, key);
     if (!isLabelValue(value)) {
       yield {
         path,
@@ -134,21 +134,21 @@ const labels = poolRule("labels", function* (pool) {
 });
 
 // Control planes set their labels with admin rights.
-const labelsNodeRestriction = poolRule("labels-node-restriction", function* (pool) {
+const labelsNodeRestriction = definePoolRule("labels-node-restriction", function* (pool) {
   for (const key of pool.machineType === "worker" ? Object.keys(pool.labels) : []) {
-    const message = nodeRestriction(key);
+    const message = checkNodeRestriction(key);
     if (message !== undefined) yield { path: ["labels", key], message };
   }
 });
 
-const annotations = poolRule("annotations", function* (pool) {
-  for (const key of Object.keys(pool.annotations)) yield* qualified(["annotations", key], key);
+const annotations = definePoolRule("annotations", function* (pool) {
+  for (const key of Object.keys(pool.annotations)) yield* checkQualifiedName(["annotations", key], key);
 });
 
-const taints = poolRule("taints", function* ({ taints: list }) {
+const taints = definePoolRule("taints", function* ({ taints: list }) {
   for (const [i, { key, value, effect }] of list.entries()) {
     const path: KeyPath = ["taints", i];
-    yield* qualified([...path, "key"], key);
+    yield* checkQualifiedName([...path, "key"], key);
     if (!isLabelValue(value)) {
       yield {
         path: [...path, "value"],
@@ -161,7 +161,7 @@ const taints = poolRule("taints", function* ({ taints: list }) {
   }
 });
 
-function* qualified(path: KeyPath, key: string): Iterable<Finding> {
+function* checkQualifiedName(path: KeyPath, key: string): Iterable<Finding> {
   if (!isQualifiedName(key)) {
     yield {
       path,
@@ -170,7 +170,7 @@ function* qualified(path: KeyPath, key: string): Iterable<Finding> {
   }
 }
 
-const volumeNames = poolRule("volume-names", function* ({ volumes }) {
+const volumeNames = definePoolRule("volume-names", function* ({ volumes }) {
   const names = volumes.map(({ name }) => name);
   for (const [i, name] of names.entries()) {
     const path = ["volumes", i, "name"];
@@ -188,14 +188,14 @@ const volumeNames = poolRule("volume-names", function* ({ volumes }) {
 });
 
 /** https://docs.siderolabs.com/talos/v1.13/reference/configuration/block/uservolumeconfig */
-const LONGEST_MOUNTED = 34;
+const MAX_MOUNTED_NAME_LENGTH = 34;
 
-const volumeFilesystem = poolRule("volume-filesystem", function* ({ volumes }) {
+const volumeFilesystem = definePoolRule("volume-filesystem", function* ({ volumes }) {
   for (const [i, { name, filesystem }] of volumes.entries()) {
-    if (filesystem !== undefined && name.length > LONGEST_MOUNTED) {
+    if (filesystem !== undefined && name.length > MAX_MOUNTED_NAME_LENGTH) {
       yield {
         path: ["volumes", i, "name"],
-        message: `Talos mounts volumes with names of at most ${LONGEST_MOUNTED} characters; got ${name.length}; shorten it, or remove filesystem`,
+        message: `Talos mounts volumes with names of at most ${MAX_MOUNTED_NAME_LENGTH} characters; got ${name.length}; shorten it, or remove filesystem`,
       };
     }
   }
@@ -226,8 +226,8 @@ const etcdVolume = rule({
 /** Rules about pools of nodes. */
 export const POOL_RULES: readonly Rule[] = [
   withoutNode,
-  ownNodes("replace-node", "replace", EVERY_NODE),
-  ownNodes("addresses-node", "addresses"),
+  defineNodeKeyRule("replace-node", "replace", EVERY_NODE),
+  defineNodeKeyRule("addresses-node", "addresses"),
   networkNames,
   ownNetwork,
   poolImage,

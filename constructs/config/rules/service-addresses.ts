@@ -1,5 +1,5 @@
 /** Rules about addresses that Cilium gives to Services. */
-import { valueAt } from "../../../runtime/common/json";
+import { getValueAt } from "../../../runtime/common/json";
 import { isIpv4 } from "../ip";
 import { isUuid } from "../texts";
 import { type Rule, rule } from "./rule";
@@ -32,7 +32,7 @@ const ciliumAnnounces = rule({
       };
     }
     for (const value of NEEDED) {
-      if (String(valueAt(cilium.values, value)) !== "false") continue;
+      if (String(getValueAt(cilium.values, value)) !== "false") continue;
       yield {
         path: ["cni", "cilium", "values", ...value],
         message: `must be true for ${PATH.join(".")} of kind: cilium; got false; remove it`,

@@ -1,6 +1,6 @@
 /** Compatible versions of Talos and Kubernetes. */
 import type { ResolvedClusterConfig } from "../cluster";
-import { isUnknownKubernetes, minorOf, NEWEST_KUBERNETES, unfitKubernetes } from "../releases";
+import { checkKubernetesSupport, isUnknownKubernetes, NEWEST_KUBERNETES, toMinorVersion } from "../releases";
 import { type Rule, rule } from "./rule";
 
 const kubernetesVersion = rule({
@@ -8,12 +8,12 @@ const kubernetesVersion = rule({
   needs: ["talos", "kubernetes"],
   *check({ talos, kubernetes }) {
     // An unknown Talos version is reported by its own section.
-    const unfit = unfitKubernetes(talos.version, kubernetes.version);
-    if (unfit !== undefined) {
+    const supportedRange = checkKubernetesSupport(talos.version, kubernetes.version);
+    if (supportedRange !== undefined) {
       yield {
         path: ["kubernetes", "version"],
         message:
-          `Talos ${minorOf(talos.version)} runs Kubernetes 1.${unfit.first} to 1.${unfit.last}; ` +
+          `Talos ${toMinorVersion(talos.version)} runs Kubernetes 1.${supportedRange.first} to 1.${supportedRange.last}; ` +
           `got ${kubernetes.version}; change it, or talos.version`,
       };
     }
@@ -21,7 +21,7 @@ const kubernetesVersion = rule({
 });
 
 /** Warning about an unknown, newer Kubernetes version; no error, so that a new release can be tried. */
-export const versionWarnings = ({ talos, kubernetes }: ResolvedClusterConfig): readonly string[] =>
+export const listVersionWarnings = ({ talos, kubernetes }: ResolvedClusterConfig): readonly string[] =>
   isUnknownKubernetes(talos.version, kubernetes.version)
     ? [
         `kubernetes.version: ${kubernetes.version} is newer than 1.${NEWEST_KUBERNETES}, the newest that this program knows; check Talos' support matrix`,

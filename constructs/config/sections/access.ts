@@ -1,7 +1,7 @@
 /** Networks with access to the APIs; access for the world must be confirmed by a second key. */
 import { z } from "zod";
 import type { Immutable, KeyPath } from "../../../runtime/common/json";
-import { canonical, familyOf, isDocumentation, isWithin, prefixOf } from "../ip";
+import { canonicalize, getFamily, getPrefixLength, isDocumentation, isWithin } from "../ip";
 import { cidr, ipNetwork } from "../primitives";
 import { section, type SectionRule } from "../section";
 
@@ -74,10 +74,10 @@ export type WrittenAccess = Immutable<Written>;
 
 const resolve = (written: Written) => ({
   ...written,
-  kubernetesApi: written.kubernetesApi.map(canonical),
-  talosApi: written.talosApi.map(canonical),
-  ssh: (written.ssh ?? written.talosApi).map(canonical),
-  ingress: (written.ingress ?? []).map(canonical),
+  kubernetesApi: written.kubernetesApi.map(canonicalize),
+  talosApi: written.talosApi.map(canonicalize),
+  ssh: (written.ssh ?? written.talosApi).map(canonicalize),
+  ingress: (written.ingress ?? []).map(canonicalize),
 });
 
 /** Networks with access to the APIs, with every default applied. */
@@ -86,7 +86,7 @@ export type ResolvedAccess = Immutable<ReturnType<typeof resolve>>;
 const LISTS = ["kubernetesApi", "talosApi", "ssh"] as const;
 
 /** Allowed networks, with their places in the file. */
-export const accessLists = (
+export const listAccessNetworks = (
   access: WrittenAccess,
 ): readonly { readonly path: KeyPath; readonly cidrs: readonly string[] }[] => [
   ...([...LISTS, "nodePorts", "ingress"] as const).map((list) => ({ path: [list], cidrs: access[list] ?? [] })),
@@ -114,12 +114,12 @@ const accessWorld: SectionRule<Written, unknown> = {
   id: "access-world",
   *check(_, written) {
     if (written.allowWorld) return;
-    for (const { path, cidrs } of accessLists(written)) {
+    for (const { path, cidrs } of listAccessNetworks(written)) {
       // Websites are usually public.
       if (path[0] === "ingress") continue;
       const what = path[0] === "rules" || path[0] === "nodePorts" ? "nodes" : "API";
       for (const [i, network] of cidrs.entries()) {
-        if (prefixOf(network) < WORLD_PREFIX[familyOf(network)]) {
+        if (getPrefixLength(network) < WORLD_PREFIX[getFamily(network)]) {
           yield {
             path: [...path, i],
             message: `opens the ${what} to the world; got ${network}; list your networks, or confirm with access.allowWorld: true`,
@@ -182,8 +182,8 @@ const IPV6_ONLY: readonly number[] = [41, 43, 44, 58, 59, 60];
 const accessDuplicate: SectionRule<Written, unknown> = {
   id: "access-duplicate",
   *check(_, written) {
-    for (const { path, cidrs } of accessLists(written)) {
-      const networks = cidrs.map(canonical);
+    for (const { path, cidrs } of listAccessNetworks(written)) {
+      const networks = cidrs.map(canonicalize);
       for (const [i, network] of networks.entries()) {
         if (networks.indexOf(network) < i) {
           yield { path: [...path, i], message: `${network} is given twice; Neutron refuses equal rules; remove one` };
@@ -199,7 +199,7 @@ const EMBEDDED = "::/80";
 const accessEmbedded: SectionRule<Written, unknown> = {
   id: "access-embedded",
   *check(_, written) {
-    for (const { path, cidrs } of accessLists(written)) {
+    for (const { path, cidrs } of listAccessNetworks(written)) {
       for (const [i, network] of cidrs.entries()) {
         if (!isWithin(network, EMBEDDED)) continue;
         yield {

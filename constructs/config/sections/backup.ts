@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
 import { type Context, section, type SectionRule } from "../section";
-import { baseUrl, isPlainHttp, path as pathText, s3Key, word } from "../texts";
+import { baseUrl, identifier, isPlainHttp, path as pathText, s3Key } from "../texts";
 
 /** Field of a cron schedule: numbers, lists, ranges and steps. */
 const FIELD = "[0-9*][0-9*,/-]*";
@@ -12,7 +12,7 @@ const s3 = z
     endpoint: baseUrl.optional().meta({
       description: "URL of another store than AWS, for example https://s3.example.org. Default: AWS.",
     }),
-    region: word.default("us-east-1").meta({ description: "Region; other stores than AWS accept any value." }),
+    region: identifier.default("us-east-1").meta({ description: "Region; other stores than AWS accept any value." }),
     bucket: z
       .string()
       .regex(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, "must be 3 to 63 lower-case letters, digits, dots and dashes")
@@ -79,24 +79,24 @@ const backupSchedule: SectionRule<unknown, ResolvedBackup> = {
   id: "backup-schedule",
   *check({ etcd: resolved }) {
     const written = resolved?.schedule.split(" ") ?? [];
-    for (const [i, [name, least, most]] of BOUNDS.entries()) {
-      const wrong = written[i]?.split(",").find((part) => part !== "" && !isWithin(part, least, most));
-      if (wrong === undefined) continue;
-      const sunday = most === 6 ? " (0 is Sunday)" : "";
+    for (const [i, [name, min, max]] of BOUNDS.entries()) {
+      const invalid = written[i]?.split(",").find((part) => part !== "" && !isWithin(part, min, max));
+      if (invalid === undefined) continue;
+      const sunday = max === 6 ? " (0 is Sunday)" : "";
       yield {
         path: ["etcd", "schedule"],
-        message: `the ${name} must be from ${least} to ${most}${sunday}, a range such as ${least}-${most}, or a step such as */2; got ${JSON.stringify(wrong)}`,
+        message: `the ${name} must be from ${min} to ${max}${sunday}, a range such as ${min}-${max}, or a step such as */2; got ${JSON.stringify(invalid)}`,
       };
     }
   },
 };
 
 /** True for `*`, a number or a range, each with an optional step. Kubernetes reads `*-5` as `*`. */
-function isWithin(part: string, least: number, most: number): boolean {
+function isWithin(part: string, min: number, max: number): boolean {
   const found = /^(?:\*(?:-\d*)?|(\d+)(?:-(\d+))?)(?:\/(\d+))?$/.exec(part);
   if (found === null) return false;
-  const [, first = least, last = first, step = 1] = found;
-  return Number(first) >= least && Number(last) >= Number(first) && Number(last) <= most && Number(step) > 0;
+  const [, first = min, last = first, step = 1] = found;
+  return Number(first) >= min && Number(last) >= Number(first) && Number(last) <= max && Number(step) > 0;
 }
 
 /** Backups that run inside the cluster. */

@@ -1,8 +1,8 @@
 /** What Kubernetes creates in the cloud: load balancers for Services, and volumes for claims. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { serviceAddressName } from "../names";
-import { DNS_NAME, given } from "../primitives";
+import { formatServiceAddressName } from "../names";
+import { DNS_NAME, listDefinedKeys } from "../primitives";
 import { type Context, section, type SectionRule } from "../section";
 import { openStackName, path as pathText, UUID } from "../texts";
 import type { ResolvedLoadBalancer } from "./load-balancer";
@@ -105,9 +105,9 @@ type Written = z.output<typeof schema>;
 
 function resolve({ loadBalancers: balancers, volumes: disks, renewal }: Written, context: CloudProviderContext) {
   const { loadBalancer, network, path } = context;
-  const file = (name: string | undefined) => name && path(name);
-  const poolOfApi = "floatingIpPool" in loadBalancer ? loadBalancer.floatingIpPool : undefined;
-  const poolOfNetwork = network.kind === "create" ? network.externalNetwork : undefined;
+  const resolveFile = (name: string | undefined) => name && path(name);
+  const apiPool = "floatingIpPool" in loadBalancer ? loadBalancer.floatingIpPool : undefined;
+  const networkPool = network.kind === "create" ? network.externalNetwork : undefined;
   const isOvn = loadBalancer.kind === "octavia" && loadBalancer.provider === "ovn";
   const classes = Object.entries(disks?.classes ?? {});
   const { kind, addresses = 1, ...rest }: Partial<NonNullable<typeof balancers>> = balancers ?? {};
@@ -118,9 +118,9 @@ function resolve({ loadBalancers: balancers, volumes: disks, renewal }: Written,
       kind === "octavia"
         ? {
             ...rest,
-            floatingIpPool: rest.floatingIpPool ?? poolOfApi ?? poolOfNetwork,
+            floatingIpPool: rest.floatingIpPool ?? apiPool ?? networkPool,
             provider: rest.provider ?? (isOvn ? ("ovn" as const) : ("amphora" as const)),
-            credentialsFile: file(rest.credentialsFile),
+            credentialsFile: resolveFile(rest.credentialsFile),
             /** Networks from which they connect to the nodes: the nodes' own, or none if the file has no address range for it. */
             sources: network.cidr === undefined ? [] : [network.cidr],
           }
@@ -130,9 +130,9 @@ function resolve({ loadBalancers: balancers, volumes: disks, renewal }: Written,
       kind === "cilium"
         ? {
             /** Names of their ports. */
-            names: Array.from({ length: addresses }, (_, index) => serviceAddressName(context.name, index)),
+            names: Array.from({ length: addresses }, (_, index) => formatServiceAddressName(context.name, index)),
             // A router passes on floating IPs of its own external network only.
-            floatingIpPool: rest.floatingIpPool ?? poolOfNetwork ?? poolOfApi,
+            floatingIpPool: rest.floatingIpPool ?? networkPool ?? apiPool,
           }
         : undefined,
     volumes: disks && {
@@ -140,7 +140,7 @@ function resolve({ loadBalancers: balancers, volumes: disks, renewal }: Written,
       classes: classes
         .sort(([a], [b]) => (a < b ? -1 : 1))
         .map(([name, one]) => ({ ...one, name, default: one.default ?? classes.length === 1 })),
-      credentialsFile: file(disks.credentialsFile),
+      credentialsFile: resolveFile(disks.credentialsFile),
     },
   };
 }
@@ -179,7 +179,7 @@ const storageClasses: CloudProviderRule = {
 };
 
 /** The provider ovn has neither flavors nor zones: https://docs.openstack.org/ovn-octavia-provider/latest/admin/driver.html */
-const balancersOfOvn: CloudProviderRule = {
+const ovnLoadBalancers: CloudProviderRule = {
   id: "cloud-provider-ovn",
   *check({ loadBalancers: balancers }) {
     if (balancers?.provider !== "ovn") return;
@@ -194,15 +194,15 @@ const balancersOfOvn: CloudProviderRule = {
 };
 
 /** Keys of a single kind. */
-const OF_OCTAVIA = ["floatingSubnet", "provider", "flavor", "zone", "credentialsFile"] as const;
-const OF_CILIUM = ["addresses"] as const;
+const OCTAVIA_KEYS = ["floatingSubnet", "provider", "flavor", "zone", "credentialsFile"] as const;
+const CILIUM_KEYS = ["addresses"] as const;
 
-const kindOfBalancers: CloudProviderRule = {
+const loadBalancerKind: CloudProviderRule = {
   id: "cloud-provider-kind",
   *check(_, { loadBalancers: balancers }) {
     if (balancers === undefined) return;
-    const [others, kind] = balancers.kind === "cilium" ? [OF_OCTAVIA, "octavia"] : [OF_CILIUM, "cilium"];
-    for (const key of given(balancers, others)) {
+    const [others, kind] = balancers.kind === "cilium" ? [OCTAVIA_KEYS, "octavia"] : [CILIUM_KEYS, "cilium"];
+    for (const key of listDefinedKeys(balancers, others)) {
       yield { path: ["loadBalancers", key], message: `is for kind: ${kind}; got kind: ${balancers.kind}; remove it` };
     }
   },
@@ -212,7 +212,7 @@ const kindOfBalancers: CloudProviderRule = {
 export const cloudProvider = section({
   schema,
   resolve,
-  rules: [storageClasses, balancersOfOvn, kindOfBalancers],
+  rules: [storageClasses, ovnLoadBalancers, loadBalancerKind],
   *warnings({ loadBalancers: balancers }) {
     if (balancers?.provider !== "ovn") return;
     yield {

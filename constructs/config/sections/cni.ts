@@ -1,7 +1,7 @@
 /** The pod network. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { version } from "../primitives";
+import { createVersionSchema } from "../primitives";
 import { section } from "../section";
 import { containerImage, freeMapping, ociChart } from "../texts";
 
@@ -19,7 +19,7 @@ const schema = z
           description:
             "Install Cilium, and upgrade it when version or values change; false if another tool manages the Helm release, for example Flux.",
         }),
-        version: version("1.20.5").optional().meta({
+        version: createVersionSchema("1.20.5").optional().meta({
           description:
             "Version of the chart. A running cluster is upgraded to the version that you write here, by one minor version at most. Default: the shipped version for a new cluster; the installed one for a running cluster.",
         }),

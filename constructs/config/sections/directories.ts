@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
 import { type Context, section, type SectionRule } from "../section";
 import { path as pathText } from "../texts";
-import { insideOfOutput } from "./output";
+import { checkOutsideOutput } from "./output";
 
 const schema = z
   .strictObject({
@@ -27,7 +27,7 @@ export type ResolvedDirectories = Immutable<ReturnType<typeof resolve>>;
 const filesInOutput: SectionRule<unknown, ResolvedDirectories> = {
   id: "files-in-output",
   *check(directories) {
-    for (const [key, directory] of Object.entries(directories)) yield* insideOfOutput([key], directory);
+    for (const [key, directory] of Object.entries(directories)) yield* checkOutsideOutput([key], directory);
   },
 };
 

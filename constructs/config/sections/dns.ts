@@ -1,15 +1,15 @@
 /** DNS records of the cluster's names, by the kind of DNS service. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { kind, kindsOf } from "../kinds";
+import { combineKinds, defineKind } from "../kinds";
 import { isInZone } from "../names";
 import { dnsLabel, domainName, seconds } from "../primitives";
-import { missingFile, pathFrom } from "../reader/files";
+import { checkFileExists, resolveFilePath } from "../reader/files";
 import { type Context, section, type SectionRule } from "../section";
-import { NO_FALSE_ADDRESS, path as pathText, pathBelow } from "../texts";
+import { NO_INVALID_IPV4, path as pathText, pathBelow } from "../texts";
 
 /** Additional names of a cluster. */
-const besides = {
+const additionalNames = {
   wildcard: dnsLabel.optional().meta({
     description: "Label of an additional record *.<wildcard>.<name>.<domain>, for ingress. Default: none.",
   }),
@@ -21,7 +21,7 @@ const besides = {
 
 /** Keys of the kinds whose records this program creates. */
 const record = {
-  ...besides,
+  ...additionalNames,
   zone: domainName.optional().meta({ description: "Zone of the records. Default: the domain of the cluster." }),
   ttl: z.int().min(1).max(86400).default(60).meta({ description: "Time to live of the records, in seconds." }),
 };
@@ -43,44 +43,44 @@ interface Names {
 const NO_NAMES: Names = { hasName: false, wildcardDomain: undefined, names: [], made: [], awaited: [] };
 
 /** Names in the file; this program creates the records of those in its zone. */
-function named(
+function resolveNames(
   { wildcard, names }: { readonly wildcard?: string | undefined; readonly names: readonly string[] },
   { fqdn }: Context,
   zone?: string,
 ): Names {
   const wildcardDomain = wildcard === undefined ? undefined : `${wildcard}.${fqdn}`;
   const all = [fqdn, ...(wildcardDomain === undefined ? [] : [`*.${wildcardDomain}`]), ...names];
-  const isMade = (name: string) => zone !== undefined && isInZone(name, zone);
+  const isManaged = (name: string) => zone !== undefined && isInZone(name, zone);
   return {
     hasName: true,
     wildcardDomain,
     names,
-    made: all.filter(isMade),
-    awaited: all.filter((name) => !isMade(name)),
+    made: all.filter(isManaged),
+    awaited: all.filter((name) => !isManaged(name)),
   };
 }
 
 /** Records in a zone, by default the domain of the cluster. */
-const inZone = <W extends Parameters<typeof named>[0] & { readonly zone?: string | undefined }>(
+const resolveZoneRecords = <W extends Parameters<typeof resolveNames>[0] & { readonly zone?: string | undefined }>(
   { wildcard, names, zone: written, ...rest }: W,
   context: Context,
 ) => {
   const zone = written ?? context.domain;
-  return { ...rest, zone, ...named({ wildcard, names }, context, zone) };
+  return { ...rest, zone, ...resolveNames({ wildcard, names }, context, zone) };
 };
 
-const designate = kind(
+const designate = defineKind(
   z.strictObject({
     kind: z.literal("designate").meta({ description: "OpenStack's own DNS service." }),
     ...record,
   }),
   (written, context: Context) => {
-    const resolved = inZone(written, context);
+    const resolved = resolveZoneRecords(written, context);
     return { ...resolved, summary: `Designate, zone ${resolved.zone}` };
   },
 );
 
-const rfc2136 = kind(
+const rfc2136 = defineKind(
   z.strictObject({
     kind: z.literal("rfc2136").meta({ description: "Dynamic updates by nsupdate, for BIND, Knot and PowerDNS." }),
     ...record,
@@ -93,7 +93,7 @@ const rfc2136 = kind(
     }),
   }),
   ({ keyFile, ...written }, context: Context) => {
-    const resolved = inZone(written, context);
+    const resolved = resolveZoneRecords(written, context);
     return {
       ...resolved,
       keyFile: keyFile && context.path(keyFile),
@@ -102,7 +102,7 @@ const rfc2136 = kind(
   },
 );
 
-const command = kind(
+const command = defineKind(
   z.strictObject({
     kind: z.literal("command").meta({ description: "Your own program, for all other services." }),
     ...record,
@@ -113,7 +113,7 @@ const command = kind(
     callSeconds: seconds.default(60).meta({ description: "Time limit for one record, in seconds." }),
   }),
   (written, context: Context) => {
-    const resolved = inZone(written, context);
+    const resolved = resolveZoneRecords(written, context);
     return {
       ...resolved,
       directory: context.path("."),
@@ -122,26 +122,26 @@ const command = kind(
   },
 );
 
-const external = kind(
+const external = defineKind(
   z.strictObject({
     kind: z.literal("external").meta({ description: "You create the records; the apply waits for them." }),
-    ...besides,
+    ...additionalNames,
   }),
   (written, context: Context) => ({
     kind: written.kind,
-    ...named(written, context),
+    ...resolveNames(written, context),
     summary: "external records",
   }),
 );
 
-const none = kind(
+const none = defineKind(
   z.strictObject({
     kind: z.literal("none").meta({ description: "No name: clients use the address of the load balancer." }),
   }),
   (written) => ({ ...written, ...NO_NAMES, summary: "no name" }),
 );
 
-const kinds = kindsOf({ designate, rfc2136, command, external, none });
+const kinds = combineKinds({ designate, rfc2136, command, external, none });
 
 /** DNS records of the cluster's names, by `kind`; `summary` is for the synth's output. */
 export type ResolvedDns = Immutable<ReturnType<typeof kinds.resolve>>;
@@ -154,7 +154,7 @@ const dnsServer: SectionRule<unknown, ResolvedDns> = {
   *check(resolved) {
     if (resolved.kind !== "rfc2136") return;
     const { host = "1.", port = "53" } = HOST_PORT.exec(resolved.server)?.groups ?? {};
-    if (!NO_FALSE_ADDRESS.test(host) || Number(port) < 1 || Number(port) > 65535) {
+    if (!NO_INVALID_IPV4.test(host) || Number(port) < 1 || Number(port) > 65535) {
       yield {
         path: ["server"],
         message: `must be host or host:port, for example ns1.example.org:53; got ${JSON.stringify(resolved.server)}`,
@@ -167,7 +167,7 @@ const dnsScript: SectionRule<unknown, ResolvedDns> = {
   id: "dns-script",
   *check(resolved) {
     if (resolved.kind !== "command") return;
-    const missing = missingFile(pathFrom(resolved.directory, resolved.script));
+    const missing = checkFileExists(resolveFilePath(resolved.directory, resolved.script));
     if (missing !== undefined) {
       yield { path: ["script"], message: `${missing}; paths are relative to the cluster file` };
     }

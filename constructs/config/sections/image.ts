@@ -1,8 +1,8 @@
 /** Image of the nodes or of one pool: from Image Factory (default), existing, or a local file. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { imageName } from "../names";
-import { given } from "../primitives";
+import { formatImageName } from "../names";
+import { listDefinedKeys } from "../primitives";
 import type { Finding } from "../reader/errors";
 import { type Context, section, type SectionRule } from "../section";
 import {
@@ -99,9 +99,15 @@ export interface ImageContext extends Context {
 function resolve(image: WrittenImage, { name, talos, path }: ImageContext) {
   const { properties, keep, sha256, visibility, hidden, minDiskGiB, verifyChecksum } = image;
   const uploaded = {
-    imageName: imageName(name, talos.version, image.architecture),
+    imageName: formatImageName(name, talos.version, image.architecture),
     architecture: image.architecture,
-    ...{ properties, keep, sha256, visibility, hidden, minDiskGiB, verifyChecksum },
+    properties,
+    keep,
+    sha256,
+    visibility,
+    hidden,
+    minDiskGiB,
+    verifyChecksum,
   };
   if (image.name !== undefined) return { kind: "name" as const, name: image.name };
   if (image.id !== undefined) return { kind: "id" as const, id: image.id };
@@ -129,7 +135,7 @@ const FACTORY_OPTIONS = ["schematic", "factoryUrl", "registerSchematic", "format
 const imageSource: ImageRule = {
   id: "image-source",
   *check(_, image) {
-    const sources = given(image, IMAGE_SOURCES);
+    const sources = listDefinedKeys(image, IMAGE_SOURCES);
     if (sources.length > 1) {
       yield {
         path: [],
@@ -142,10 +148,10 @@ const imageSource: ImageRule = {
 const imageFactoryOptions: ImageRule = {
   id: "image-factory-options",
   *check(_, image) {
-    const [source] = given(image, ["name", "id", "file"]);
+    const [source] = listDefinedKeys(image, ["name", "id", "file"]);
     if (source === undefined) return;
     // A schematic with another source is reported by image-source.
-    for (const key of given(image, FACTORY_OPTIONS).filter((k) => k !== "schematic")) {
+    for (const key of listDefinedKeys(image, FACTORY_OPTIONS).filter((k) => k !== "schematic")) {
       yield {
         path: [key],
         message: `is for Image Factory only, but image.${source} is used; remove one of them`,
@@ -157,7 +163,7 @@ const imageFactoryOptions: ImageRule = {
 const imageProperties: ImageRule = {
   id: "image-properties",
   *check(_, image) {
-    const [source] = given(image, ["name", "id"]);
+    const [source] = listDefinedKeys(image, ["name", "id"]);
     if (source !== undefined && Object.keys(image.properties).length > 0) {
       yield {
         path: ["properties"],
@@ -192,7 +198,7 @@ const imagePropertyNames: ImageRule = {
 const imageSha256: ImageRule = {
   id: "image-sha256",
   *check(_, image) {
-    const [source] = given(image, ["name", "id"]);
+    const [source] = listDefinedKeys(image, ["name", "id"]);
     if (source !== undefined && image.sha256 !== undefined) {
       yield {
         path: ["sha256"],
@@ -239,8 +245,8 @@ const imageSchematic: ImageRule = {
   id: "image-schematic",
   *check(_, image) {
     const { extensions, kernelArgs } = image.schematic ?? { extensions: [], kernelArgs: [] };
-    yield* duplicates(["extensions", extensions], "the same content would become another image");
-    yield* duplicates(["kernelArgs", kernelArgs], "the kernel would read it twice");
+    yield* findDuplicates(["extensions", extensions], "the same content would become another image");
+    yield* findDuplicates(["kernelArgs", kernelArgs], "the kernel would read it twice");
     for (const [i, arg] of kernelArgs.entries()) {
       const path = ["schematic", "kernelArgs", i];
       if (/\s/.test(arg))
@@ -254,7 +260,7 @@ const imageSchematic: ImageRule = {
   },
 };
 
-function* duplicates([key, list]: readonly [string, readonly string[]], why: string): Iterable<Finding> {
+function* findDuplicates([key, list]: readonly [string, readonly string[]], why: string): Iterable<Finding> {
   for (const [i, item] of list.entries()) {
     if (list.indexOf(item) < i) {
       yield { path: ["schematic", key, i], message: `${item} is given twice: ${why}; remove one of them` };
@@ -295,8 +301,8 @@ export const poolImage = z
 type WrittenPoolImage = z.output<typeof poolImage>;
 
 /** `image` with the keys of a pool; a source of the pool replaces the common one. */
-function forPool(image: WrittenImage, own: WrittenPoolImage): WrittenImage {
-  const source = given(own, ["schematic", "name", "id"]).length > 0 ? { ...own, file: undefined } : image;
+function mergePoolImage(image: WrittenImage, own: WrittenPoolImage): WrittenImage {
+  const source = listDefinedKeys(own, ["schematic", "name", "id"]).length > 0 ? { ...own, file: undefined } : image;
   return {
     ...image,
     schematic: source.schematic,
@@ -315,22 +321,22 @@ export const resolvePoolImage = (
   own: WrittenPoolImage | undefined,
   pool: string,
   context: ImageContext,
-) => own && resolve(forPool(image, own), { ...context, name: `${context.name}-${pool}` });
+) => own && resolve(mergePoolImage(image, own), { ...context, name: `${context.name}-${pool}` });
 
 /** Source of a pool's image; undefined for the image of the cluster. */
 export type ResolvedPoolImage = ReturnType<typeof resolvePoolImage>;
 
 /** Mistakes in the image of a pool, with paths below it; mistakes of the section `image` are reported there. */
-export function* poolImageMistakes(image: WrittenImage, own: WrittenPoolImage): Iterable<Finding> {
-  const merged = forPool(image, own);
+export function* checkPoolImage(image: WrittenImage, own: WrittenPoolImage): Iterable<Finding> {
+  const merged = mergePoolImage(image, own);
   for (const rule of rules) {
     for (const finding of rule.check(undefined, merged)) {
       const [key] = finding.path;
       if (key === undefined || Object.hasOwn(own, key)) yield finding;
     }
   }
-  const [source] = given(merged, ["name", "id", "file"]);
-  if (own.architecture !== undefined && given(own, ["name", "id"]).length === 0 && source !== undefined) {
+  const [source] = listDefinedKeys(merged, ["name", "id", "file"]);
+  if (own.architecture !== undefined && listDefinedKeys(own, ["name", "id"]).length === 0 && source !== undefined) {
     yield {
       path: ["architecture"],
       message: `has no effect, since the image is that of image.${source}; set an image for this pool too`,

@@ -1,8 +1,8 @@
 /** Kubernetes settings of the nodes. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { prefixOf } from "../ip";
-import { cidr, MAJOR_ONE, version, withV } from "../primitives";
+import { getPrefixLength } from "../ip";
+import { addVPrefix, cidr, createVersionSchema, MAJOR_ONE } from "../primitives";
 import { DEFAULT_VERSIONS, NEW_CLUSTERS } from "../releases";
 import { section, type SectionRule } from "../section";
 import { ESCAPED, httpUrl, imageRepository } from "../texts";
@@ -24,17 +24,17 @@ const oidc = z
   })
   .meta({ id: "Oidc", description: "OpenID Connect issuer whose tokens the Kubernetes API accepts." });
 
-const image = (what: string, usual: string) =>
-  imageRepository.optional().meta({ description: `Image of ${what}. Default: ${usual}.` });
+const createImageSchema = (what: string, defaultImage: string) =>
+  imageRepository.optional().meta({ description: `Image of ${what}. Default: ${defaultImage}.` });
 
 // Names as in Talos' machine config.
 const images = z
   .strictObject({
-    kubelet: image("the kubelet", "ghcr.io/siderolabs/kubelet"),
-    apiServer: image("the API server", "registry.k8s.io/kube-apiserver"),
-    controllerManager: image("the controller manager", "registry.k8s.io/kube-controller-manager"),
-    scheduler: image("the scheduler", "registry.k8s.io/kube-scheduler"),
-    proxy: image("kube-proxy", "registry.k8s.io/kube-proxy"),
+    kubelet: createImageSchema("the kubelet", "ghcr.io/siderolabs/kubelet"),
+    apiServer: createImageSchema("the API server", "registry.k8s.io/kube-apiserver"),
+    controllerManager: createImageSchema("the controller manager", "registry.k8s.io/kube-controller-manager"),
+    scheduler: createImageSchema("the scheduler", "registry.k8s.io/kube-scheduler"),
+    proxy: createImageSchema("kube-proxy", "registry.k8s.io/kube-proxy"),
   })
   .default({})
   .meta({
@@ -46,7 +46,7 @@ const images = z
 const schema = z
   .strictObject({
     // No default in the schema, for the same reason as with Talos.
-    version: version(NEW_CLUSTERS.kubernetes, MAJOR_ONE).optional().meta({
+    version: createVersionSchema(NEW_CLUSTERS.kubernetes, MAJOR_ONE).optional().meta({
       default: DEFAULT_VERSIONS.kubernetes,
       description:
         "Kubernetes version. A running cluster is upgraded to the version that you write here. Name one for every new cluster, as with Talos.",
@@ -60,7 +60,7 @@ const schema = z
   .meta({ id: "Kubernetes", description: "Kubernetes on the nodes." });
 
 function resolve(written: z.output<typeof schema>) {
-  const resolved = withV(written.version ?? DEFAULT_VERSIONS.kubernetes);
+  const resolved = addVPrefix(written.version ?? DEFAULT_VERSIONS.kubernetes);
   return {
     ...written,
     /** With a leading "v". */
@@ -68,12 +68,12 @@ function resolve(written: z.output<typeof schema>) {
     /** Version that a running cluster is upgraded to; undefined if the file has none. */
     upgradeTo: written.version === undefined ? undefined : resolved,
     /** Arguments of the API server. */
-    oidcFlags: oidcFlags(written.oidc),
+    oidcFlags: buildOidcFlags(written.oidc),
   };
 }
 
 /** https://kubernetes.io/docs/reference/access-authn-authz/authentication/#using-flags */
-function oidcFlags(written: z.output<typeof oidc> | undefined): Readonly<Record<string, string>> {
+function buildOidcFlags(written: z.output<typeof oidc> | undefined): Readonly<Record<string, string>> {
   const { issuerUrl, clientId, usernameClaim, usernamePrefix, groupsClaim, groupsPrefix } = written ?? {};
   const flags = {
     "oidc-issuer-url": issuerUrl,
@@ -95,7 +95,7 @@ const serviceCidrSize: SectionRule<unknown, ResolvedKubernetes> = {
   id: "service-cidr-size",
   *check({ serviceCidr }) {
     // kube-apiserver refuses more than 20 bits; the cluster's DNS service is the tenth address.
-    if (prefixOf(serviceCidr) < 12 || prefixOf(serviceCidr) > 28) {
+    if (getPrefixLength(serviceCidr) < 12 || getPrefixLength(serviceCidr) > 28) {
       yield { path: ["serviceCidr"], message: `must be from /12 to /28; got ${serviceCidr}; use for example /16` };
     }
   },

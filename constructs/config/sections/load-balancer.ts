@@ -1,9 +1,9 @@
 /** Load balancer of the Kubernetes API and the Talos API, by its kind. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { canonical, isIpv4, networkOf, prefixOf } from "../ip";
-import { defaultKind, kind, kindsOf } from "../kinds";
-import { loadBalancerName } from "../names";
+import { canonicalize, getPrefixLength, isIpv4, toNetworkCidr } from "../ip";
+import { combineKinds, createDefaultKindSchema, defineKind } from "../kinds";
+import { formatLoadBalancerName } from "../names";
 import { cidr, dnsLabel, ipAddress, ipv4 } from "../primitives";
 import { type Context, section, type SectionRule } from "../section";
 import { host, openStackName, path as pathText, user, UUID } from "../texts";
@@ -31,7 +31,7 @@ const proxyProtocol = z.boolean().default(false).meta({
     "Send client addresses by the PROXY protocol, version 2, which the ingress controller must expect. Not with ovn, which keeps them.",
 });
 
-const PASS_ON = "Forward ports 80 and 443 to an ingress controller by TCP.";
+const INGRESS_DESCRIPTION = "Forward ports 80 and 443 to an ingress controller by TCP.";
 
 const ingress = z.strictObject({
   pool: dnsLabel.meta({ description: "Pool of workers with the ingress controller." }),
@@ -56,13 +56,13 @@ interface WrittenFloatingIp {
 }
 
 /** Existing floating IP, or the external network for a new one, or neither. */
-function floatingIpOf({ floatingIp, floatingIpPool }: WrittenFloatingIp, network?: ResolvedNetwork) {
+function resolveFloatingIp({ floatingIp, floatingIpPool }: WrittenFloatingIp, network?: ResolvedNetwork) {
   const pool = floatingIpPool ?? (network?.kind === "create" ? network.externalNetwork : undefined);
   return { floatingIp, floatingIpPool: floatingIp === undefined ? pool : undefined };
 }
 
 /** Text about the floating IP of the APIs. The state has it, so it must not change: see constructs/guard/facts.ts. */
-export const addressWords = ({ floatingIp, floatingIpPool }: WrittenFloatingIp): string => {
+export const describeFloatingIp = ({ floatingIp, floatingIpPool }: WrittenFloatingIp): string => {
   if (floatingIp !== undefined) return `floating IP ${floatingIp}`;
   return floatingIpPool === undefined ? "without a floating IP" : `floating IP of ${floatingIpPool}`;
 };
@@ -73,9 +73,9 @@ const haproxyIngress = ingress.extend({
   idleSeconds: idle.default(INGRESS_LIMITS.idleSeconds),
 });
 
-const haproxy = kind(
+const haproxy = defineKind(
   z.strictObject({
-    kind: defaultKind("haproxy").meta({ description: "Servers that run HAProxy." }),
+    kind: createDefaultKindSchema("haproxy").meta({ description: "Servers that run HAProxy." }),
     count: z
       .literal([1, 2, 3])
       .default(1)
@@ -115,7 +115,7 @@ const haproxy = kind(
         "Serve the IPv6 networks of access too, with AAAA records. Its network must have both families; nodes keep to IPv4. Default: false.",
     }),
     ...floatingIpKeys,
-    ingress: haproxyIngress.optional().meta({ id: "HaproxyIngress", description: PASS_ON }),
+    ingress: haproxyIngress.optional().meta({ id: "HaproxyIngress", description: INGRESS_DESCRIPTION }),
     securityUpdates: z.boolean().default(true).meta({
       description: "Install security updates every day with unattended-upgrades, without reboots.",
     }),
@@ -124,16 +124,16 @@ const haproxy = kind(
     }),
   }),
   ({ sshPrivateKeyFile, bastion, count, zone, zones, ...rest }, context: LoadBalancerContext) => {
-    const address = floatingIpOf(rest, rest.network === undefined ? context.network : undefined);
+    const address = resolveFloatingIp(rest, rest.network === undefined ? context.network : undefined);
     // Only an address that moves keeps the APIs available to clients when a server fails.
     const virtualAddress = rest.virtualAddress ?? count > 1;
-    const inTurn = zone === undefined ? zones : [zone];
+    const serverZones = zone === undefined ? zones : [zone];
     return {
       ...rest,
       ...address,
       virtualAddress,
       /** Name of the port with the address of the APIs; the servers have this name with their suffixes. */
-      name: loadBalancerName(context.name),
+      name: formatLoadBalancerName(context.name),
       servers: Array.from({ length: count }, (_, index) => ({
         /**
          * Suffix of the server's name. It is a letter, since a number would make the name that of a node in a pool `lb`. The
@@ -141,7 +141,7 @@ const haproxy = kind(
          */
         suffix: virtualAddress || index > 0 ? `-${"abc".charAt(index)}` : "",
         /** Availability zone; undefined leaves the choice to Nova. */
-        zone: inTurn[index % inTurn.length],
+        zone: serverZones[index % serverZones.length],
       })),
       /** Path relative to the working directory of the synth; undefined uses the agent. */
       sshPrivateKeyFile: sshPrivateKeyFile && context.path(sshPrivateKeyFile),
@@ -153,7 +153,7 @@ const haproxy = kind(
         ...(virtualAddress ? ["behind a virtual address"] : count === 1 ? [] : ["an address each"]),
         ...(rest.network === undefined ? [] : [`in network ${rest.network}`]),
         ...(rest.ipv6 === true ? ["with IPv6"] : []),
-        addressWords(address),
+        describeFloatingIp(address),
       ].join(", "),
     };
   },
@@ -171,7 +171,7 @@ const flavorId = z.string().regex(UUID, "must be an ID from openstack loadbalanc
 /** Number of addresses that it uses in the network of the nodes: its own, and those of two amphorae or of ovn's health checks. */
 const ADDRESSES = { amphora: 3, ovn: 2 };
 
-const octavia = kind(
+const octavia = defineKind(
   z.strictObject({
     kind: z.literal("octavia").meta({ description: "OpenStack's load balancer service." }),
     provider: z.enum(["amphora", "ovn"]).default("amphora").meta({
@@ -183,10 +183,10 @@ const octavia = kind(
     }),
     zone: openStackName.optional().meta({ description: "Availability zone of Octavia. Default: the cloud's." }),
     ...floatingIpKeys,
-    ingress: octaviaIngress.optional().meta({ id: "OctaviaIngress", description: PASS_ON }),
+    ingress: octaviaIngress.optional().meta({ id: "OctaviaIngress", description: INGRESS_DESCRIPTION }),
   }),
   (written, { name, network }: LoadBalancerContext) => {
-    const address = floatingIpOf(written, network);
+    const address = resolveFloatingIp(written, network);
     const { ingress: web } = written;
     return {
       ...written,
@@ -197,7 +197,7 @@ const octavia = kind(
         idleSeconds: web.idleSeconds ?? INGRESS_LIMITS.idleSeconds,
       },
       /** Name of the load balancer and its port. */
-      name: loadBalancerName(name),
+      name: formatLoadBalancerName(name),
       /** Networks from which it connects to the nodes: their own, or none if the file has no address range for it. */
       sources: network.cidr === undefined ? [] : [network.cidr],
       /** Number of its machines in the network of the nodes. */
@@ -208,13 +208,13 @@ const octavia = kind(
         ...(written.provider === "amphora" && written.flavor === undefined
           ? ["a single machine, unless your cloud uses two"]
           : []),
-        addressWords(address),
+        describeFloatingIp(address),
       ].join(", "),
     };
   },
 );
 
-const external = kind(
+const external = defineKind(
   z.strictObject({
     kind: z.literal("external").meta({
       description:
@@ -227,18 +227,18 @@ const external = kind(
     sources: z.array(cidr).min(1).meta({
       description: "Networks from which the load balancer connects to the nodes.",
     }),
-    ingress: ingress.optional().meta({ id: "Ingress", description: PASS_ON }),
+    ingress: ingress.optional().meta({ id: "Ingress", description: INGRESS_DESCRIPTION }),
   }),
   ({ nodeAddress, ...rest }) => ({
     ...rest,
-    addresses: rest.addresses.map(canonical),
+    addresses: rest.addresses.map(canonicalize),
     nodeAddress: nodeAddress ?? rest.addresses.find(isIpv4) ?? "",
     machines: 0,
     summary: `external at ${rest.addresses.join(" and ")}`,
   }),
 );
 
-const none = kind(
+const none = defineKind(
   z.strictObject({
     kind: z.literal("none").meta({
       description: "No load balancer: clients use the address of the only control plane, or one that several share.",
@@ -250,21 +250,21 @@ const none = kind(
     ...floatingIpKeys,
   }),
   (written, { name, network }: LoadBalancerContext) => {
-    const address = floatingIpOf(written, network);
+    const address = resolveFloatingIp(written, network);
     return {
       ...written,
       ...address,
       /** Name of the floating IP, and of the port with the shared address of the control planes. */
-      name: loadBalancerName(name),
+      name: formatLoadBalancerName(name),
       ingress: undefined,
       /** Number of additional addresses in the network of the nodes. */
       machines: written.virtualAddress ? 1 : 0,
-      summary: `none, ${written.virtualAddress ? "shared address of the control planes" : "address of the control plane"}, ${addressWords(address)}`,
+      summary: `none, ${written.virtualAddress ? "shared address of the control planes" : "address of the control plane"}, ${describeFloatingIp(address)}`,
     };
   },
 );
 
-const kinds = kindsOf({ haproxy, octavia, external, none });
+const kinds = combineKinds({ haproxy, octavia, external, none });
 
 type WrittenLoadBalancer = z.output<typeof kinds.schema>;
 
@@ -286,12 +286,12 @@ const sources: LoadBalancerRule = {
     if (resolved.kind !== "external") return;
     for (const [i, source] of resolved.sources.entries()) {
       const path = ["sources", i];
-      if (networkOf(source) !== source) {
+      if (toNetworkCidr(source) !== source) {
         yield {
           path,
-          message: `must not have host bits set; got ${source}; use ${networkOf(source)}, or /32 for one address`,
+          message: `must not have host bits set; got ${source}; use ${toNetworkCidr(source)}, or /32 for one address`,
         };
-      } else if (prefixOf(source) < SHORTEST_PREFIX) {
+      } else if (getPrefixLength(source) < SHORTEST_PREFIX) {
         yield {
           path,
           message: `opens the control planes to the world; got ${source}; list the networks of the load balancer`,
@@ -352,7 +352,7 @@ const octaviaProvider: LoadBalancerRule = {
   id: "octavia-provider",
   *check(_, written) {
     if (written.kind !== "octavia" || written.provider !== "ovn") return;
-    for (const [path, value, why] of notByOvn(written)) {
+    for (const [path, value, why] of listOvnUnsupportedKeys(written)) {
       if (value === undefined || value === false) continue;
       yield {
         path,
@@ -363,7 +363,7 @@ const octaviaProvider: LoadBalancerRule = {
 };
 
 /** Keys that the provider ovn does not support, with the reason: https://docs.openstack.org/ovn-octavia-provider/latest/admin/driver.html */
-const notByOvn = ({ flavor, zone, ingress }: Extract<WrittenLoadBalancer, { kind: "octavia" }>) =>
+const listOvnUnsupportedKeys = ({ flavor, zone, ingress }: Extract<WrittenLoadBalancer, { kind: "octavia" }>) =>
   [
     [["flavor"], flavor, "has no flavors, since it uses no machines"],
     [["zone"], zone, "has no availability zones, since it uses no machines"],

@@ -1,7 +1,7 @@
 /** What is installed in Kubernetes besides the pod network. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { placeOfUrl } from "../../../runtime/common/text";
+import { getHostAndPath } from "../../../runtime/common/text";
 import { section, type SectionRule } from "../section";
 import { httpUrl, isPlainHttp, sha256 } from "../texts";
 
@@ -50,7 +50,7 @@ const manifestsHttp: SectionRule<unknown, ResolvedManifests> = {
       if (isPlainHttp(url) && !allowHttp) {
         yield {
           path: ["extra", i],
-          message: `must be https, since the control planes apply it with admin rights; got http://${placeOfUrl(url)}; use its https address, or confirm with manifests.allowHttp: true`,
+          message: `must be https, since the control planes apply it with admin rights; got http://${getHostAndPath(url)}; use its https address, or confirm with manifests.allowHttp: true`,
         };
       }
     }
@@ -66,7 +66,7 @@ export const manifests = section({
     for (const url of extra.filter((address) => /\/(main|master|latest|HEAD)\//.test(address))) {
       yield {
         path: ["extra"],
-        message: `${placeOfUrl(url)} is not pinned and can change at any time; use the URL of a release`,
+        message: `${getHostAndPath(url)} is not pinned and can change at any time; use the URL of a release`,
       };
     }
   },

@@ -1,8 +1,8 @@
 /** Network of the nodes, either existing or new. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { reservedIn } from "../ip";
-import { cidr, given, ipv4 } from "../primitives";
+import { findReservedNetworks } from "../ip";
+import { cidr, ipv4, listDefinedKeys } from "../primitives";
 import { section, type SectionRule } from "../section";
 import { openStackName, uuid } from "../texts";
 
@@ -56,7 +56,7 @@ export const NETWORK_SOURCES = ["name", "id", "create"] as const;
 const networkSource: SectionRule<Written, unknown> = {
   id: "network-source",
   *check(_, written) {
-    const sources = given(written, NETWORK_SOURCES);
+    const sources = listDefinedKeys(written, NETWORK_SOURCES);
     if (sources.length > 1) {
       yield {
         path: [],
@@ -87,7 +87,7 @@ const dnsServers: SectionRule<Written, unknown> = {
     const servers = create?.dnsServers ?? [];
     for (const [i, server] of servers.entries()) {
       const path = ["create", "dnsServers", i];
-      if (reservedIn(`${server}/32`).length > 0) {
+      if (findReservedNetworks(`${server}/32`).length > 0) {
         yield { path, message: `nodes cannot reach ${server}; use another DNS server` };
       } else if (servers.indexOf(server) < i) {
         yield { path, message: `${server} is given twice; Neutron refuses that; remove one` };

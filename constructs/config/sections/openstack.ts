@@ -104,7 +104,7 @@ const resolve = ({
 export type ResolvedOpenStack = Immutable<ReturnType<typeof resolve>>;
 
 /** Access of a stack to the cloud; undefined values come from the environment of the apply. */
-export const cloudOf = ({ cloud, region, provider: { maxRetries, endpoints } }: Written) => ({
+export const resolveCloudAccess = ({ cloud, region, provider: { maxRetries, endpoints } }: Written) => ({
   cloud,
   region,
   maxRetries,

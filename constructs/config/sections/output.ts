@@ -3,7 +3,7 @@ import type { KeyPath } from "../../../runtime/common/json";
 import type { Finding } from "../reader/errors";
 
 /** Error for a file that must persist, if it is inside a generated directory. */
-export function* insideOfOutput(path: KeyPath, place: string): Iterable<Finding> {
+export function* checkOutsideOutput(path: KeyPath, place: string): Iterable<Finding> {
   const output = normalize(place)
     .split("/")
     .find((part) => part === "cdktf.out" || part === ".gen");

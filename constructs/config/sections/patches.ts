@@ -44,7 +44,7 @@ const schema = z
   });
 
 function resolve({ nodes, secret, ...roles }: z.output<typeof schema>, context: Context) {
-  const read = (reach: keyof typeof roles) => context.patches(roles[reach], ["patches", reach]);
+  const read = (scope: keyof typeof roles) => context.patches(roles[scope], ["patches", scope]);
   return {
     /** Patches by node name, which are also in the nodes; kept to find names of unknown nodes. */
     nodes: Object.fromEntries(

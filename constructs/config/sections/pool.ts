@@ -1,7 +1,7 @@
 /** Common keys of the control plane and the pools of workers, and the nodes that result from them. */
 import { z } from "zod";
 import type { KeyPath } from "../../../runtime/common/json";
-import { nodeName } from "../names";
+import { formatNodeName } from "../names";
 import { cidr, dnsLabel, ipv4 } from "../primitives";
 import type { ResolvedPatch, WrittenPatch } from "../reader/patches";
 import type { Context } from "../section";
@@ -10,7 +10,7 @@ import { poolImage, type ResolvedPoolImage } from "./image";
 import { patchList, type ResolvedPatches } from "./patches";
 
 /** Root disk on a Cinder volume instead of the flavor's local disk. */
-const rootVolumeOf = (image: string, id: string) =>
+const createRootVolumeSchema = (image: string, id: string) =>
   z
     .strictObject({
       sizeGiB: z.int().min(10, `must be at least 10: ${image} and what is written need that much`).meta({
@@ -24,10 +24,10 @@ const rootVolumeOf = (image: string, id: string) =>
     });
 
 /** Root disk of a node. */
-export const rootVolume = rootVolumeOf("the Talos image", "RootVolume");
+export const rootVolume = createRootVolumeSchema("the Talos image", "RootVolume");
 
 /** Root disk of the load balancer. */
-export const loadBalancerVolume = rootVolumeOf("its image", "LoadBalancerVolume");
+export const loadBalancerVolume = createRootVolumeSchema("its image", "LoadBalancerVolume");
 
 /** Root disk on a Cinder volume; undefined for the flavor's local disk. */
 export type RootVolume = z.output<typeof rootVolume> | undefined;
@@ -54,7 +54,7 @@ const dataVolume = z
   })
   .meta({ id: "DataVolume", description: "A data volume of each node; it outlives the server." });
 
-const furtherNetwork = z
+const additionalNetwork = z
   .strictObject({
     name: dnsLabel.meta({ description: "Name of the network on the node; the port is called <node>-<name>." }),
     network: openStackName.optional().meta({
@@ -110,7 +110,7 @@ export const machine = {
     description:
       "Allowed address pairs of the nodes' ports: networks with additional addresses that the nodes use, for example for MetalLB or for pods without a tunnel; /32 for one address. Default: pairs on the ports stay unchanged.",
   }),
-  networks: z.array(furtherNetwork).default([]).meta({
+  networks: z.array(additionalNetwork).default([]).meta({
     description:
       "Additional existing networks of the nodes, for example for storage. Running nodes get them with their next server.",
   }),
@@ -173,7 +173,7 @@ export interface PoolContext extends Context {
   readonly openstack: { readonly serverGroupSize: number };
   readonly patchesOfNodes: ResolvedPatches["nodes"];
   /** Resolves the image of a pool from its settings and its name. */
-  readonly imageOf: (own: z.output<typeof poolImage> | undefined, pool: string) => ResolvedPoolImage;
+  readonly resolveImage: (own: z.output<typeof poolImage> | undefined, pool: string) => ResolvedPoolImage;
 }
 
 /** Keys that determine the nodes of a pool. */
@@ -194,9 +194,9 @@ export function resolvePool<W extends WrittenPool>(
   context: PoolContext,
 ) {
   const { name: pool, machineType, place } = identity;
-  const ofPool = replace[EVERY_NODE];
-  const node = (index: number): ResolvedNode => {
-    const name = nodeName(context.name, pool, index);
+  const poolGeneration = replace[EVERY_NODE];
+  const resolveNode = (index: number): ResolvedNode => {
+    const name = formatNodeName(context.name, pool, index);
     const own = replace[name];
     return {
       name,
@@ -207,12 +207,15 @@ export function resolvePool<W extends WrittenPool>(
       address: addresses[name],
       group: Math.floor(index / context.openstack.serverGroupSize),
       patches: context.patchesOfNodes[name] ?? [],
-      generation: { ...(ofPool === undefined ? {} : { pool: ofPool }), ...(own === undefined ? {} : { node: own }) },
+      generation: {
+        ...(poolGeneration === undefined ? {} : { pool: poolGeneration }),
+        ...(own === undefined ? {} : { node: own }),
+      },
     };
   };
   // Indexes are never reused: those of removed nodes stay free.
   const numbers = Array.from({ length: count + without.length }, (_, index) => index)
-    .filter((index) => !without.includes(nodeName(context.name, pool, index)))
+    .filter((index) => !without.includes(formatNodeName(context.name, pool, index)))
     .slice(0, count);
   return {
     ...rest,
@@ -222,9 +225,9 @@ export function resolvePool<W extends WrittenPool>(
     /** Zones as written, including those that have no node yet. */
     zones,
     /** Undefined for the image of the cluster. */
-    image: context.imageOf(image, pool),
+    image: context.resolveImage(image, pool),
     /** Patches for this pool only. */
     patches: context.patches(patches, [...place, "patches"]),
-    nodes: numbers.map(node),
+    nodes: numbers.map(resolveNode),
   };
 }

@@ -1,23 +1,27 @@
 /** `review`: exceptions for the review of a plan. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { canonical } from "../ip";
+import { canonicalize } from "../ip";
 import { ipNetwork } from "../primitives";
 import { section } from "../section";
 import { openStackName } from "../texts";
 
-const named = (description: string) => z.array(openStackName).default([]).meta({ description });
+const createNameListSchema = (description: string) => z.array(openStackName).default([]).meta({ description });
 
 const allow = z
   .strictObject({
-    servers: named("Servers that may be replaced, rebuilt, resized or destroyed; for nodes, prefer replace."),
-    controlPlanes: named("Control planes that one apply may remove together with others."),
-    volumes: named("Data volumes that may be destroyed or replaced by empty ones, by name in Cinder."),
+    servers: createNameListSchema(
+      "Servers that may be replaced, rebuilt, resized or destroyed; for nodes, prefer replace.",
+    ),
+    controlPlanes: createNameListSchema("Control planes that one apply may remove together with others."),
+    volumes: createNameListSchema("Data volumes that may be destroyed or replaced by empty ones, by name in Cinder."),
     apis: z.array(ipNetwork).default([]).meta({
       description: "Networks that may get access to the Kubernetes API or the Talos API.",
     }),
-    records: named("DNS records that may be removed, by name."),
-    secrets: named("Resources by address, and patches by file, that may contain text that looks like a secret."),
+    records: createNameListSchema("DNS records that may be removed, by name."),
+    secrets: createNameListSchema(
+      "Resources by address, and patches by file, that may contain text that looks like a secret.",
+    ),
   })
   .prefault({})
   .meta({
@@ -36,5 +40,5 @@ export type ResolvedReview = Immutable<z.output<typeof schema>>;
 /** Exceptions for the review of a plan. */
 export const review = section({
   schema,
-  resolve: ({ allow: written }) => ({ allow: { ...written, apis: written.apis.map(canonical) } }),
+  resolve: ({ allow: written }) => ({ allow: { ...written, apis: written.apis.map(canonicalize) } }),
 });

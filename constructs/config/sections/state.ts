@@ -1,17 +1,17 @@
 /** Storage of OpenTofu's state, by its kind. */
 import { z } from "zod";
 import type { Immutable } from "../../../runtime/common/json";
-import { kind, kindsOf } from "../kinds";
+import { combineKinds, defineKind } from "../kinds";
 import { type Context, section, type SectionRule } from "../section";
-import { baseUrl, newFile, s3Key, word } from "../texts";
-import { insideOfOutput } from "./output";
+import { baseUrl, identifier, newFile, s3Key } from "../texts";
+import { checkOutsideOutput } from "./output";
 
 const encryption = z.enum(["none", "migrate", "required"]).default("none").meta({
   description:
     "Encryption of state and plan files by OpenTofu with a key from TF_ENCRYPTION; migrate also reads a state without encryption.",
 });
 
-const local = kind(
+const local = defineKind(
   z.strictObject({
     kind: z.literal("local").meta({ description: "A file on the machine that applies." }),
     path: newFile.optional().meta({
@@ -22,7 +22,7 @@ const local = kind(
   (written, { name, path }: Context) => ({ ...written, path: path(written.path ?? `terraform.${name}.tfstate`) }),
 );
 
-const s3 = kind(
+const s3 = defineKind(
   z.strictObject({
     kind: z.literal("s3").meta({ description: "An object in an S3 store." }),
     endpoint: baseUrl.optional().meta({
@@ -30,7 +30,7 @@ const s3 = kind(
     }),
     bucket: z.string().min(3).max(63).meta({ description: "Bucket; npm run bucket creates it." }),
     key: s3Key.optional().meta({ description: "Name of the object. Default: <name>/terraform.tfstate." }),
-    region: word.default("us-east-1").meta({ description: "Region; other stores than AWS accept any value." }),
+    region: identifier.default("us-east-1").meta({ description: "Region; other stores than AWS accept any value." }),
     lockFile: z.boolean().default(true).meta({
       description:
         "Lock the state by a conditional write of <key>.tflock; the store must refuse a second one with 412.",
@@ -39,8 +39,8 @@ const s3 = kind(
       description: "Put the bucket into the path of the URL instead of the host name. Default: true with an endpoint.",
     }),
     encrypt: z.boolean().optional().meta({ description: "Server-side encryption (SSE-S3); AWS only." }),
-    kmsKeyId: word.optional().meta({ description: "KMS key for server-side encryption; AWS only." }),
-    acl: word.optional().meta({ description: "Canned ACL; AWS only." }),
+    kmsKeyId: identifier.optional().meta({ description: "KMS key for server-side encryption; AWS only." }),
+    acl: identifier.optional().meta({ description: "Canned ACL; AWS only." }),
     encryption,
   }),
   (written, { name }: Context) => ({
@@ -51,7 +51,7 @@ const s3 = kind(
   }),
 );
 
-const kinds = kindsOf({ local, s3 });
+const kinds = combineKinds({ local, s3 });
 
 /** Storage of OpenTofu's state, by `kind`. */
 export type ResolvedState = Immutable<ReturnType<typeof kinds.resolve>>;
@@ -106,7 +106,7 @@ const stateKey: StateRule = {
 const stateInOutput: StateRule = {
   id: "state-in-output",
   *check(resolved) {
-    if (resolved.kind === "local") yield* insideOfOutput(["path"], resolved.path);
+    if (resolved.kind === "local") yield* checkOutsideOutput(["path"], resolved.path);
   },
 };
 

@@ -1,11 +1,11 @@
 /** The nodes' operating system. */
 import { z } from "zod";
 import type { Immutable, KeyPath } from "../../../runtime/common/json";
-import { MAJOR_ONE, version, withV } from "../primitives";
+import { addVPrefix, createVersionSchema, MAJOR_ONE } from "../primitives";
 import {
   canBlockRoutes,
-  contractOf,
   DEFAULT_VERSIONS,
+  getVersionContract,
   isTooOldTalos,
   isUnknownTalos,
   NEW_CLUSTERS,
@@ -31,7 +31,7 @@ const proxy = z
 const schema = z
   .strictObject({
     // No default in the schema: running nodes follow the version in the file, but not a new default of this program.
-    version: version(NEW_CLUSTERS.talos, MAJOR_ONE).optional().meta({
+    version: createVersionSchema(NEW_CLUSTERS.talos, MAJOR_ONE).optional().meta({
       default: DEFAULT_VERSIONS.talos,
       description:
         "Talos version. Running nodes are upgraded to the version that you write here. Name one for every new cluster: the default stays the same for ever, so that running clusters keep their version.",
@@ -83,13 +83,19 @@ const schema = z
   .meta({ id: "Talos", description: "The nodes' operating system." });
 
 /** Reason why a node cannot block the metadata service; undefined if it can. */
-function cannotBlock({ version: talos, configDrive }: { version: string; configDrive: boolean }): string | undefined {
+function findUnblockableReason({
+  version: talos,
+  configDrive,
+}: {
+  version: string;
+  configDrive: boolean;
+}): string | undefined {
   if (!configDrive) return "nodes without talos.configDrive get their machine config from it";
   return canBlockRoutes(talos) ? undefined : `Talos ${talos} has no way to do so, 1.13 has`;
 }
 
 function resolve(written: z.output<typeof schema>, { text }: Context) {
-  const resolved = withV(written.version ?? DEFAULT_VERSIONS.talos);
+  const resolved = addVPrefix(written.version ?? DEFAULT_VERSIONS.talos);
   return {
     ...written,
     /** Texts of PEM files. */
@@ -99,11 +105,11 @@ function resolve(written: z.output<typeof schema>, { text }: Context) {
     /** Version that running nodes are upgraded to; undefined if the file has none. */
     upgradeTo: written.version === undefined ? undefined : resolved,
     /** The version contract of the machine configs, for example v1.13. */
-    contract: contractOf(resolved),
+    contract: getVersionContract(resolved),
     /** True if nodes and pods have no access to the metadata service. */
     blocksMetadata:
       (written.metadataService ??
-        (cannotBlock({ ...written, version: resolved }) === undefined ? "blocked" : "open")) === "blocked",
+        (findUnblockableReason({ ...written, version: resolved }) === undefined ? "blocked" : "open")) === "blocked",
   };
 }
 
@@ -127,7 +133,7 @@ const talosVersion: TalosRule = {
 const blockableMetadata: TalosRule = {
   id: "blockable-metadata",
   *check(talos) {
-    const why = cannotBlock(talos);
+    const why = findUnblockableReason(talos);
     if (talos.metadataService === "blocked" && why !== undefined) {
       yield { path: ["metadataService"], message: `cannot be blocked: ${why}; remove the line, or change that` };
     }

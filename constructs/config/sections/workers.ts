@@ -30,19 +30,23 @@ const schema = z.record(z.string(), workerPool).default({}).meta({ description: 
 
 /** Pools sorted by name, so that the order in the file has no effect, with at most as many nodes as a rule accepts. */
 function resolve(written: z.output<typeof schema>, context: PoolContext) {
-  let room = MAX_WORKERS;
+  let remaining = MAX_WORKERS;
   return Object.entries(written)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, pool]) => {
-      const count = Math.min(pool.count, room);
-      room -= count;
+      const count = Math.min(pool.count, remaining);
+      remaining -= count;
       const identity = { name, machineType: "worker", place: ["workers", name] } as const;
-      return resolvePool({ ...pool, count, maxUnavailable: atOnce(pool.maxUnavailable, count) }, identity, context);
+      return resolvePool(
+        { ...pool, count, maxUnavailable: resolveMaxUnavailable(pool.maxUnavailable, count) },
+        identity,
+        context,
+      );
     });
 }
 
-const atOnce = (wanted: number | string, count: number): number =>
-  typeof wanted === "number" ? wanted : Math.max(1, Math.floor((count * parseInt(wanted, 10)) / 100));
+const resolveMaxUnavailable = (limit: number | string, count: number): number =>
+  typeof limit === "number" ? limit : Math.max(1, Math.floor((count * parseInt(limit, 10)) / 100));
 
 /** Pool of workers with its nodes. */
 export type ResolvedWorkerPool = Immutable<ReturnType<typeof resolve>>[number];

@@ -1,15 +1,15 @@
 import { Construct } from "constructs";
 import { NetworkingSecgroupRuleV2 } from "@cdktf/provider-openstack/networking-secgroup-rule-v2";
 import { NetworkingSecgroupV2 } from "@cdktf/provider-openstack/networking-secgroup-v2";
-import { bare } from "../../core/expression";
+import { stripBraces } from "../../core/expression";
 import {
+  buildFirewallRules,
+  type FirewallInputs,
+  type FirewallRule,
   type GroupName,
   GROUPS,
-  groupsOf,
   hasWorkerRules,
-  type FirewallRule,
-  type FirewallInputs,
-  firewallRules,
+  listGroups,
 } from "./rules";
 
 export interface SecurityGroupsProps extends FirewallInputs {
@@ -45,8 +45,9 @@ export class SecurityGroups extends Construct {
 
   public constructor(scope: Construct, id: string, props: SecurityGroupsProps) {
     super(scope, id);
-    for (const group of groupsOf(props)) this.addGroup(group, props);
-    for (const rule of firewallRules({ ...props, virtualAddress: props.virtualAddress ?? true })) this.addRule(rule);
+    for (const group of listGroups(props)) this.addGroup(group, props);
+    for (const rule of buildFirewallRules({ ...props, virtualAddress: props.virtualAddress ?? true }))
+      this.addRule(rule);
     this.loadBalancer = this.groups.has("load-balancer") ? [this.group("load-balancer").id] : [];
     this.controlPlaneGroupId = this.group("control-plane").id;
     this.controlPlane = [this.group("nodes").id, this.controlPlaneGroupId];
@@ -60,7 +61,7 @@ export class SecurityGroups extends Construct {
       description: GROUPS[group],
       // Neutron adds two rules to each group that allow all outgoing traffic; the table has its own rules for it.
       deleteDefaultRules: true,
-      ...(projectId === undefined ? {} : { lifecycle: { postcondition: [isOf(projectId)] } }),
+      ...(projectId === undefined ? {} : { lifecycle: { postcondition: [buildProjectCheck(projectId)] } }),
     });
     this.groups.set(group, added);
   }
@@ -82,7 +83,7 @@ export class SecurityGroups extends Construct {
       ethertype: rule.ethertype,
       description: rule.description,
       ...(rule.protocol === undefined ? {} : { protocol: rule.protocol }),
-      ...portRange(rule),
+      ...toPortRange(rule),
       ...("cidr" in rule.remote
         ? { remoteIpPrefix: rule.remote.cidr }
         : { remoteGroupId: this.group(rule.remote.group).id }),
@@ -91,7 +92,7 @@ export class SecurityGroups extends Construct {
 }
 
 /** Neutron stores a rule for all ports without a range; with a range here, each plan would replace it. */
-const portRange = ({ ports }: FirewallRule) =>
+const toPortRange = ({ ports }: FirewallRule) =>
   ports === undefined || (ports[0] === 1 && ports[1] === 65535)
     ? {}
     : { portRangeMin: ports[0], portRangeMax: ports[1] };
@@ -100,7 +101,7 @@ const portRange = ({ ports }: FirewallRule) =>
  * The apply of a saved plan does not check the project again, so the groups do: all ports, and so all servers, wait for
  * them.
  */
-const isOf = (projectId: string) => ({
-  condition: `\${self.tenant_id == null || self.tenant_id == ${bare(projectId)}}`,
+const buildProjectCheck = (projectId: string) => ({
+  condition: `\${self.tenant_id == null || self.tenant_id == ${stripBraces(projectId)}}`,
   errorMessage: `security group \${self.name} is in project \${self.tenant_id}, but the plan was made with credentials for project ${projectId}: use the same credentials for plan and apply`,
 });

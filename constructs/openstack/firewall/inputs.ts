@@ -1,47 +1,47 @@
 import type { ResolvedClusterConfig } from "../../config/cluster";
 import { isIpv6 } from "../../config/ip";
-import { allPools } from "../../config/nodes";
-import { nodeServices, type Protocol } from "../../machine/node-services";
-import { loadBalancerSource } from "../load-balancer";
+import { listPools } from "../../config/nodes";
+import { listNodeServices, type Protocol } from "../../machine/node-services";
+import { getLoadBalancerSource } from "../load-balancer";
 import type { FirewallInputs, OwnRule } from "./rules";
 
 /** Inputs of the rules, from the config of a cluster and the IDs of more groups for its workers. */
-export const firewallInputs = (
+export const buildFirewallInputs = (
   config: ResolvedClusterConfig,
-  extraOfWorkers: readonly string[] = [],
+  extraWorkerGroupIds: readonly string[] = [],
 ): FirewallInputs => ({
   access: config.access,
   cni: config.cni.kind,
-  services: nodeServices(config),
+  services: listNodeServices(config),
   own: [
-    ...ownRules(config.access, config.cloudProvider.loadBalancers?.sources),
+    ...buildOwnRules(config.access, config.cloudProvider.loadBalancers?.sources),
     // After the file's own rules: a running cluster that has opened one of these ports keeps its rule.
-    ...(config.cloudProvider.serviceAddresses === undefined ? [] : serviceRules(config.access)),
+    ...(config.cloudProvider.serviceAddresses === undefined ? [] : buildServiceRules(config.access)),
   ],
   keepsWorkersGroup:
-    (extraOfWorkers.length > 0 || config.workers.some(({ securityGroups }) => securityGroups.length > 0)) &&
+    (extraWorkerGroupIds.length > 0 || config.workers.some(({ securityGroups }) => securityGroups.length > 0)) &&
     // The provider looks groups up by name, and fails if two have it.
-    !allPools(config).some(({ securityGroups }) => securityGroups.includes(`${config.name}-workers`)),
+    !listPools(config).some(({ securityGroups }) => securityGroups.includes(`${config.name}-workers`)),
   monitoring: config.access.monitoring,
-  loadBalancer: loadBalancerSource(config.loadBalancer),
+  loadBalancer: getLoadBalancerSource(config.loadBalancer),
   virtualAddress: "virtualAddress" in config.loadBalancer && config.loadBalancer.virtualAddress,
   ingress: config.loadBalancer.ingress,
 });
 
-const GROUP_OF = { nodes: "nodes", controlPlanes: "control-plane", workers: "workers" } as const;
+const GROUP_BY_TARGET = { nodes: "nodes", controlPlanes: "control-plane", workers: "workers" } as const;
 
 /**
  * Neutron treats a protocol's number like its name. ESP gets the name, which Cilium's own rule has, so that duplicates
  * are found.
  */
-const protocolOf = (protocol: "tcp" | "udp" | "icmp" | number): Protocol =>
+const toProtocol = (protocol: "tcp" | "udp" | "icmp" | number): Protocol =>
   typeof protocol === "number" ? (protocol === 50 ? "esp" : `${protocol}`) : protocol;
 
 /**
  * Traffic to addresses that workers have for Services. A rule cannot tell these from a node's own address, so only ports are open on
  * which nodes serve nothing themselves.
  */
-export const serviceRules = ({
+export const buildServiceRules = ({
   ingress: from,
 }: Pick<ResolvedClusterConfig["access"], "ingress">): readonly OwnRule[] =>
   from.every(isIpv6)
@@ -52,7 +52,7 @@ export const serviceRules = ({
       ];
 
 /** Traffic that `access.nodePorts` and `access.rules` allow, and that of load balancers which Kubernetes creates. */
-export const ownRules = (
+export const buildOwnRules = (
   { nodePorts, rules }: Pick<ResolvedClusterConfig["access"], "nodePorts" | "rules">,
   loadBalancers: readonly string[] = [],
 ): readonly OwnRule[] => [
@@ -67,9 +67,9 @@ export const ownRules = (
   ...rules.map(({ to, protocol, port, endPort = port, from }): OwnRule => {
     const ports = port === undefined || endPort === undefined ? undefined : ([port, endPort] as const);
     return {
-      group: GROUP_OF[to],
+      group: GROUP_BY_TARGET[to],
       name: ["own", protocol, ...new Set(ports)].join("-"),
-      protocol: protocolOf(protocol),
+      protocol: toProtocol(protocol),
       ...(ports === undefined ? {} : { ports }),
       from,
     };

@@ -1,4 +1,4 @@
-import { canonical, isIpv4, isIpv6 } from "../../config/ip";
+import { canonicalize, isIpv4, isIpv6 } from "../../config/ip";
 import type { IngressPorts, LoadBalancerSource } from "../../contracts";
 import { ETCD_METRICS_PORT, KUBE_PROXY_METRICS_PORT } from "../../machine/metrics";
 import type { NodeService, Protocol } from "../../machine/node-services";
@@ -36,7 +36,7 @@ export interface FirewallRule {
  * A group may be kept without a rule: OpenTofu deletes a group before it removes it from an existing port, which Neutron
  * refuses.
  */
-export const groupsOf = (inputs: FirewallInputs): readonly GroupName[] => [
+export const listGroups = (inputs: FirewallInputs): readonly GroupName[] => [
   ...(inputs.loadBalancer === "security-group" || inputs.loadBalancer.keepsGroup === true
     ? (["load-balancer"] as const)
     : []),
@@ -153,37 +153,39 @@ const METRICS: typeof SERVICES = [
   ["nodes", "nodes", ["node-exporter", "tcp", 9100], ["kube-proxy", "tcp", KUBE_PROXY_METRICS_PORT]],
 ];
 
-const between = (table: typeof SERVICES): FirewallRule[] =>
-  table.flatMap(([group, from, ...services]) => services.map((s) => ingress(group, { group: from }, s)));
+const buildGroupRules = (table: typeof SERVICES): FirewallRule[] =>
+  table.flatMap(([group, from, ...services]) => services.map((s) => buildIngressRules(group, { group: from }, s)));
 
 /** All rules of a cluster: the services, and who may use them. */
-export function firewallRules(inputs: FirewallInputs): FirewallRule[] {
-  const { cni, services: further = [], own = [], monitoring = false } = inputs;
-  return distinct([
-    ...between(SERVICES),
-    ...[...CNI_SERVICES[cni], ...further.map(serviceOf)].map((service) =>
-      ingress("nodes", { group: "nodes" }, service),
+export function buildFirewallRules(inputs: FirewallInputs): FirewallRule[] {
+  const { cni, services: extraServices = [], own = [], monitoring = false } = inputs;
+  return removeDuplicates([
+    ...buildGroupRules(SERVICES),
+    ...[...CNI_SERVICES[cni], ...extraServices.map(toService)].map((service) =>
+      buildIngressRules("nodes", { group: "nodes" }, service),
     ),
-    ...(inputs.loadBalancer === "security-group" ? ownLoadBalancer(inputs) : externalLoadBalancer(inputs)),
-    ...own.flatMap(ownRule),
+    ...(inputs.loadBalancer === "security-group"
+      ? buildOwnLoadBalancerRules(inputs)
+      : buildExternalLoadBalancerRules(inputs)),
+    ...own.flatMap(expandOwnRule),
     // After the file's own rules: a running cluster that has opened one of these ports keeps its rule.
-    ...(monitoring ? between(METRICS) : []),
-    ...groupsOf(inputs).flatMap(egress),
+    ...(monitoring ? buildGroupRules(METRICS) : []),
+    ...listGroups(inputs).flatMap(buildEgressRules),
   ]);
 }
 
 /** Removes duplicates, which Neutron refuses even if their descriptions differ. */
-function distinct(rules: readonly FirewallRule[]): FirewallRule[] {
-  const said = rules.map((rule) => JSON.stringify({ ...rule, name: "", description: "" }));
-  return rules.filter((_, i) => said.indexOf(said[i] ?? "") === i);
+function removeDuplicates(rules: readonly FirewallRule[]): FirewallRule[] {
+  const keys = rules.map((rule) => JSON.stringify({ ...rule, name: "", description: "" }));
+  return rules.filter((_, i) => keys.indexOf(keys[i] ?? "") === i);
 }
 
-const serviceOf = ({ name, protocol, ports }: NodeService): Service => [name, protocol, ...(ports ?? [])];
+const toService = ({ name, protocol, ports }: NodeService): Service => [name, protocol, ...(ports ?? [])];
 
-const ownRule = ({ group, from, ...rule }: OwnRule): FirewallRule[] =>
+const expandOwnRule = ({ group, from, ...rule }: OwnRule): FirewallRule[] =>
   from === undefined
-    ? [ingress(group, { group: "nodes" }, serviceOf(rule))]
-    : fromNetworks(group, from, serviceOf(rule));
+    ? [buildIngressRules(group, { group: "nodes" }, toService(rule))]
+    : allowFromNetworks(group, from, toService(rule));
 
 /** VRRP, which assigns the address to a server, and SSH to the others through that server. */
 const SHARED_ADDRESS: readonly Service[] = [
@@ -192,23 +194,24 @@ const SHARED_ADDRESS: readonly Service[] = [
 ];
 
 /** The access lists apply to the load balancer, which has its own group. */
-function ownLoadBalancer({ access, virtualAddress = false, ingress: ports }: FirewallInputs): FirewallRule[] {
-  const admin = (cidrs: readonly string[], service: Service) => fromNetworks("load-balancer", cidrs, service);
+function buildOwnLoadBalancerRules({ access, virtualAddress = false, ingress: ports }: FirewallInputs): FirewallRule[] {
+  const allowClients = (cidrs: readonly string[], service: Service) =>
+    allowFromNetworks("load-balancer", cidrs, service);
   return [
     ...(virtualAddress ? SHARED_ADDRESS : []).map((service) =>
-      ingress("load-balancer", { group: "load-balancer" }, service),
+      buildIngressRules("load-balancer", { group: "load-balancer" }, service),
     ),
-    ingress("load-balancer", { group: "nodes" }, KUBERNETES_API),
-    ...[KUBERNETES_API, TALOS_API].map((api) => ingress("control-plane", { group: "load-balancer" }, api)),
-    ...admin(access.ssh, ["ssh", "tcp", 22]),
-    ...admin(access.kubernetesApi, KUBERNETES_API),
-    ...admin(access.talosApi, TALOS_API),
+    buildIngressRules("load-balancer", { group: "nodes" }, KUBERNETES_API),
+    ...[KUBERNETES_API, TALOS_API].map((api) => buildIngressRules("control-plane", { group: "load-balancer" }, api)),
+    ...allowClients(access.ssh, ["ssh", "tcp", 22]),
+    ...allowClients(access.kubernetesApi, KUBERNETES_API),
+    ...allowClients(access.talosApi, TALOS_API),
     ...(ports === undefined
       ? []
       : [
-          ...admin(access.ingress, ["http", "tcp", 80]),
-          ...admin(access.ingress, ["https", "tcp", 443]),
-          ...nodePorts(ports).map((port) => ingress("nodes", { group: "load-balancer" }, port)),
+          ...allowClients(access.ingress, ["http", "tcp", 80]),
+          ...allowClients(access.ingress, ["https", "tcp", 443]),
+          ...listNodePortServices(ports).map((port) => buildIngressRules("nodes", { group: "load-balancer" }, port)),
         ]),
   ];
 }
@@ -217,34 +220,41 @@ function ownLoadBalancer({ access, virtualAddress = false, ingress: ports }: Fir
  * The access lists apply to the control planes, since a load balancer outside this program may keep the addresses of
  * clients. If it hides them, node ports are closed to clients, which could forge the header of the PROXY protocol there.
  */
-function externalLoadBalancer({ access, loadBalancer, ingress: ports }: FirewallInputs): FirewallRule[] {
+function buildExternalLoadBalancerRules({ access, loadBalancer, ingress: ports }: FirewallInputs): FirewallRule[] {
   const { cidrs: sources, hidesClients = false }: Exclude<LoadBalancerSource, string> =
     loadBalancer === "security-group" ? { cidrs: [] } : loadBalancer;
-  const and = (cidrs: readonly string[]) => [...new Set([...sources, ...cidrs])];
-  const ingressSources = and(hidesClients ? [] : access.ingress);
+  const addSources = (cidrs: readonly string[]) => [...new Set([...sources, ...cidrs])];
+  const ingressSources = addSources(hidesClients ? [] : access.ingress);
   return [
-    ...fromNetworks("control-plane", and(access.kubernetesApi), KUBERNETES_API),
-    ...fromNetworks("control-plane", and(access.talosApi), TALOS_API),
-    ...(ports === undefined ? [] : nodePorts(ports).flatMap((port) => fromNetworks("nodes", ingressSources, port))),
+    ...allowFromNetworks("control-plane", addSources(access.kubernetesApi), KUBERNETES_API),
+    ...allowFromNetworks("control-plane", addSources(access.talosApi), TALOS_API),
+    ...(ports === undefined
+      ? []
+      : listNodePortServices(ports).flatMap((port) => allowFromNetworks("nodes", ingressSources, port))),
   ];
 }
 
-const nodePorts = (ports: Pick<IngressPorts, "httpNodePort" | "httpsNodePort">): readonly Service[] => [
+const listNodePortServices = (ports: Pick<IngressPorts, "httpNodePort" | "httpsNodePort">): readonly Service[] => [
   ["ingress-http", "tcp", ports.httpNodePort],
   ["ingress-https", "tcp", ports.httpsNodePort],
 ];
 
 /** IPv6 ends at the load balancer: nodes may have public IPv6 addresses, which stay closed. */
-const fromNetworks = (group: GroupName, cidrs: readonly string[], service: Service): FirewallRule[] =>
+const allowFromNetworks = (group: GroupName, cidrs: readonly string[], service: Service): FirewallRule[] =>
   cidrs
     .filter((cidr) => group === "load-balancer" || isIpv4(cidr))
-    .map(canonical)
-    .map((cidr) => ingress(group, { cidr, key: keyOf(cidr) }, service));
+    .map(canonicalize)
+    .map((cidr) => buildIngressRules(group, { cidr, key: formatCidrKey(cidr) }, service));
 
 /** Part of a rule's address in the state. */
-const keyOf = (cidr: string): string => (isIpv6(cidr) ? `ipv6-${cidr.replace(/\W/g, "-")}` : cidr.replace(/\D/g, "-"));
+const formatCidrKey = (cidr: string): string =>
+  isIpv6(cidr) ? `ipv6-${cidr.replace(/\W/g, "-")}` : cidr.replace(/\D/g, "-");
 
-const ingress = (group: GroupName, remote: Remote, [name, protocol, from, to = from]: Service): FirewallRule => ({
+const buildIngressRules = (
+  group: GroupName,
+  remote: Remote,
+  [name, protocol, from, to = from]: Service,
+): FirewallRule => ({
   group,
   direction: "ingress",
   ethertype: "cidr" in remote && isIpv6(remote.cidr) ? "IPv6" : "IPv4",
@@ -255,7 +265,7 @@ const ingress = (group: GroupName, remote: Remote, [name, protocol, from, to = f
   remote,
 });
 
-const egress = (group: GroupName): FirewallRule[] =>
+const buildEgressRules = (group: GroupName): FirewallRule[] =>
   (["IPv4", "IPv6"] as const).map((ethertype) => ({
     group,
     direction: "egress",

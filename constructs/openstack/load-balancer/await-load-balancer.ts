@@ -12,7 +12,7 @@ interface AwaitProps {
   /** Ports that users must forward themselves. */
   readonly backends: StepInput<"await-load-balancer">["backends"];
   /** What to check if the load balancer does not answer. */
-  readonly lookAt: string;
+  readonly hint: string;
   /** How long to wait, in seconds. */
   readonly timeoutSeconds: number;
   readonly dependsOn: readonly ITerraformDependable[];
@@ -26,8 +26,8 @@ export const awaitLoadBalancer = (scope: Construct, id: string, props: AwaitProp
       step(scope, "await-load-balancer", {
         addresses: props.addresses,
         backends: props.backends,
-        lookAt: props.lookAt,
-        seconds: props.timeoutSeconds,
+        hint: props.hint,
+        timeoutSeconds: props.timeoutSeconds,
       }),
     ],
     dependsOn: [...props.dependsOn],

@@ -3,8 +3,14 @@ import { Construct } from "constructs";
 import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import type { IApiEndpoint, INodeNetwork } from "../../contracts";
 import { TerraformData } from "../../core/terraform-data";
-import { ADDRESS_OF_PORT, HAS_IPV6, ipv4Of, ipv6Of, portIn } from "../port";
-import { floatingIpOf } from "./floating-ip";
+import {
+  buildIpv4Expression,
+  buildIpv6Expression,
+  buildPortArguments,
+  HAS_IPV6,
+  PORT_ADDRESS_ATTRIBUTES,
+} from "../port";
+import { attachFloatingIp } from "./floating-ip";
 
 /** Endpoint with the address of a port, which a server can use. */
 export interface IPortEndpoint extends IApiEndpoint {
@@ -62,19 +68,19 @@ export class PortEndpoint extends Construct implements IPortEndpoint {
   public constructor(scope: Construct, id: string, props: PortEndpointProps) {
     super(scope, id);
     const port = new NetworkingPortV2(this, "port", {
-      ...portIn(props.network),
+      ...buildPortArguments(props.network),
       name: props.name,
       securityGroupIds: [...props.securityGroupIds],
       ...(props.mayUse === undefined ? {} : { allowedAddressPairs: [{ ipAddress: props.mayUse }] }),
       // Clients, DNS and certificates have this address.
-      lifecycle: { ignoreChanges: ADDRESS_OF_PORT, ...(props.ipv6 ? { postcondition: [HAS_IPV6] } : {}) },
+      lifecycle: { ignoreChanges: PORT_ADDRESS_ATTRIBUTES, ...(props.ipv6 ? { postcondition: [HAS_IPV6] } : {}) },
     });
     this.portId = port.id;
     this.ready = [...props.network.ready, this.addHandover(props.servedBy)];
-    this.nodeAddress = ipv4Of(port);
-    const outside = floatingIpOf(this, { ...props, portId: port.id, ready: props.network.ready });
-    this.addresses = [outside ?? this.nodeAddress];
-    if (props.ipv6) this.ipv6Addresses = [ipv6Of(port)];
+    this.nodeAddress = buildIpv4Expression(port);
+    const floatingAddress = attachFloatingIp(this, { ...props, portId: port.id, ready: props.network.ready });
+    this.addresses = [floatingAddress ?? this.nodeAddress];
+    if (props.ipv6) this.ipv6Addresses = [buildIpv6Expression(port)];
   }
 
   /**

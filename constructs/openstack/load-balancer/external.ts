@@ -1,6 +1,6 @@
 import type { Construct } from "constructs";
 import type { Resource } from "@cdktf/provider-null/lib/resource";
-import { familiesOf } from "../../config/families";
+import { resolveFamilies } from "../../config/families";
 import { isIpv4, isIpv6 } from "../../config/ip";
 import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
 import type { Backend, Backends } from "../../contracts";
@@ -11,12 +11,12 @@ type Settings = Extract<ResolvedLoadBalancer, { kind: "external" }>;
 
 /** Load balancer outside this program: the apply prints the ports that it must forward, and waits until it does. */
 export const external: LoadBalancerKind<Settings> = {
-  source: ({ sources }) => ({ cidrs: sources }),
+  getSource: ({ sources }) => ({ cidrs: sources }),
   create(scope, settings, { access, timeoutSeconds }) {
     const { addresses, nodeAddress } = settings;
     const ipv6Addresses = addresses.filter(isIpv6);
-    const { api } = familiesOf({ loadBalancer: settings, access });
-    const ofApi = addresses.filter((address) => (isIpv6(address) ? api.ipv6 : api.ipv4));
+    const { api } = resolveFamilies({ loadBalancer: settings, access });
+    const apiAddresses = addresses.filter((address) => (isIpv6(address) ? api.ipv6 : api.ipv4));
     return {
       endpoint: {
         addresses: addresses.filter(isIpv4),
@@ -24,7 +24,7 @@ export const external: LoadBalancerKind<Settings> = {
         nodeAddress,
       },
       serve(backends) {
-        const done = wait(scope, ofApi, backends, timeoutSeconds);
+        const done = wait(scope, apiAddresses, backends, timeoutSeconds);
         return { resources: [], done, known: { load_balancer: done } };
       },
     };
@@ -39,7 +39,7 @@ function wait(scope: Construct, addresses: readonly string[], backends: Backends
     addresses,
     triggers: { addresses: addresses.join(" "), backends: lines.join("\n") },
     backends: routes,
-    lookAt: "its backends, its health checks and loadBalancer.sources",
+    hint: "its backends, its health checks and loadBalancer.sources",
     timeoutSeconds,
     dependsOn: backends.servers ?? [],
   });
@@ -53,4 +53,7 @@ const listRoutes = ({ controlPlanes, ingress }: Backends) => [
     : [toRoute(80, ingress.nodes, ingress.httpNodePort), toRoute(443, ingress.nodes, ingress.httpsNodePort)]),
 ];
 
-const toRoute = (port: number, backends: readonly Backend[], to: number) => ({ port, to: backends.map(({ address }) => `${address}:${to}`) });
+const toRoute = (port: number, backends: readonly Backend[], to: number) => ({
+  port,
+  to: backends.map(({ address }) => `${address}:${to}`),
+});

@@ -7,7 +7,7 @@ import {
   NetworkingFloatingipV2,
   type NetworkingFloatingipV2Config,
 } from "@cdktf/provider-openstack/networking-floatingip-v2";
-import { bare } from "../../core/expression";
+import { stripBraces } from "../../core/expression";
 import { lookupBy } from "../by-name-or-id";
 
 interface FloatingIpProps {
@@ -31,15 +31,15 @@ interface FloatingIpProps {
 }
 
 /** Floating IP of a port, new or existing; undefined for a port without one. */
-export function floatingIpOf(scope: Construct, props: FloatingIpProps): string | undefined {
+export function attachFloatingIp(scope: Construct, props: FloatingIpProps): string | undefined {
   const { name, portId, ready, floatingIpPool: pool, floatingIp: address } = props;
-  if (address !== undefined) return take(scope, address, props);
+  if (address !== undefined) return associateExisting(scope, address, props);
   if (pool === undefined) return undefined;
-  return newFloatingIp(scope, floatingIpPool(scope, pool), { name, portId, ready });
+  return createFloatingIp(scope, resolveFloatingIpPool(scope, pool), { name, portId, ready });
 }
 
 /** Creates a floating IP for a port. */
-export const newFloatingIp = (
+export const createFloatingIp = (
   scope: Construct,
   pool: FloatingIpPool,
   { name, portId, ready }: Pick<FloatingIpProps, "name" | "portId" | "ready">,
@@ -53,16 +53,16 @@ export const newFloatingIp = (
   }).address;
 
 /** Uses an existing floating IP, but refuses one of another port, from which Neutron would remove it. */
-function take(scope: Construct, address: string, { portId, ready }: FloatingIpProps): string {
+function associateExisting(scope: Construct, address: string, { portId, ready }: FloatingIpProps): string {
   const found = new DataOpenstackNetworkingFloatingipV2(scope, "given-floating-ip", { address });
-  const port = `${bare(found.fqn)}.port_id`;
+  const port = `${stripBraces(found.fqn)}.port_id`;
   return new NetworkingFloatingipAssociateV2(scope, "floating-ip-association", {
     floatingIp: address,
     portId,
     lifecycle: {
       precondition: [
         {
-          condition: `\${${port} == "" || ${port} == ${bare(portId)}}`,
+          condition: `\${${port} == "" || ${port} == ${stripBraces(portId)}}`,
           errorMessage: `floating IP ${address} belongs to port \${${port}}, which is not the port of this cluster's API: use another floating IP, or release it with "openstack floating ip unset --port ${address}"`,
         },
       ],
@@ -81,7 +81,7 @@ export type FloatingIpPool = Pick<NetworkingFloatingipV2Config, "pool" | "valueS
  * the project. The content of `value_specs` overrides this in the request.
  * https://github.com/terraform-provider-openstack/terraform-provider-openstack/blob/v1.54.1/openstack/util.go#L18
  */
-export function floatingIpPool(scope: Construct, pool: string): FloatingIpPool {
+export function resolveFloatingIpPool(scope: Construct, pool: string): FloatingIpPool {
   const { name, id } = new DataOpenstackNetworkingNetworkV2(scope, "floating-ip-pool", {
     ...lookupBy(pool, "networkId"),
     external: true,

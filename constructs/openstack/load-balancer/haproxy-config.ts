@@ -43,35 +43,35 @@ interface Route {
  * address of each client.
  * https://docs.haproxy.org/2.6/configuration.html
  */
-export const haproxyConfig = (backends: Backends<Backend>, limits = DEFAULT_LIMITS, ipv6 = false): string =>
-  configuration(backends, limits, ipv6, "all");
+export const renderHaproxyConfig = (backends: Backends<Backend>, limits = DEFAULT_LIMITS, ipv6 = false): string =>
+  renderConfiguration(backends, limits, ipv6, "all");
 
 /**
  * Configuration without this program's default limits: a plan shows it, and a change of it is pushed.
  *
  * So a new default limit in a release does not change running load balancers by itself, but with their next change.
  */
-export const haproxyRoutes = (backends: Backends<Backend>, limits = DEFAULT_LIMITS, ipv6 = false): string =>
-  configuration(backends, limits, ipv6, "asked for");
+export const renderHaproxyRoutes = (backends: Backends<Backend>, limits = DEFAULT_LIMITS, ipv6 = false): string =>
+  renderConfiguration(backends, limits, ipv6, "asked for");
 
-function configuration(
+function renderConfiguration(
   { controlPlanes, ingress }: Backends<Backend>,
   limits: IngressLimits,
   ipv6: boolean,
   which: "all" | "asked for",
 ): string {
-  const section = (route: Route) => sections(route, limitLines(route.name, limits, which), ipv6);
+  const renderRoute = (route: Route) => renderSections(route, buildLimitLines(route.name, limits, which), ipv6);
   const { sendProxy } = limits;
   return [
     GLOBAL,
-    section({ name: "kubernetes-api", port: 6443, checks: API_CHECKS, servers: controlPlanes, to: 6443 }),
-    section({ name: "talos-api", port: 50000, checks: TCP_CHECKS, servers: controlPlanes, to: 50000 }),
+    renderRoute({ name: "kubernetes-api", port: 6443, checks: API_CHECKS, servers: controlPlanes, to: 6443 }),
+    renderRoute({ name: "talos-api", port: 50000, checks: TCP_CHECKS, servers: controlPlanes, to: 50000 }),
     ...(ingress === undefined
       ? []
       : [
           { name: "ingress-http", port: 80, to: ingress.httpNodePort },
           { name: "ingress-https", port: 443, to: ingress.httpsNodePort },
-        ].map((route) => section({ ...route, checks: TCP_CHECKS, servers: ingress.nodes, sendProxy }))),
+        ].map((route) => renderRoute({ ...route, checks: TCP_CHECKS, servers: ingress.nodes, sendProxy }))),
   ].join("\n");
 }
 
@@ -84,7 +84,11 @@ const API_CHECKS = [
 ];
 const TCP_CHECKS = ["  balance roundrobin", "  option tcp-check", "  default-server inter 5s fall 3 rise 2 check"];
 
-function sections({ name, port, checks, servers, to, sendProxy = false }: Route, limits: Lines, ipv6: boolean): string {
+function renderSections(
+  { name, port, checks, servers, to, sendProxy = false }: Route,
+  limits: Lines,
+  ipv6: boolean,
+): string {
   return [
     `frontend ${name}`,
     `  bind :${port}`,
@@ -117,9 +121,9 @@ const NONE: Lines = { frontend: [], backend: [] };
 const API_CONNECTIONS: Readonly<Record<string, number>> = { "kubernetes-api": 8000, "talos-api": 2000 };
 
 /** Limits of a frontend and its backend, by name: all, or only those that the file sets. */
-function limitLines(name: string, limits: IngressLimits, which: "all" | "asked for"): Lines {
+function buildLimitLines(name: string, limits: IngressLimits, which: "all" | "asked for"): Lines {
   const connections = API_CONNECTIONS[name];
-  if (connections !== undefined) return which === "all" ? ofApi(name, connections) : NONE;
+  if (connections !== undefined) return which === "all" ? buildApiLimits(name, connections) : NONE;
   const { maxConnections, idleSeconds } = limits;
   return {
     frontend: [
@@ -134,7 +138,7 @@ function limitLines(name: string, limits: IngressLimits, which: "all" | "asked f
 }
 
 /** Closes the sessions of a control plane that is down immediately, so that clients connect to another one. */
-const ofApi = (name: string, connections: number): Lines => ({
+const buildApiLimits = (name: string, connections: number): Lines => ({
   frontend: [`  maxconn ${connections}`],
   backend: name === "talos-api" ? ["  default-server on-marked-down shutdown-sessions"] : [],
 });

@@ -1,29 +1,29 @@
 import { readFileSync } from "node:fs";
 import { Fn, type ITerraformDependable, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
+import { stringify } from "yaml";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { ComputeInstanceV2 } from "@cdktf/provider-openstack/compute-instance-v2";
 import { DataOpenstackImagesImageV2 } from "@cdktf/provider-openstack/data-openstack-images-image-v2";
-import { stringify } from "yaml";
-import { asset } from "../../assets";
+import { getAssetPath } from "../../assets";
 import { isUuid } from "../../config/texts";
 import type { Backend, Backends, KnownResources, ServedEndpoint } from "../../contracts";
 import { escapeTemplate } from "../../core/escape";
-import { addressOf } from "../../core/expression";
+import { getStateAddress } from "../../core/expression";
 import { step } from "../../core/step";
 import {
-  deletedBy,
+  buildDeletionArguments,
+  buildRootDisk,
   type Deletion,
-  flavorOf,
-  ignoredOfFlavor,
-  keptOfDeletion,
-  rootDisk,
+  listIgnoredDeletionAttributes,
+  listIgnoredFlavorAttributes,
   type RootVolume,
+  selectFlavor,
 } from "../server";
 import type { IPortEndpoint } from "./endpoint";
-import { haproxyConfig, haproxyRoutes } from "./haproxy-config";
+import { renderHaproxyConfig, renderHaproxyRoutes } from "./haproxy-config";
 import type { IngressLimits } from "./ingress";
-import { ALIVE, keepalivedConfig, type VirtualAddress } from "./keepalived-config";
+import { HEALTH_FRONTEND, renderKeepalivedConfig, type VirtualAddress } from "./keepalived-config";
 
 export interface HaproxyServerProps extends Deletion {
   /** Name of the server. */
@@ -128,14 +128,14 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
   public constructor(scope: Construct, id: string, props: HaproxyServerProps) {
     super(scope, id);
     const { backends, ingressLimits, virtualAddress } = props;
-    const alive = virtualAddress === undefined ? "" : ALIVE;
-    const text = haproxyConfig(backends, ingressLimits, ipv6AddressOf(props) !== undefined) + alive;
+    const alive = virtualAddress === undefined ? "" : HEALTH_FRONTEND;
+    const text = renderHaproxyConfig(backends, ingressLimits, getIpv6Address(props) !== undefined) + alive;
     const config = new TerraformLocal(this, "haproxy-cfg", text).asString;
     const keepalived = virtualAddress && {
       address: new TerraformLocal(this, "virtual-address", virtualAddress.address).asString,
-      config: new TerraformLocal(this, "keepalived-conf", keepalivedConfig(virtualAddress)).asString,
+      config: new TerraformLocal(this, "keepalived-conf", renderKeepalivedConfig(virtualAddress)).asString,
     };
-    const server = this.addServer(props, cloudInit(props, config, keepalived));
+    const server = this.addServer(props, renderCloudInit(props, config, keepalived));
     this.resources = [server];
     this.done = push(this, props, server, config, keepalived);
     this.known = { apply_haproxy_config: this.done };
@@ -144,13 +144,13 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
   private addServer(props: HaproxyServerProps, userData: string): ComputeInstanceV2 {
     return new ComputeInstanceV2(this, "Resource", {
       name: props.name,
-      ...flavorOf(props.flavor),
+      ...selectFlavor(props.flavor),
       keyPair: props.keyPair,
       network: [{ port: props.endpoint.portId }],
       userData,
       configDrive: true,
-      ...this.bootSource(props),
-      ...deletedBy(props),
+      ...this.resolveBootSource(props),
+      ...buildDeletionArguments(props),
       ...(props.zone === undefined ? {} : { availabilityZone: props.zone }),
       ...(props.serverGroupId === undefined ? {} : { schedulerHints: [{ group: props.serverGroupId }] }),
       // Only the first boot uses these; a newer image or other nodes must not replace the server.
@@ -166,8 +166,8 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
           "scheduler_hints",
           "key_pair",
           "network",
-          ...ignoredOfFlavor(props.flavor),
-          ...keptOfDeletion(props),
+          ...listIgnoredFlavorAttributes(props.flavor),
+          ...listIgnoredDeletionAttributes(props),
         ],
       },
       // The server downloads packages while it boots.
@@ -179,15 +179,15 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
    * Uses the name of the image without a look-up if possible: public images come and go, and a plan or a destroy years
    * later must not fail because this one no longer exists.
    */
-  private bootSource({ image, rootVolume }: HaproxyServerProps) {
-    if (isUuid(image)) return rootDisk(image, rootVolume);
+  private resolveBootSource({ image, rootVolume }: HaproxyServerProps) {
+    if (isUuid(image)) return buildRootDisk(image, rootVolume);
     if (rootVolume === undefined) return { imageName: image };
     const found = new DataOpenstackImagesImageV2(this, "image", { name: image, mostRecent: true });
-    return rootDisk(found.id, rootVolume);
+    return buildRootDisk(found.id, rootVolume);
   }
 }
 
-const ipv6AddressOf = ({ endpoint }: HaproxyServerProps): string | undefined => endpoint.ipv6Addresses?.[0];
+const getIpv6Address = ({ endpoint }: HaproxyServerProps): string | undefined => endpoint.ipv6Addresses?.[0];
 
 /** Virtual address of a server, and the configuration of its keepalived. Tokens. */
 interface Keepalived {
@@ -220,19 +220,19 @@ const RESTART = {
 /**
  * User data for cloud-init: the configuration is written after the installation of the package, whose file it replaces.
  */
-function cloudInit(
+function renderCloudInit(
   { packages = true, securityUpdates: updates = true }: HaproxyServerProps,
   config: string,
   keepalived: Keepalived | undefined,
 ): string {
-  const wanted = [
+  const packageNames = [
     "haproxy",
     ...(keepalived === undefined ? [] : ["keepalived"]),
     ...(updates ? ["unattended-upgrades"] : []),
   ];
   return `#cloud-config\n${stringify(
     {
-      ...(packages ? { package_update: true, packages: wanted } : {}),
+      ...(packages ? { package_update: true, packages: packageNames } : {}),
       write_files: [
         { path: CONFIG, encoding: "b64", content: Fn.base64encode(config), defer: true },
         // The name makes apt read it last. It is also written without an installation of packages, since the image may
@@ -263,9 +263,9 @@ function cloudInit(
   )}`;
 }
 
-const JOIN = readFileSync(asset("constructs/openstack/load-balancer/on-server/join-virtual-address.sh")).toString(
-  "base64",
-);
+const JOIN = readFileSync(
+  getAssetPath("constructs/openstack/load-balancer/on-server/join-virtual-address.sh"),
+).toString("base64");
 
 /** The null_resource that pushes a server's configuration by SSH, where the server checks and loads it. */
 function push(
@@ -276,8 +276,8 @@ function push(
   keepalived: Keepalived | undefined,
 ): Resource {
   const { bastion, after = [] } = props;
-  const ipv6Address = ipv6AddressOf(props);
-  const text = haproxyRoutes(props.backends, props.ingressLimits, ipv6Address !== undefined);
+  const ipv6Address = getIpv6Address(props);
+  const text = renderHaproxyRoutes(props.backends, props.ingressLimits, ipv6Address !== undefined);
   const routes = new TerraformLocal(scope, "haproxy-routes", text);
   return new Resource(scope, "configuration", {
     // The text itself, so that a plan shows what changes in it.
@@ -292,23 +292,23 @@ function push(
         host: props.sshHost ?? props.endpoint.addresses[0] ?? "",
         ...(ipv6Address === undefined ? {} : { ipv6Address }),
         server: server.id,
-        resource: addressOf("openstack_compute_instance_v2", server),
+        resource: getStateAddress("openstack_compute_instance_v2", server),
         user: props.sshUser,
         keyFile: props.sshPrivateKeyFile ?? "",
         bastion: { host: bastion?.host ?? "", user: bastion?.user ?? "", port: String(bastion?.port ?? "") },
         entrance: props.entrance ?? "",
         knownHosts: props.knownHostsDir,
-        haproxy: { configuration: config, script: remoteScript("install-haproxy") },
+        haproxy: { configuration: config, script: readRemoteScript("install-haproxy") },
         ...(keepalived === undefined
           ? {}
           : {
               keepalived: {
                 address: keepalived.address,
                 configuration: keepalived.config,
-                script: remoteScript("install-keepalived"),
+                script: readRemoteScript("install-keepalived"),
               },
             }),
-        seconds: props.timeoutSeconds,
+        timeoutSeconds: props.timeoutSeconds,
       }),
     ],
     ...(after.length > 0 ? { dependsOn: [...after] } : {}),
@@ -316,5 +316,5 @@ function push(
 }
 
 /** A script that runs on the server. */
-const remoteScript = (name: string): string =>
-  escapeTemplate(readFileSync(asset(`constructs/openstack/load-balancer/on-server/${name}.sh`), "utf8"));
+const readRemoteScript = (name: string): string =>
+  escapeTemplate(readFileSync(getAssetPath(`constructs/openstack/load-balancer/on-server/${name}.sh`), "utf8"));

@@ -2,32 +2,32 @@ import { Construct } from "constructs";
 import { ComputeServergroupV2 } from "@cdktf/provider-openstack/compute-servergroup-v2";
 import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
 import type { Backends, IApiEndpoint, INodeNetwork, ServedEndpoint } from "../../contracts";
-import { fromStack } from "../../core/paths";
-import { byNameOrId } from "../by-name-or-id";
+import { toStackPath } from "../../core/paths";
+import { selectByNameOrId } from "../by-name-or-id";
 import { ExistingNetwork } from "../network/existing";
-import { addressFor } from "./address";
+import { selectClientAddress } from "./address";
 import { PortEndpoint, type PortEndpointProps } from "./endpoint";
 import { HaproxyServer, type HaproxyServerProps } from "./haproxy-server";
-import { ingressLimits } from "./ingress";
+import { getIngressLimits } from "./ingress";
 import type { LoadBalancerInputs, LoadBalancerKind } from "./kind";
 
 type Settings = Extract<ResolvedLoadBalancer, { kind: "haproxy" }>;
 
 /** One to three servers that run HAProxy, for clouds without a load balancer service. */
 export const haproxy: LoadBalancerKind<Settings> = {
-  source: () => "security-group",
+  getSource: () => "security-group",
   create(scope, settings, inputs) {
-    const port = { network: networkOf(scope, settings, inputs), securityGroupIds: inputs.securityGroupIds };
-    const instances = (settings.virtualAddress ? sharedAddress : ownAddresses)(scope, settings, port);
+    const port = { network: resolveNetwork(scope, settings, inputs), securityGroupIds: inputs.securityGroupIds };
+    const instances = (settings.virtualAddress ? createSharedAddress : createOwnAddresses)(scope, settings, port);
     return { endpoint: instances.endpoint, serve: (backends) => serve(instances, settings, inputs, backends) };
   },
 };
 
 /** Network of the nodes, or another existing network that is connected to it. */
-const networkOf = (scope: Construct, { network }: Settings, inputs: LoadBalancerInputs): INodeNetwork =>
+const resolveNetwork = (scope: Construct, { network }: Settings, inputs: LoadBalancerInputs): INodeNetwork =>
   network === undefined
     ? inputs.network
-    : new ExistingNetwork(scope, "load-balancer-network", byNameOrId(network, "networkId", "name"));
+    : new ExistingNetwork(scope, "load-balancer-network", selectByNameOrId(network, "networkId", "name"));
 
 /** Name, port and address of one HAProxy server. */
 type Instance = Pick<HaproxyServerProps, "name" | "zone" | "endpoint" | "virtualAddress" | "entrance"> & {
@@ -46,7 +46,7 @@ interface Instances {
 type PortSettings = Pick<PortEndpointProps, "network" | "securityGroupIds">;
 
 /** Each server has its own address, and the cluster's name resolves to all of them. */
-function ownAddresses(scope: Construct, settings: Settings, port: PortSettings): Instances {
+function createOwnAddresses(scope: Construct, settings: Settings, port: PortSettings): Instances {
   const { floatingIpPool, floatingIp, ipv6 } = settings;
   const instances = settings.servers.map(({ suffix, zone }) => {
     const name = settings.name + suffix;
@@ -55,8 +55,8 @@ function ownAddresses(scope: Construct, settings: Settings, port: PortSettings):
   });
   const [nodeAddress = "", ...otherNodeAddresses] = instances.map(({ endpoint }) => endpoint.nodeAddress);
   const addresses = instances.flatMap(({ endpoint }) => endpoint.addresses);
-  const ofIpv6 = ipv6 ? { ipv6Addresses: instances.flatMap(({ endpoint }) => endpoint.ipv6Addresses ?? []) } : {};
-  return { endpoint: { addresses, ...ofIpv6, nodeAddress, otherNodeAddresses }, scope, instances };
+  const ipv6Props = ipv6 ? { ipv6Addresses: instances.flatMap(({ endpoint }) => endpoint.ipv6Addresses ?? []) } : {};
+  return { endpoint: { addresses, ...ipv6Props, nodeAddress, otherNodeAddresses }, scope, instances };
 }
 
 /**
@@ -64,7 +64,7 @@ function ownAddresses(scope: Construct, settings: Settings, port: PortSettings):
  * server has its own port, which may use the address too.
  * https://docs.openstack.org/neutron/latest/admin/ovn/virtual_ips.html
  */
-function sharedAddress(parent: Construct, settings: Settings, port: PortSettings): Instances {
+function createSharedAddress(parent: Construct, settings: Settings, port: PortSettings): Instances {
   const { name: balancer, floatingIpPool, floatingIp } = settings;
   const outside = { floatingIpPool, floatingIp };
   const endpoint = new PortEndpoint(parent, "api", { ...port, ...outside, name: balancer, servedBy: "keepalived" });
@@ -90,7 +90,7 @@ function serve(
   backends: Backends,
 ): ServedEndpoint {
   const { sshPrivateKeyFile: key } = settings;
-  const serverGroupId = serverGroupOf(scope, settings);
+  const serverGroupId = createServerGroup(scope, settings);
   const servers: HaproxyServer[] = [];
   for (const { suffix, ...instance } of instances) {
     const server = new HaproxyServer(scope, `load-balancer${suffix}`, {
@@ -98,11 +98,11 @@ function serve(
       ...instance,
       ...inputs.deletion,
       virtualAddress: instance.virtualAddress,
-      sshHost: addressFor(instance.endpoint, inputs.access, "ssh"),
-      sshPrivateKeyFile: key === undefined ? undefined : fromStack(scope, key),
+      sshHost: selectClientAddress(instance.endpoint, inputs.access, "ssh"),
+      sshPrivateKeyFile: key === undefined ? undefined : toStackPath(scope, key),
       serverGroupId,
       backends,
-      ingressLimits: ingressLimits(settings.ingress),
+      ingressLimits: getIngressLimits(settings.ingress),
       after: servers.slice(-1).map(({ done }) => done),
       knownHostsDir: inputs.knownHostsDir,
       timeoutSeconds: inputs.timeoutSeconds,
@@ -120,7 +120,7 @@ function serve(
 }
 
 /** A single server with its own address has no group, since it could not join one later. */
-function serverGroupOf(scope: Construct, settings: Settings): string | undefined {
+function createServerGroup(scope: Construct, settings: Settings): string | undefined {
   const { name, servers, virtualAddress, serverGroupPolicy: policy } = settings;
   if (policy === "none" || (servers.length === 1 && !virtualAddress)) return undefined;
   return new ComputeServergroupV2(scope, "load-balancer-group", {

@@ -12,15 +12,15 @@ const KINDS = { haproxy, octavia, external, none } satisfies {
   readonly [K in ResolvedLoadBalancer["kind"]]: LoadBalancerKind<Extract<ResolvedLoadBalancer, { kind: K }>>;
 };
 
-const kindOf = (settings: ResolvedLoadBalancer): LoadBalancerKind<ResolvedLoadBalancer> => KINDS[settings.kind];
+const getKind = (settings: ResolvedLoadBalancer): LoadBalancerKind<ResolvedLoadBalancer> => KINDS[settings.kind];
 
 /** Sources of the load balancer's connections to nodes, for the firewall, which is created before it. */
-export const loadBalancerSource = (settings: ResolvedLoadBalancer): LoadBalancerSource =>
-  kindOf(settings).source(settings);
+export const getLoadBalancerSource = (settings: ResolvedLoadBalancer): LoadBalancerSource =>
+  getKind(settings).getSource(settings);
 
 /** The load balancer that the cluster file describes. */
-export const loadBalancer = (
+export const createLoadBalancer = (
   scope: Construct,
   settings: ResolvedLoadBalancer,
   inputs: LoadBalancerInputs,
-): ILoadBalancer => kindOf(settings).create(scope, settings, inputs);
+): ILoadBalancer => getKind(settings).create(scope, settings, inputs);

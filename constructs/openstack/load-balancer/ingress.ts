@@ -18,7 +18,7 @@ export const DEFAULT_LIMITS: IngressLimits = { ...INGRESS_LIMITS, sendProxy: fal
 type Ingress = Extract<ResolvedLoadBalancer, { kind: "haproxy" | "octavia" }>["ingress"];
 
 /** Limits of the cluster file. */
-export const ingressLimits = (ingress: Ingress): IngressLimits =>
+export const getIngressLimits = (ingress: Ingress): IngressLimits =>
   ingress === undefined
     ? DEFAULT_LIMITS
     : {
@@ -28,7 +28,7 @@ export const ingressLimits = (ingress: Ingress): IngressLimits =>
       };
 
 /** Backends of ports 80 and 443: the nodes of the pool that the file names. */
-export function ingressNodes(
+export function getIngressBackends(
   ingress: ResolvedLoadBalancer["ingress"],
   pools: readonly INodePool[],
 ): Pick<Backends, "ingress"> {

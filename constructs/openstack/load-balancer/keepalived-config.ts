@@ -11,7 +11,7 @@ export interface VirtualAddress {
 }
 
 /** Part of HAProxy's configuration: a local port with which keepalived checks that HAProxy answers. */
-export const ALIVE = `
+export const HEALTH_FRONTEND = `
 frontend alive
   bind 127.0.0.1:8404
   tcp-request content reject
@@ -30,7 +30,7 @@ frontend alive
  * /bin.
  * https://manpages.debian.org/bookworm/keepalived/keepalived.conf.5.en.html
  */
-export const keepalivedConfig = ({ address, members }: VirtualAddress): string => `global_defs {
+export const renderKeepalivedConfig = ({ address, members }: VirtualAddress): string => `global_defs {
   router_id api
   enable_script_security
   script_user root

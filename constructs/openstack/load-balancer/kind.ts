@@ -26,13 +26,13 @@ export interface LoadBalancerInputs {
    *
    * @default 1800
    */
-  readonly octaviaSeconds?: number;
+  readonly octaviaTimeoutSeconds?: number;
 }
 
 /** Implementation of a kind of load balancer, in its own file and listed in the index. */
 export interface LoadBalancerKind<Settings> {
   /** Sources of its connections to nodes. */
-  source(settings: Settings): LoadBalancerSource;
+  getSource(settings: Settings): LoadBalancerSource;
   /** Creates its endpoint in this scope; everything else is created when its backends are known. */
   create(scope: Construct, settings: Settings, inputs: LoadBalancerInputs): ILoadBalancer;
 }

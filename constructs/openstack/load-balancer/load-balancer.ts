@@ -1,11 +1,11 @@
 import { Construct } from "constructs";
-import { contextAlone, parseAlone } from "../../config/alone";
 import type { ClusterFile } from "../../config/cluster-file";
-import { conflictingKeys, unservedNetworks } from "../../config/rules/ipv6";
+import { findConflictingKeys, findUnservedNetworks } from "../../config/rules/ipv6";
 import { access, type WrittenAccess } from "../../config/sections/access";
 import { loadBalancer as section } from "../../config/sections/load-balancer";
+import { createStandaloneContext, parseSection } from "../../config/standalone";
 import type { Backends, IApiEndpoint, ILoadBalancer, INodeNetwork, ServedEndpoint } from "../../contracts";
-import { loadBalancer } from "./index";
+import { createLoadBalancer } from "./index";
 
 export interface LoadBalancerProps {
   /** Name of the cluster behind it; its port and its servers are called `<name>-lb`. */
@@ -50,21 +50,21 @@ export class LoadBalancer extends Construct implements ILoadBalancer {
   public constructor(scope: Construct, id: string, props: LoadBalancerProps) {
     super(scope, id);
     const { network, securityGroupIds, knownHostsDir = "ssh", timeoutSeconds = 600 } = props;
-    const context = contextAlone(props.name);
-    const keys = { ...section, rules: [...(section.rules ?? []), { id: "ipv6-keys", check: conflictingKeys }] };
-    const settings = parseAlone("loadBalancer", keys, props.loadBalancer, {
+    const context = createStandaloneContext(props.name);
+    const keys = { ...section, rules: [...(section.rules ?? []), { id: "ipv6-keys", check: findConflictingKeys }] };
+    const settings = parseSection("loadBalancer", keys, props.loadBalancer, {
       ...context,
       network: { kind: "given", cidr: network.cidr },
     });
     const served = {
       id: "ipv6-clients",
-      check: (_: unknown, written: WrittenAccess) => unservedNetworks(settings, written),
+      check: (_: unknown, written: WrittenAccess) => findUnservedNetworks(settings, written),
     };
     const clients = { ...access, rules: [...(access.rules ?? []), served] };
-    this.balancer = loadBalancer(this, settings, {
+    this.balancer = createLoadBalancer(this, settings, {
       network,
       securityGroupIds,
-      access: parseAlone("access", clients, props.access, context),
+      access: parseSection("access", clients, props.access, context),
       knownHostsDir,
       timeoutSeconds,
     });

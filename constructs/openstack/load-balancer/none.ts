@@ -4,7 +4,7 @@ import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
 import type { ILoadBalancer } from "../../contracts";
 import { TerraformData } from "../../core/terraform-data";
 import { PortEndpoint } from "./endpoint";
-import { floatingIpOf } from "./floating-ip";
+import { attachFloatingIp } from "./floating-ip";
 import type { LoadBalancerInputs, LoadBalancerKind } from "./kind";
 
 type Settings = Extract<ResolvedLoadBalancer, { kind: "none" }>;
@@ -18,12 +18,13 @@ interface Addresses {
 /** No load balancer: the APIs are at the control planes. */
 export const none: LoadBalancerKind<Settings> = {
   // The access lists apply to the control planes.
-  source: () => ({ cidrs: [] }),
-  create: (scope, settings, inputs) => (settings.virtualAddress ? shared : single)(scope, settings, inputs),
+  getSource: () => ({ cidrs: [] }),
+  create: (scope, settings, inputs) =>
+    (settings.virtualAddress ? createSharedEndpoint : createSingleEndpoint)(scope, settings, inputs),
 };
 
 /** The port of the only control plane, or a floating IP on it. */
-function single(scope: Construct, settings: Settings, inputs: LoadBalancerInputs): ILoadBalancer {
+function createSingleEndpoint(scope: Construct, settings: Settings, inputs: LoadBalancerInputs): ILoadBalancer {
   let addresses: Addresses = { inside: "", outside: "" };
   const nodeAddress = Lazy.stringValue({ produce: () => addresses.inside });
   const hasFloatingIp = settings.floatingIp !== undefined || settings.floatingIpPool !== undefined;
@@ -34,7 +35,7 @@ function single(scope: Construct, settings: Settings, inputs: LoadBalancerInputs
     },
     serve({ controlPlanes, servers = [] }) {
       const { address: inside = "", portId = "" } = controlPlanes[0] ?? {};
-      const floatingIp = floatingIpOf(new Construct(scope, "api"), {
+      const floatingIp = attachFloatingIp(new Construct(scope, "api"), {
         ...settings,
         portId,
         ready: inputs.network.ready,
@@ -50,7 +51,7 @@ function single(scope: Construct, settings: Settings, inputs: LoadBalancerInputs
  * Address that the control planes share. It belongs to a port without a server, so that OVN allows it to move.
  * https://docs.openstack.org/neutron/latest/admin/ovn/virtual_ips.html
  */
-function shared(scope: Construct, settings: Settings, inputs: LoadBalancerInputs): ILoadBalancer {
+function createSharedEndpoint(scope: Construct, settings: Settings, inputs: LoadBalancerInputs): ILoadBalancer {
   const { name, floatingIp, floatingIpPool } = settings;
   const { network, securityGroupIds } = inputs;
   const port = { name, network, securityGroupIds, floatingIp, floatingIpPool, servedBy: "control planes" };

@@ -10,14 +10,14 @@ import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
 import type { Backend, Backends, KnownResources, ServedEndpoint } from "../../contracts";
 import { awaitLoadBalancer } from "./await-load-balancer";
 import { type IPortEndpoint, PortEndpoint } from "./endpoint";
-import { ingressLimits } from "./ingress";
+import { getIngressLimits } from "./ingress";
 import type { LoadBalancerInputs, LoadBalancerKind } from "./kind";
 
 type Settings = Extract<ResolvedLoadBalancer, { kind: "octavia" }>;
 
 /** Octavia load balancer on a port of this program, so that the address stays when the load balancer is replaced. */
 export const octavia: LoadBalancerKind<Settings> = {
-  source: ({ sources, provider }) => ({ cidrs: sources, keepsGroup: true, hidesClients: provider === "amphora" }),
+  getSource: ({ sources, provider }) => ({ cidrs: sources, keepsGroup: true, hidesClients: provider === "amphora" }),
   create(scope, settings, inputs) {
     const { name, floatingIpPool, floatingIp } = settings;
     const endpoint = new PortEndpoint(scope, "api", {
@@ -72,7 +72,7 @@ interface Route {
 const DAY = 24 * 60 * 60;
 
 /** The ports of a cluster: both APIs and, if wanted, ingress. */
-function routesOf({ settings, inputs, backends }: OctaviaBalancerProps): readonly Route[] {
+function listRoutes({ settings, inputs, backends }: OctaviaBalancerProps): readonly Route[] {
   const { access } = inputs;
   const { controlPlanes: nodes, ingress } = backends;
   const api = { nodes, idleSeconds: DAY, sendProxy: false };
@@ -88,7 +88,7 @@ function routesOf({ settings, inputs, backends }: OctaviaBalancerProps): readonl
           { name: "ingress-https", port: 443, to: ingress.httpsNodePort },
         ].map((port) => ({
           ...port,
-          ...ingressLimits(settings.ingress),
+          ...getIngressLimits(settings.ingress),
           nodes: ingress.nodes,
           clients: access.ingress,
           isApiServer: false,
@@ -101,9 +101,9 @@ interface Provider {
   /** Algorithm that chooses a node for a connection. */
   readonly method: string;
   /** Clients that may connect, and for how long. */
-  readonly listener: (route: Route) => Partial<LbListenerV2Config>;
+  readonly buildListener: (route: Route) => Partial<LbListenerV2Config>;
   /** Health check of a node. */
-  readonly monitor: (route: Route) => Omit<LbMonitorV2Config, "poolId">;
+  readonly buildMonitor: (route: Route) => Omit<LbMonitorV2Config, "poolId">;
 }
 
 /** Three failed checks remove a node, two successful ones add it again. Octavia requires a timeout below the delay. */
@@ -120,18 +120,18 @@ const PROVIDERS: Readonly<Record<Settings["provider"], Provider>> = {
   // Machines with HAProxy.
   amphora: {
     method: "LEAST_CONNECTIONS",
-    listener: ({ clients, idleSeconds, maxConnections }) => ({
+    buildListener: ({ clients, idleSeconds, maxConnections }) => ({
       // In the order in which Octavia returns them.
       allowedCidrs: [...new Set(clients)].sort(),
       timeoutClientData: idleSeconds * 1000,
       timeoutMemberData: idleSeconds * 1000,
       ...(maxConnections === undefined ? {} : { connectionLimit: maxConnections }),
     }),
-    monitor: ({ isApiServer }) => (isApiServer ? READYZ : TCP),
+    buildMonitor: ({ isApiServer }) => (isApiServer ? READYZ : TCP),
   },
   // Runs in the network itself: nodes see the addresses of clients, and the nodes' security groups restrict them.
   // https://docs.openstack.org/ovn-octavia-provider/latest/admin/driver.html
-  ovn: { method: "SOURCE_IP_PORT", listener: () => ({}), monitor: () => TCP },
+  ovn: { method: "SOURCE_IP_PORT", buildListener: () => ({}), buildMonitor: () => TCP },
 };
 
 /** Octavia load balancer with a listener for each port, each with its own pool and health check. */
@@ -144,13 +144,13 @@ class OctaviaBalancer extends Construct implements ServedEndpoint {
     super(scope, id);
     const { settings, inputs, endpoint, backends } = props;
     const balancer = this.addBalancer(props);
-    const members = routesOf(props).map((route) => this.addRoute(route, balancer, props));
+    const members = listRoutes(props).map((route) => this.addRoute(route, balancer, props));
     this.resources = [balancer];
     this.done = awaitLoadBalancer(this, "served", {
       addresses: endpoint.addresses,
       triggers: { balancer: balancer.id },
       backends: [],
-      lookAt: `"openstack loadbalancer status show ${settings.name}" and network.cidr`,
+      hint: `"openstack loadbalancer status show ${settings.name}" and network.cidr`,
       timeoutSeconds: inputs.timeoutSeconds,
       dependsOn: [...members, ...(backends.servers ?? [])],
     });
@@ -167,7 +167,7 @@ class OctaviaBalancer extends Construct implements ServedEndpoint {
       vipAddress: endpoint.nodeAddress,
       ...(flavor === undefined ? {} : { flavorId: flavor }),
       ...(zone === undefined ? {} : { availabilityZone: zone }),
-      timeouts: timeoutsOf(inputs),
+      timeouts: buildTimeouts(inputs),
       dependsOn: [...endpoint.ready],
     });
   }
@@ -178,10 +178,10 @@ class OctaviaBalancer extends Construct implements ServedEndpoint {
     balancer: LbLoadbalancerV2,
     { settings, inputs }: OctaviaBalancerProps,
   ): ITerraformDependable {
-    const { listener, method, monitor } = PROVIDERS[settings.provider];
+    const { buildListener, method, buildMonitor } = PROVIDERS[settings.provider];
     const scope = new Construct(this, route.name);
     const name = `${settings.name}-${route.name}`;
-    const timeouts = timeoutsOf(inputs);
+    const timeouts = buildTimeouts(inputs);
     const pool = new LbPoolV2(scope, "pool", {
       name,
       protocol: route.sendProxy ? "PROXYV2" : "TCP",
@@ -191,14 +191,19 @@ class OctaviaBalancer extends Construct implements ServedEndpoint {
         loadbalancerId: balancer.id,
         protocol: "TCP",
         protocolPort: route.port,
-        ...listener(route),
+        ...buildListener(route),
         timeouts,
       }).id,
       timeouts,
     });
     // Version 1.54 of the provider does not support tags of pools; the load balancer has them.
     pool.addOverride("tags", undefined);
-    const checked = new LbMonitorV2(scope, "monitor", { name, poolId: pool.id, ...monitor(route), timeouts });
+    const healthMonitor = new LbMonitorV2(scope, "monitor", {
+      name,
+      poolId: pool.id,
+      ...buildMonitor(route),
+      timeouts,
+    });
     return new LbMembersV2(scope, "members", {
       poolId: pool.id,
       member: route.nodes.map(({ name: node, address }) => ({
@@ -208,7 +213,7 @@ class OctaviaBalancer extends Construct implements ServedEndpoint {
         subnetId: balancer.vipSubnetId,
       })),
       timeouts,
-      dependsOn: [checked],
+      dependsOn: [healthMonitor],
     });
   }
 }
@@ -217,7 +222,7 @@ class OctaviaBalancer extends Construct implements ServedEndpoint {
  * By default the provider gives up after ten minutes, or five for a deletion, and would then replace a load balancer
  * that Octavia is still creating.
  */
-function timeoutsOf({ octaviaSeconds = 1800 }: LoadBalancerInputs) {
-  const time = `${octaviaSeconds}s`;
+function buildTimeouts({ octaviaTimeoutSeconds = 1800 }: LoadBalancerInputs) {
+  const time = `${octaviaTimeoutSeconds}s`;
   return { create: time, update: time, delete: time };
 }

@@ -6,9 +6,9 @@ import { NetworkingNetworkV2 } from "@cdktf/provider-openstack/networking-networ
 import { NetworkingRouterInterfaceV2 } from "@cdktf/provider-openstack/networking-router-interface-v2";
 import { NetworkingRouterV2 } from "@cdktf/provider-openstack/networking-router-v2";
 import { NetworkingSubnetV2 } from "@cdktf/provider-openstack/networking-subnet-v2";
-import { rangesWithout } from "../../config/ip";
+import { listFreeRanges } from "../../config/ip";
 import type { INodeNetwork } from "../../contracts";
-import { bare } from "../../core/expression";
+import { stripBraces } from "../../core/expression";
 import { lookupBy } from "../by-name-or-id";
 
 export interface CreatedNetworkProps {
@@ -76,7 +76,7 @@ export class CreatedNetwork extends Construct implements INodeNetwork {
       networkId: network.id,
       cidr,
       ipVersion: 4,
-      ...(fixedAddresses.length > 0 ? { allocationPool: rangesWithout(cidr, fixedAddresses) } : {}),
+      ...(fixedAddresses.length > 0 ? { allocationPool: listFreeRanges(cidr, fixedAddresses) } : {}),
       ...(dnsServers.length > 0 ? { dnsNameservers: [...dnsServers] } : {}),
     });
     const router =
@@ -98,7 +98,7 @@ export class CreatedNetwork extends Construct implements INodeNetwork {
       lifecycle: {
         postcondition: [
           {
-            condition: `\${self.external_network_id == ${bare(external.id)}}`,
+            condition: `\${self.external_network_id == ${stripBraces(external.id)}}`,
             errorMessage: `router \${self.name} has no gateway in the external network ${external.name}: set network.create.externalNetwork to the network of its gateway, or use another router`,
           },
         ],

@@ -4,7 +4,7 @@ import { DataOpenstackNetworkingNetworkV2 } from "@cdktf/provider-openstack/data
 import { DataOpenstackNetworkingSubnetIdsV2 } from "@cdktf/provider-openstack/data-openstack-networking-subnet-ids-v2";
 import { DataOpenstackNetworkingSubnetV2 } from "@cdktf/provider-openstack/data-openstack-networking-subnet-v2";
 import type { INodeNetwork } from "../../contracts";
-import { bare } from "../../core/expression";
+import { stripBraces } from "../../core/expression";
 import { lookupBy } from "../by-name-or-id";
 
 /** One of `name` and `networkId`. */
@@ -70,7 +70,7 @@ export class ExistingNetwork extends Construct implements INodeNetwork {
       lifecycle: {
         postcondition: [
           {
-            condition: `\${length(self.ids) == 0 || length(${bare(ipv4.fqn)}.ids) > 0}`,
+            condition: `\${length(self.ids) == 0 || length(${stripBraces(ipv4.fqn)}.ids) > 0}`,
             errorMessage:
               "network ${self.network_id} has IPv6 subnets only, but a cluster needs IPv4: add an IPv4 subnet, or use another network",
           },

@@ -30,22 +30,22 @@ const KINDS = {
 } satisfies { readonly [K in Settings["kind"]]: Kind<OfKind<K>> };
 
 /** Network of the nodes: the one that the cluster file describes, or the one that the construct gets. */
-export function nodeNetwork(
+export function resolveNodeNetwork(
   scope: Construct,
   id: string,
   settings: ResolvedNetwork,
-  { given, ...inputs }: NetworkInputs & { readonly given?: INodeNetwork | undefined },
+  { existingNetwork, ...inputs }: NetworkInputs & { readonly existingNetwork?: INodeNetwork | undefined },
 ): INodeNetwork {
   if (settings.kind === "given") {
-    if (given === undefined)
+    if (existingNetwork === undefined)
       throw new Error(`cluster ${inputs.name} has no network: set one in the config, or pass one to the construct`);
-    return given;
+    return existingNetwork;
   }
-  if (given !== undefined)
+  if (existingNetwork !== undefined)
     throw new Error(
       `cluster ${inputs.name} has two networks: remove the one in the config, or the one that is passed to the construct`,
     );
   // The table has the settings type of each kind, but TypeScript loses it in a look-up.
-  const make = KINDS[settings.kind] as Kind<Settings>;
-  return make(scope, id, settings, inputs);
+  const createNetwork = KINDS[settings.kind] as Kind<Settings>;
+  return createNetwork(scope, id, settings, inputs);
 }

@@ -1,9 +1,9 @@
 import { Construct } from "constructs";
 import { BlockstorageVolumeV3 } from "@cdktf/provider-openstack/blockstorage-volume-v3";
 import { ComputeVolumeAttachV2 } from "@cdktf/provider-openstack/compute-volume-attach-v2";
-import { volumeName } from "../../config/names";
+import { formatVolumeName } from "../../config/names";
 import type { INode } from "../../contracts";
-import { keepInCloud } from "../../core/keep";
+import { keepInCloud } from "../../core/refactoring";
 
 /** Volume of each node in a pool, which is kept when the server is replaced. */
 export interface DataVolume {
@@ -37,11 +37,11 @@ interface DataVolumesProps {
 }
 
 /** Creates the data volumes of a node in the node's scope, and attaches them to its server. */
-export function dataVolumes(
+export function createDataVolumes(
   scope: Construct,
-  { volumes, ...of }: DataVolumesProps,
+  { volumes, ...owner }: DataVolumesProps,
 ): Pick<INode, "attachments" | "volumeIds"> {
-  const attached = volumes.map((volume) => add(scope, of, volume));
+  const attached = volumes.map((volume) => add(scope, owner, volume));
   return {
     attachments: attached.map(({ attachment }) => attachment),
     volumeIds: Object.fromEntries(attached.map(({ name, id }) => [name, id])),
@@ -53,7 +53,7 @@ function add(scope: Construct, { node, serverId }: Omit<DataVolumesProps, "volum
   const volumes = scope.node.tryFindChild("volumes") ?? new Construct(scope, "volumes");
   const zone = props.zone ?? node.zone;
   const volume = new BlockstorageVolumeV3(volumes, props.name, {
-    name: volumeName(node.name, props.name),
+    name: formatVolumeName(node.name, props.name),
     size: props.sizeGiB,
     enableOnlineResize: true,
     ...(props.type === undefined ? {} : { volumeType: props.type }),

@@ -4,7 +4,7 @@ import type { SecurityGroups } from "../firewall/groups";
 import { type ImageSource, NodeImage } from "../image";
 import { NodePool, type NodePoolProps } from "./node-pool";
 
-type OfThePool =
+type PoolKeys =
   | "name"
   | "machineType"
   | "nodes"
@@ -18,10 +18,10 @@ type OfThePool =
   | "securityGroups"
   | "addressPairs";
 /** Props that depend on the role: security groups, the shared address of control planes, and those that workers have for Services. */
-type OfTheRole = "securityGroupIds" | "addedSecurityGroupIds" | "sharedAddress" | "serviceAddresses";
+type RoleKeys = "securityGroupIds" | "addedSecurityGroupIds" | "sharedAddress" | "serviceAddresses";
 
 /** Settings of one pool. */
-export interface PoolSettings extends Pick<NodePoolProps, OfThePool> {
+export interface PoolSettings extends Pick<NodePoolProps, PoolKeys> {
   /**
    * Source of the pool's own image.
    *
@@ -31,7 +31,7 @@ export interface PoolSettings extends Pick<NodePoolProps, OfThePool> {
 }
 
 /** Settings that all pools of a cluster have in common. */
-export interface SharedPoolProps extends Omit<NodePoolProps, OfThePool | OfTheRole | "configDrive"> {
+export interface SharedPoolProps extends Omit<NodePoolProps, PoolKeys | RoleKeys | "configDrive"> {
   readonly talos: {
     /** With a leading "v". */
     readonly version: string;
@@ -39,7 +39,7 @@ export interface SharedPoolProps extends Omit<NodePoolProps, OfThePool | OfTheRo
     readonly configDrive: boolean;
   };
   /** Timeout for the image of a pool, in seconds. */
-  readonly imageSeconds: number;
+  readonly imageTimeoutSeconds: number;
   /** The cluster's security groups. */
   readonly groups: Pick<SecurityGroups, "controlPlane" | "worker" | "workersOnly">;
   /**
@@ -61,21 +61,21 @@ export interface SharedPoolProps extends Omit<NodePoolProps, OfThePool | OfTheRo
 /**
  * Creates all pools of a cluster, in a separate scope: users choose their names, which must not collide with other ids.
  */
-export function nodePools(
+export function createNodePools(
   scope: Construct,
   id: string,
   pools: readonly PoolSettings[],
   props: SharedPoolProps,
 ): NodePool[] {
-  const { groups, extraGroupIds, sharedAddress, serviceAddresses, talos, imageSeconds, ...shared } = props;
+  const { groups, extraGroupIds, sharedAddress, serviceAddresses, talos, imageTimeoutSeconds, ...shared } = props;
   const namespace = new Construct(scope, id);
   const images = new Construct(scope, `${id}-images`);
-  const ofTheRole = {
+  const propsByRole = {
     controlplane: { securityGroupIds: groups.controlPlane, addedSecurityGroupIds: [], sharedAddress },
     worker: { securityGroupIds: groups.worker, addedSecurityGroupIds: groups.workersOnly, serviceAddresses },
   };
   return pools.map(({ image: source, ...pool }) => {
-    const { securityGroupIds, addedSecurityGroupIds, ...rest } = ofTheRole[pool.machineType];
+    const { securityGroupIds, addedSecurityGroupIds, ...rest } = propsByRole[pool.machineType];
     const extra = extraGroupIds[pool.machineType] ?? [];
     return new NodePool(namespace, pool.name, {
       ...shared,
@@ -84,7 +84,7 @@ export function nodePools(
         image: new NodeImage(images, pool.name, {
           source,
           talosVersion: talos.version,
-          timeoutSeconds: imageSeconds,
+          timeoutSeconds: imageTimeoutSeconds,
         }),
       }),
       configDrive: talos.configDrive,

@@ -4,24 +4,23 @@ import { Construct, type IConstruct } from "constructs";
 import { ComputeInstanceV2 } from "@cdktf/provider-openstack/compute-instance-v2";
 import { ComputeServergroupV2 } from "@cdktf/provider-openstack/compute-servergroup-v2";
 import type { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
-import { serverGroupName } from "../../config/names";
+import { formatServerGroupName } from "../../config/names";
 import type { MachineType } from "../../config/sections/pool";
 import type { INode, INodeImage, INodePool } from "../../contracts";
-import { deferredFile } from "../../core/deferred-file";
-import { bare } from "../../core/expression";
-import { fromStack } from "../../core/paths";
-import { ipv4Of } from "../port";
+import { readFileAtApply, stripBraces } from "../../core/expression";
+import { toStackPath } from "../../core/paths";
+import { buildIpv4Expression } from "../port";
 import {
-  deletedBy,
+  buildDeletionArguments,
+  buildRootDisk,
   type Deletion,
-  flavorOf,
-  ignoredOfFlavor,
-  keptOfDeletion,
-  rootDisk,
+  listIgnoredDeletionAttributes,
+  listIgnoredFlavorAttributes,
   type RootVolume,
+  selectFlavor,
 } from "../server";
-import { type DataVolume, dataVolumes } from "./data-volumes";
-import { type AddPorts, nodePorts, type NodePortsProps } from "./node-ports";
+import { createDataVolumes, type DataVolume } from "./data-volumes";
+import { type AddPorts, type NodePortsProps, prepareNodePorts } from "./node-ports";
 
 /** Settings of a node in a pool. */
 export interface PoolNode {
@@ -74,7 +73,7 @@ export interface NodeUserData {
  * directory.
  */
 export function userDataFile(scope: IConstruct, path: string): NodeUserData {
-  return { userData: deferredFile(fromStack(scope, dirname(path)), basename(path), "create it, and apply again") };
+  return { userData: readFileAtApply(toStackPath(scope, dirname(path)), basename(path), "create it, and apply again") };
 }
 
 export interface NodePoolProps extends NodePortsProps, Deletion {
@@ -156,7 +155,7 @@ export class NodePool extends Construct implements INodePool {
     this.name = props.name;
     this.machineType = props.machineType;
     const groups = this.addServerGroups(props);
-    const addPorts = nodePorts(this, "ports", props);
+    const addPorts = prepareNodePorts(this, "ports", props);
     const nodes = props.nodes.map((node) => this.addNode(node, groups[node.group ?? 0], addPorts, props));
     this.nodes = nodes.map(({ node }) => node);
     this.servers = nodes.map(({ server }) => server);
@@ -172,7 +171,7 @@ export class NodePool extends Construct implements INodePool {
       { length: count },
       (_, group) =>
         new ComputeServergroupV2(scope, String(group), {
-          name: serverGroupName(cluster, name, group),
+          name: formatServerGroupName(cluster, name, group),
           policies: [policy],
           // A new group would not contain the running nodes.
           lifecycle: { ignoreChanges: ["policies", "name"] },
@@ -186,19 +185,23 @@ export class NodePool extends Construct implements INodePool {
     const { userData, dependsOn = [], replacedBy = [] } = props.userData(node.name);
     const server = new ComputeInstanceV2(scope, "Resource", {
       name: node.name,
-      ...flavorOf(props.flavor),
+      ...selectFlavor(props.flavor),
       network: [port, ...Object.values(further)].map(({ id }) => ({ port: id })),
-      userData: userDataOn(port, userData),
+      userData: buildUserDataExpression(port, userData),
       configDrive: props.configDrive ?? true,
       metadata: { ...props.metadata, cluster: props.cluster, pool: props.name },
-      ...rootDisk(props.image.imageId, props.rootVolume, props.etcdVolume),
-      ...deletedBy(props),
+      ...buildRootDisk(props.image.imageId, props.rootVolume, props.etcdVolume),
+      ...buildDeletionArguments(props),
       ...(node.zone === undefined ? {} : { availabilityZone: node.zone }),
       ...(group === undefined ? {} : { schedulerHints: [{ group: group.id }] }),
       lifecycle: {
-        ignoreChanges: [...FIRST_BOOT_ONLY, ...ignoredOfFlavor(props.flavor), ...keptOfDeletion(props)],
+        ignoreChanges: [
+          ...FIRST_BOOT_ONLY,
+          ...listIgnoredFlavorAttributes(props.flavor),
+          ...listIgnoredDeletionAttributes(props),
+        ],
         ...(replacedBy.length === 0 ? {} : { replaceTriggeredBy: [...replacedBy] }),
-        postcondition: [hasUserData(dependsOn)],
+        postcondition: [buildUserDataCheck(dependsOn)],
       },
       dependsOn: [...dependsOn, ...props.network.ready],
     });
@@ -208,13 +211,13 @@ export class NodePool extends Construct implements INodePool {
       pool,
       index: node.index,
       machineType,
-      address: ipv4Of(port),
+      address: buildIpv4Expression(port),
       portId: port.id,
       macAddress: port.macAddress,
       furtherMacAddresses: Object.fromEntries(Object.entries(further).map(([name, one]) => [name, one.macAddress])),
       serverId: server.id,
       ...(node.zone === undefined ? {} : { zone: server.availabilityZone }),
-      ...dataVolumes(scope, { node, serverId: server.id, volumes: props.volumes ?? [] }),
+      ...createDataVolumes(scope, { node, serverId: server.id, volumes: props.volumes ?? [] }),
     };
     return { node: result, server };
   }
@@ -228,20 +231,20 @@ const NONE = "no user data on this machine";
  * the file. If the port has a server, the placeholder is used; if not, both expressions fail, and the error of the
  * first explains why.
  */
-const userDataOn = (port: NetworkingPortV2, userData: string): string =>
+const buildUserDataExpression = (port: NetworkingPortV2, userData: string): string =>
   Lazy.stringValue({
     produce: (context) => {
-      const given = String(context.resolve(userData));
-      const [, expression] = /^\$\{([^]*)\}$/.exec(given) ?? [];
-      const server = `${String(context.resolve(bare(port.fqn)))}.device_id`;
+      const text = String(context.resolve(userData));
+      const [, expression] = /^\$\{([^]*)\}$/.exec(text) ?? [];
+      const server = `${String(context.resolve(stripBraces(port.fqn)))}.device_id`;
       return expression === undefined
-        ? given
+        ? text
         : `\${try(${expression}, [for server in [${server}] : "${NONE}" if server != ""][0])}`;
     },
   });
 
 /** A server gets the placeholder only if it is replaced on a machine without the file. */
-const hasUserData = (madeBy: readonly ITerraformDependable[]): Postcondition => ({
+const buildUserDataCheck = (producers: readonly ITerraformDependable[]): Postcondition => ({
   condition: `\${self.user_data != sha1("${NONE}")}`,
-  errorMessage: `server \${self.name} was created without its user data, which this machine does not have, so it cannot become a node. Apply again with -replace for it${madeBy.map((one) => ` and with -replace=${dependable(one)}`).join("")}`,
+  errorMessage: `server \${self.name} was created without its user data, which this machine does not have, so it cannot become a node. Apply again with -replace for it${producers.map((one) => ` and with -replace=${dependable(one)}`).join("")}`,
 });

@@ -2,12 +2,12 @@ import { Construct } from "constructs";
 import { DataOpenstackNetworkingSecgroupV2 } from "@cdktf/provider-openstack/data-openstack-networking-secgroup-v2";
 import { NetworkingPortSecgroupAssociateV2 } from "@cdktf/provider-openstack/networking-port-secgroup-associate-v2";
 import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
-import { portName } from "../../config/names";
+import { formatPortName } from "../../config/names";
 import { isUuid } from "../../config/texts";
 import type { INodeNetwork } from "../../contracts";
-import { byNameOrId } from "../by-name-or-id";
+import { selectByNameOrId } from "../by-name-or-id";
 import { ExistingNetwork } from "../network/existing";
-import { ADDRESS_OF_PORT, portIn } from "../port";
+import { buildPortArguments, PORT_ADDRESS_ATTRIBUTES } from "../port";
 
 /** Additional network of each node in a pool. */
 export interface FurtherNetwork {
@@ -84,7 +84,7 @@ export interface NodePortsProps {
 }
 
 /** Name and address of a node. */
-interface NodeOfPorts {
+interface PortOwner {
   readonly name: string;
   /**
    * Fixed IPv4 address.
@@ -95,7 +95,7 @@ interface NodeOfPorts {
 }
 
 /** Ports of a node, which are kept when its server is replaced. */
-export interface PortsOfNode {
+export interface NodePorts {
   /** In the network of the cluster. */
   readonly port: NetworkingPortV2;
   /** In additional networks, by the name of the network on the node. */
@@ -103,42 +103,46 @@ export interface PortsOfNode {
 }
 
 /** Creates the ports of a node in the node's scope. */
-export type AddPorts = (scope: Construct, node: NodeOfPorts) => PortsOfNode;
+export type AddPorts = (scope: Construct, node: PortOwner) => NodePorts;
 
 /** Looks up security groups and networks, and returns a function that creates the ports of a node. */
-export function nodePorts(scope: Construct, id: string, props: NodePortsProps): AddPorts {
+export function prepareNodePorts(scope: Construct, id: string, props: NodePortsProps): AddPorts {
   const { network, securityGroupIds, addedSecurityGroupIds = [], securityGroups = [], serviceAddresses } = props;
   const addressPairs = props.addressPairs ?? (serviceAddresses && []);
   const lookups = new Construct(scope, id);
   const find = (name: string, i: number) => new DataOpenstackNetworkingSecgroupV2(lookups, String(i), { name }).id;
   const added = [...addedSecurityGroupIds, ...securityGroups.map((one, i) => (isUuid(one) ? one : find(one, i)))];
-  const groups = (port: NetworkingPortV2, at: Construct) => {
+  const addGroups = (port: NetworkingPortV2, portScope: Construct) => {
     // Added one by one: the port's own list would replace all groups, including those that a cloud controller has
     // added.
     if (added.length > 0)
-      new NetworkingPortSecgroupAssociateV2(at, "added-groups", { portId: port.id, securityGroupIds: added });
+      new NetworkingPortSecgroupAssociateV2(portScope, "added-groups", { portId: port.id, securityGroupIds: added });
   };
-  const addFurther = furtherPorts(scope, `${id}-further`, { networks: props.networks ?? [], securityGroupIds, groups });
+  const addFurther = prepareFurtherPorts(scope, `${id}-further`, {
+    networks: props.networks ?? [],
+    securityGroupIds,
+    addGroups,
+  });
   return (node, { name, address }) => {
     const port = new NetworkingPortV2(node, "port", {
-      ...portIn(network, address),
+      ...buildPortArguments(network, address),
       name,
       securityGroupIds: [...securityGroupIds],
-      ...pairs(addressPairs, [props.sharedAddress ?? [], serviceAddresses ?? []].flat()),
+      ...buildAddressPairs(addressPairs, [props.sharedAddress ?? [], serviceAddresses ?? []].flat()),
       lifecycle: {
         // The provider would remove pairs that are not in its arguments, for example those of a controller, or set by
         // hand.
-        ignoreChanges: [...ADDRESS_OF_PORT, ...(addressPairs === undefined ? ["allowed_address_pairs"] : [])],
-        ...(address === undefined ? {} : { postcondition: [keeps(name, address)] }),
+        ignoreChanges: [...PORT_ADDRESS_ATTRIBUTES, ...(addressPairs === undefined ? ["allowed_address_pairs"] : [])],
+        ...(address === undefined ? {} : { postcondition: [buildAddressCheck(name, address)] }),
       },
     });
-    groups(port, node);
+    addGroups(port, node);
     return { port, further: addFurther(node, name) };
   };
 }
 
 /** Neutron and the provider write a single address without its prefix. */
-function pairs(cidrs: NodePortsProps["addressPairs"], more: readonly string[]) {
+function buildAddressPairs(cidrs: NodePortsProps["addressPairs"], more: readonly string[]) {
   if (cidrs === undefined && more.length === 0) return {};
   const addresses = [...(cidrs ?? []).map((cidr) => cidr.replace(/\/32$/, "")), ...more];
   return { allowedAddressPairs: addresses.map((ipAddress) => ({ ipAddress })) };
@@ -147,7 +151,7 @@ function pairs(cidrs: NodePortsProps["addressPairs"], more: readonly string[]) {
 /**
  * The provider would change the address of a running node in place and disconnect it, so the plan fails with a remedy.
  */
-const keeps = (node: string, address: string) => ({
+const buildAddressCheck = (node: string, address: string) => ({
   condition: `\${contains(self.all_fixed_ips, "${address}")}`,
   errorMessage: `node ${node} has the address \${join(" and ", self.all_fixed_ips)} until it is removed, but the file has ${address}: set addresses back; or remove the node with "without" in one apply, and add it again with its new address in the next`,
 });
@@ -157,33 +161,37 @@ interface FurtherPortsProps {
   /** IDs of the security groups of each new port. */
   readonly securityGroupIds: readonly string[];
   /** Adds the groups to a port that are not in its own list. */
-  readonly groups: (port: NetworkingPortV2, at: Construct) => void;
+  readonly addGroups: (port: NetworkingPortV2, portScope: Construct) => void;
 }
 
 type Ports = Readonly<Record<string, NetworkingPortV2>>;
 
 /** Looks up additional networks, and returns a function that creates a node's ports in them, in the node's scope. */
-function furtherPorts(scope: Construct, id: string, { networks, securityGroupIds, groups }: FurtherPortsProps) {
+function prepareFurtherPorts(
+  scope: Construct,
+  id: string,
+  { networks, securityGroupIds, addGroups }: FurtherPortsProps,
+) {
   if (networks.length === 0) return (): Ports => ({});
   const lookups = new Construct(scope, id);
   const found = networks.map(({ network, subnet, ...rest }) => {
-    const which = byNameOrId(network ?? rest.name, "networkId", "name");
+    const which = selectByNameOrId(network ?? rest.name, "networkId", "name");
     return { ...rest, in: new ExistingNetwork(lookups, rest.name, { ...which, subnet }) };
   });
   return (node: Construct, nodeName: string): Ports => {
     const namespace = new Construct(node, "networks");
     const ports = found.map(({ name, in: network, portSecurity = true, vnicType = "normal" }) => {
-      const at = new Construct(namespace, name);
-      const port = new NetworkingPortV2(at, "port", {
-        ...portIn(network),
-        name: portName(nodeName, name),
+      const portScope = new Construct(namespace, name);
+      const port = new NetworkingPortV2(portScope, "port", {
+        ...buildPortArguments(network),
+        name: formatPortName(nodeName, name),
         ...(portSecurity === true ? { securityGroupIds: [...securityGroupIds] } : { noSecurityGroups: true }),
         ...(portSecurity === false ? { portSecurityEnabled: false } : {}),
         ...(vnicType === "normal" ? {} : { binding: { vnicType } }),
         // The binding of a port can change only while it has no server.
-        lifecycle: { ignoreChanges: [...ADDRESS_OF_PORT, "allowed_address_pairs", "binding"] },
+        lifecycle: { ignoreChanges: [...PORT_ADDRESS_ATTRIBUTES, "allowed_address_pairs", "binding"] },
       });
-      if (portSecurity === true) groups(port, at);
+      if (portSecurity === true) addGroups(port, portScope);
       return [name, port] as const;
     });
     return Object.fromEntries(ports);

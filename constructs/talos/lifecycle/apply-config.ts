@@ -4,7 +4,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { INode } from "../../contracts";
 import { step } from "../../core/step";
 import type { TalosRelease } from "../../machine/talos-release";
-import { clusterInput, type IClusterApi } from "../cluster-api";
+import { getClusterInput, type IClusterApi } from "../cluster-api";
 import { type IMachineConfig, parseEnvironment } from "../machine-config";
 
 export interface ApplyConfigProps {
@@ -57,12 +57,12 @@ export class ApplyConfig extends Construct {
       },
       provisioners: [
         step(this, "roll-out", {
-          ...clusterInput(api),
+          ...getClusterInput(api),
           roles: {},
           changes: [change],
           maxUnavailable: {},
           allowReboots: props.allowReboots,
-          seconds: props.timeoutSeconds,
+          timeoutSeconds: props.timeoutSeconds,
           drainSeconds: props.drainSeconds,
           kubernetes: "",
           kubernetesImages: [],

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import type { NodeRange } from "../../../steps/leave";
 import type { INode } from "../../contracts";
 import { step } from "../../core/step";
-import { clusterInput, type IClusterApi } from "../cluster-api";
+import { getClusterInput, type IClusterApi } from "../cluster-api";
 
 /** Settings for the removal of a node from the cluster. */
 export interface LeaveProps {
@@ -11,7 +11,7 @@ export interface LeaveProps {
   /** How long to wait for the API, for pods to move, and for the other nodes to be healthy, in seconds. */
   readonly timeouts: { readonly kubernetesApi: number; readonly drain: number; readonly nodesReady: number };
   /** Address in the state of the resource that is missing only if the complete cluster is destroyed, see `Members`. */
-  readonly whole: string;
+  readonly clusterMarker: string;
   /** The nodes of the cluster file, as `toRanges` returns them. */
   readonly nodes: readonly NodeRange[];
 }
@@ -29,8 +29,8 @@ export function toRanges(nodes: readonly Pick<INode, "name" | "machineType" | "p
 }
 
 /** Data about a node that the state stores, since a step in a destroy can only use data of its own resource. */
-export function memberInput(api: IClusterApi, { address, machineType }: INode) {
-  const { endpoint, secrets } = clusterInput(api);
+export function buildMemberInput(api: IClusterApi, { address, machineType }: INode) {
+  const { endpoint, secrets } = getClusterInput(api);
   return { address, machine_type: machineType, endpoint, secrets };
 }
 
@@ -39,20 +39,20 @@ export interface LeavingNode {
   /** Name of the node, or `each.key` as an expression. */
   readonly node: string;
   /** True if a new server replaces it. */
-  readonly returns: boolean;
+  readonly isReplaced: boolean;
   /** Number of other nodes in its pool that may be missing or unhealthy at the same time. */
-  readonly besides: number;
+  readonly maxOthersDown: number;
   /** Names of the data volumes that its new server takes over. */
   readonly volumes?: readonly string[];
 }
 
 /**
  * Provisioner that removes a node from the cluster when its resource is destroyed. The resource's input must be a
- * `memberInput`.
+ * `buildMemberInput`.
  */
 export const leave = (
   scope: Construct,
-  { api, timeouts, whole, nodes }: LeaveProps,
+  { api, timeouts, clusterMarker, nodes }: LeaveProps,
   leaving: LeavingNode,
 ): LocalExecProvisioner =>
   step(
@@ -61,10 +61,10 @@ export const leave = (
     {
       ...leaving,
       nodes,
-      whole,
+      clusterMarker,
       cluster: api.cluster,
-      podNetwork: clusterInput(api).podNetwork,
-      seconds: timeouts.nodesReady,
+      podNetwork: getClusterInput(api).podNetwork,
+      timeoutSeconds: timeouts.nodesReady,
       kubernetesApiSeconds: timeouts.kubernetesApi,
       drainSeconds: timeouts.drain,
       address: "${self.input.address}",

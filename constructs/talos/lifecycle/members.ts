@@ -2,12 +2,12 @@ import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import { sha256 } from "../../../runtime/common/text";
 import type { INode } from "../../contracts";
-import { Moved } from "../../core/moved";
+import { Moved } from "../../core/refactoring";
 import { step } from "../../core/step";
 import { TerraformData } from "../../core/terraform-data";
-import { leave, type LeaveProps, memberInput, toRanges } from "./leave";
+import { buildMemberInput, leave, type LeaveProps, toRanges } from "./leave";
 
-export interface MembersProps extends Omit<LeaveProps, "whole" | "nodes"> {
+export interface MembersProps extends Omit<LeaveProps, "clusterMarker" | "nodes"> {
   /** Maximum number of nodes that may be missing or unhealthy at the same time, by the name of the pool. */
   readonly maxUnavailable: Readonly<Record<string, number>>;
   /** Done when the cluster is bootstrapped; before that, no node needs to leave it. */
@@ -27,7 +27,7 @@ const WORKER_BLOCKS = 8;
 const QUEUES = WORKER_BLOCKS / 2;
 
 /** Block of a worker, which depends only on its name. */
-const blockOf = ({ name }: INode): number => parseInt(sha256(name).slice(0, 8), 16) % WORKER_BLOCKS;
+const getBlock = ({ name }: INode): number => parseInt(sha256(name).slice(0, 8), 16) % WORKER_BLOCKS;
 
 /**
  * Removes nodes from the cluster properly before OpenTofu deletes their servers.
@@ -50,12 +50,12 @@ export class Members extends Construct {
   /** The same for workers, in several blocks. */
   public readonly workers: readonly TerraformData[];
   /** Exists as long as the cluster does. */
-  public readonly whole: TerraformData;
+  public readonly clusterMarker: TerraformData;
 
   public constructor(scope: Construct, id: string, { api, timeouts, maxUnavailable, dependsOn }: MembersProps) {
     super(scope, id);
-    const whole = Lazy.stringValue({ produce: () => this.whole.address });
-    const props = { api, timeouts, whole, nodes: toRanges(api.nodes) };
+    const clusterMarker = Lazy.stringValue({ produce: () => this.clusterMarker.address });
+    const props = { api, timeouts, clusterMarker, nodes: toRanges(api.nodes) };
     const namespace = new Construct(this, "servers");
     const pools = new Map(api.nodes.map(({ pool }) => [pool, undefined])).keys();
     const namespaces = new Map([...pools].map((name) => [name, new Construct(namespace, name)]));
@@ -64,21 +64,21 @@ export class Members extends Construct {
     const workers = api.nodes.filter(isWorker);
     const controlPlanes = api.nodes.filter((node) => !isWorker(node));
     const queues = Array.from({ length: QUEUES }, (_, queue) =>
-      workers.filter((node) => blockOf(node) % QUEUES === queue),
+      workers.filter((node) => getBlock(node) % QUEUES === queue),
     );
     // Nodes behind another one in their queue. A later node never comes before an earlier one, or edits could create a cycle.
-    const behind = (node: INode): readonly (INode | undefined)[] => {
-      const queue = isWorker(node) ? (queues[blockOf(node) % QUEUES] ?? []) : controlPlanes;
+    const listSuccessors = (node: INode): readonly (INode | undefined)[] => {
+      const queue = isWorker(node) ? (queues[getBlock(node) % QUEUES] ?? []) : controlPlanes;
       const next = queue[queue.indexOf(node) + 1];
       return next === undefined && !isWorker(node) ? queues.map(([first]) => first) : [next];
     };
     for (const node of [...controlPlanes, ...workers].reverse()) {
-      const besides = (maxUnavailable[node.pool] ?? 1) - 1;
-      const leaving = { node: node.name, returns: true, besides, volumes: Object.keys(node.volumeIds) };
+      const maxOthersDown = (maxUnavailable[node.pool] ?? 1) - 1;
+      const leaving = { node: node.name, isReplaced: true, maxOthersDown, volumes: Object.keys(node.volumeIds) };
       const server = new TerraformData(namespaces.get(node.pool) ?? namespace, String(node.index), {
-        input: memberInput(api, node),
+        input: buildMemberInput(api, node),
         provisioners: [leave(this, props, leaving)],
-        dependsOn: [...node.attachments, ...behind(node).flatMap((next) => (next && servers.get(next)) ?? [])],
+        dependsOn: [...node.attachments, ...listSuccessors(node).flatMap((next) => (next && servers.get(next)) ?? [])],
       });
       server.addOverride("triggers_replace", node.serverId);
       servers.set(node, server);
@@ -86,7 +86,7 @@ export class Members extends Construct {
     // A control plane that is removed waits until the others are healthy, so it leaves before any server is replaced.
     this.controlPlanes = this.addBlock("Resource", controlPlanes, [...servers.values()], props);
     this.workers = Array.from({ length: WORKER_BLOCKS }, (_, block) => {
-      const nodes = workers.filter((node) => blockOf(node) === block);
+      const nodes = workers.filter((node) => getBlock(node) === block);
       const own = nodes.flatMap((node) => servers.get(node) ?? []);
       const members = this.addBlock(`workers-${block}`, nodes, own, props);
       for (const { name } of nodes) {
@@ -96,7 +96,7 @@ export class Members extends Construct {
       }
       return members;
     });
-    this.whole = new TerraformData(this, "whole", {
+    this.clusterMarker = new TerraformData(this, "whole", {
       provisioners: [step(this, "note-destroying", { cluster: api.cluster }, { when: "destroy" })],
       dependsOn: [...dependsOn, this.controlPlanes, ...this.workers],
     });
@@ -109,12 +109,15 @@ export class Members extends Construct {
     props: LeaveProps,
   ): TerraformData {
     const block = new TerraformData(this, id, {
-      provisioners: [leave(this, props, { node: "${each.key}", returns: false, besides: 0 })],
+      provisioners: [leave(this, props, { node: "${each.key}", isReplaced: false, maxOthersDown: 0 })],
       // Without resources that are replaced when servers are added, such as the checkpoint before the bootstrap: see
       // the README.
       dependsOn: [...servers],
     });
-    block.addOverride("for_each", Object.fromEntries(nodes.map((node) => [node.name, memberInput(props.api, node)])));
+    block.addOverride(
+      "for_each",
+      Object.fromEntries(nodes.map((node) => [node.name, buildMemberInput(props.api, node)])),
+    );
     block.addOverride("input", "${each.value}");
     return block;
   }

@@ -4,19 +4,19 @@ import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { RolloutInput } from "../../../steps/rollout/rollout";
 import type { ResolvedClusterConfig } from "../../config/cluster";
-import { allPools, type ResolvedPool } from "../../config/nodes";
+import { listPools, type ResolvedPool } from "../../config/nodes";
 import type { ResolvedNode } from "../../config/sections/pool";
 import type { INode } from "../../contracts";
-import { bare } from "../../core/expression";
-import { nativeValue } from "../../core/native";
-import { Removed } from "../../core/removed";
+import { stripBraces } from "../../core/expression";
+import { toNativeValue } from "../../core/native";
+import { Removed } from "../../core/refactoring";
 import { step } from "../../core/step";
-import { bootSettings } from "../../machine/boot-settings";
-import { upgradeImages } from "../../machine/kubernetes-images";
-import { manifestVersions } from "../../machine/manifest-versions";
+import { fingerprintBootSettings } from "../../machine/boot-settings";
+import { buildUpgradeImageArgs } from "../../machine/kubernetes-images";
+import { getManifestVersions } from "../../machine/manifests";
 import { buildRunningSettings } from "../../machine/node-input";
 import type { TalosRelease } from "../../machine/talos-release";
-import { clusterInput, type IClusterApi } from "../cluster-api";
+import { getClusterInput, type IClusterApi } from "../cluster-api";
 import type { MachineConfigs } from "../machine-configs";
 import { StateCheckpoint } from "../state-checkpoint";
 
@@ -38,110 +38,109 @@ export class Rollout extends Construct {
   /** Done when all nodes are healthy and match the file. */
   public readonly done: Resource;
   /** Wanted versions and hashes of each node as text, by the name of the node. */
-  public readonly words: Readonly<Record<string, string>>;
+  public readonly summary: Readonly<Record<string, string>>;
   /** Versions of what is installed in Kubernetes, by name. */
   public readonly manifests: Readonly<Record<string, string>>;
 
   public constructor(scope: Construct, id: string, { config, api, configs, dependsOn }: RolloutProps) {
     super(scope, id);
     const { talos, kubernetes, timeouts } = config;
-    const settings = new Map(allPools(config).map((pool) => [pool.name, buildRunningSettings(config, pool)]));
-    const releaseOf = (pool: string) => settings.get(pool) ?? buildRunningSettings(config, config.controlPlane);
-    this.words = inWords(config, releaseOf, configs);
-    this.manifests = manifestVersions(config);
+    const settings = new Map(listPools(config).map((pool) => [pool.name, buildRunningSettings(config, pool)]));
+    const getRelease = (pool: string) => settings.get(pool) ?? buildRunningSettings(config, config.controlPlane);
+    this.summary = describeNodes(config, getRelease, configs);
+    this.manifests = getManifestVersions(config);
     const states = new TerraformLocal(
       this,
       "states",
-      Object.fromEntries(api.nodes.map((node) => [node.name, stateOf(node, releaseOf(node.pool), configs)])),
+      Object.fromEntries(api.nodes.map((node) => [node.name, listStateValues(node, getRelease(node.pool), configs)])),
     );
-    const each = `for name, state in ${bare(states.expression)} : name => substr(sha256(join("\\n", state)), 0, 8)`;
+    const each = `for name, state in ${stripBraces(states.expression)} : name => substr(sha256(join("\\n", state)), 0, 8)`;
     const marks = new TerraformLocal(this, "marks", `\${{${each}}}`);
     const changes = api.nodes.map((node): Change => {
-      const mark = `\${${bare(marks.expression)}[${JSON.stringify(node.name)}]}`;
-      return { ...configs.of(node.name).input, ...releaseOf(node.pool), mark };
+      const mark = `\${${stripBraces(marks.expression)}[${JSON.stringify(node.name)}]}`;
+      return { ...configs.getConfig(node.name).input, ...getRelease(node.pool), mark };
     });
     const roles = Object.fromEntries(
       [...new Set(changes.map(({ machineType }) => machineType))].map((role) => [
         role,
-        inCommon(changes.filter(({ machineType }) => machineType === role)),
+        findCommonSettings(changes.filter(({ machineType }) => machineType === role)),
       ]),
     );
     // Nodes of a pool share patches, which the input contains only once.
     const patches = [...new Set(changes.flatMap(({ nodePatches = [] }) => nodePatches))];
     const places = new Map(patches.map((line, place) => [line, place]));
     const input: RolloutInput = {
-      ...clusterInput(api),
+      ...getClusterInput(api),
       roles,
       patches,
       changes: changes.map((change) => ({
-        ...withoutCommon(change, roles[change.machineType] ?? {}),
+        ...omitCommon(change, roles[change.machineType] ?? {}),
         patches: change.nodePatches?.flatMap((line) => places.get(line) ?? []),
       })),
       maxUnavailable: Object.fromEntries(config.workers.map((pool) => [pool.name, pool.maxUnavailable])),
       allowReboots: talos.allowReboots,
-      seconds: timeouts.nodesReady,
+      timeoutSeconds: timeouts.nodesReady,
       drainSeconds: timeouts.drain,
       kubernetes: kubernetes.upgradeTo ?? "",
-      kubernetesImages: upgradeImages(config),
+      kubernetesImages: buildUpgradeImageArgs(config),
     };
     this.done = new Resource(this, "Resource", {
       provisioners: [step(this, "roll-out", input, { isLong: true })],
       dependsOn: [...dependsOn],
     });
-    const wanted = kubernetes.upgradeTo === undefined ? {} : { kubernetes: kubernetes.upgradeTo };
-    const triggers = `merge(${bare(marks.expression)}, ${nativeValue(wanted)})`;
+    const desired = kubernetes.upgradeTo === undefined ? {} : { kubernetes: kubernetes.upgradeTo };
+    const triggers = `merge(${stripBraces(marks.expression)}, ${toNativeValue(desired)})`;
     this.done.addOverride("triggers", `\${${triggers}}`);
     // The state must lack the rollout while it runs. Otherwise, after a kill, a plan with the old file would find no difference,
     // and leave the nodes that have changed.
     new StateCheckpoint(scope, "changed-nodes", { trigger: `\${sha256(jsonencode(${triggers}))}`, dependsOn });
     // Releases up to 60e8eaa had a resource for each node, and one for Kubernetes.
-    for (const { name } of api.nodes) new Removed(configs.of(name).scope, "applied", "null_resource");
+    for (const { name } of api.nodes) new Removed(configs.getConfig(name).scope, "applied", "null_resource");
     new Removed(new Construct(scope, "kubernetes"), "Resource", "null_resource");
   }
 }
 
 /** Values that change when a node must be updated, or has another server. */
-const stateOf = (
+const listStateValues = (
   { name, serverId }: INode,
   { version, schematic }: TalosRelease,
   configs: MachineConfigs,
-): readonly string[] => [version, schematic, ...Object.values(configs.of(name).inputs), serverId];
+): readonly string[] => [version, schematic, ...Object.values(configs.getConfig(name).inputs), serverId];
 
 /** Settings that all changes have in common, which the JSON contains only once. */
-const inCommon = ([first, ...others]: readonly Change[]): Partial<Change> =>
+const findCommonSettings = ([first, ...others]: readonly Change[]): Partial<Change> =>
   Object.fromEntries(
     Object.entries(first ?? {}).filter(
       ([key, value]) =>
-        key !== "nodePatches" &&
-        others.every((other) => isDeepStrictEqual(other[key as keyof Change], value)),
+        key !== "nodePatches" && others.every((other) => isDeepStrictEqual(other[key as keyof Change], value)),
     ),
   );
 
-const withoutCommon = (change: Change, common: Partial<Change>): Change => {
+const omitCommon = (change: Change, common: Partial<Change>): Change => {
   const own = Object.entries(change).filter(([key]) => key !== "nodePatches" && !(key in common));
   return { ...Object.fromEntries(own), node: change.node, machineType: change.machineType, mark: change.mark };
 };
 
 /** Without settings that the cluster file does not have, since each node keeps its own. */
-function inWords(
+function describeNodes(
   config: ResolvedClusterConfig,
-  releaseOf: (pool: string) => TalosRelease,
+  getRelease: (pool: string) => TalosRelease,
   configs: MachineConfigs,
 ): Record<string, string> {
-  const words = (of: ResolvedPool, node: ResolvedNode): string => {
+  const summarize = (resolvedPool: ResolvedPool, node: ResolvedNode): string => {
     const { name, pool, generation } = node;
-    const release = releaseOf(pool);
-    const settings = bootSettings(config, of, node);
+    const release = getRelease(pool);
+    const settings = fingerprintBootSettings(config, resolvedPool, node);
     return [
       ...(release.version === "" ? [] : [`Talos ${release.version}`]),
       ...(release.schematic === "" ? [] : [`schematic ${release.schematic.slice(0, 8)}`]),
       ...(config.kubernetes.upgradeTo === undefined ? [] : [`Kubernetes ${config.kubernetes.upgradeTo}`]),
-      `machine config ${(configs.of(name).inputs["inputs"] ?? "").slice(0, 8)}`,
+      `machine config ${(configs.getConfig(name).inputs["inputs"] ?? "").slice(0, 8)}`,
       ...(settings === "" ? [] : [`boot settings ${settings}`]),
       ...Object.values(generation).map((number) => `server ${number}`),
     ].join(", ");
   };
   return Object.fromEntries(
-    allPools(config).flatMap((pool) => pool.nodes.map((node) => [node.name, words(pool, node)])),
+    listPools(config).flatMap((pool) => pool.nodes.map((node) => [node.name, summarize(pool, node)])),
   );
 }

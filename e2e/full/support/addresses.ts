@@ -12,7 +12,7 @@ interface State {
 }
 
 /** The first resource of the stack that looks like this; ids have a hash in them. */
-export function addressIn(checkout: Checkout, pattern: RegExp): string {
+export function findAddress(checkout: Checkout, pattern: RegExp): string {
   const { resource } = JSON.parse(checkout.read("cdktf.out", "stacks", CLUSTER, "cdk.tf.json")) as Stack;
   const all = Object.entries(resource).flatMap(([type, byName]) =>
     Object.keys(byName).map((name) => `${type}.${name}`),
@@ -23,7 +23,7 @@ export function addressIn(checkout: Checkout, pattern: RegExp): string {
 }
 
 /** Resources that the stored state knows. */
-export function addressesInState({ bucket }: LabProject): Set<string> {
+export function listStateAddresses({ bucket }: LabProject): Set<string> {
   const { resources } = JSON.parse(bucket.get(STATE_KEY) ?? '{"resources":[]}') as State;
   return new Set(resources.filter(({ mode }) => mode === "managed").map(({ type, name }) => `${type}.${name}`));
 }

@@ -9,7 +9,7 @@ export async function adopt(project: LabProject, checkout: Checkout): Promise<st
   const deleted: string[] = [];
   // An apply that was killed early leaves what has no tags: whoever runs this test knows that all of it is the cluster's.
   let also: string[] = [];
-  const env = withoutOpenStack(project);
+  const env = hideOpenStackCli(project);
   await waitUntil("everything to be in the state", 180, async () => {
     const { code, text } = await project.commands.attempt("npm", ["run", "adopt", "--", ...also], {
       cwd: checkout.directory,
@@ -31,7 +31,7 @@ export async function adopt(project: LabProject, checkout: Checkout): Promise<st
 }
 
 /** The environment of a machine that has no `openstack` command, which people have, and the program does not need. */
-function withoutOpenStack({ directory }: LabProject): NodeJS.ProcessEnv {
+function hideOpenStackCli({ directory }: LabProject): NodeJS.ProcessEnv {
   const programs = join(directory, "programs");
   mkdirSync(programs, { recursive: true });
   writeFileSync(join(programs, "openstack"), "#!/bin/sh\necho 'openstack: command not found' >&2\nexit 127\n", {

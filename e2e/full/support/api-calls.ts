@@ -13,7 +13,7 @@ interface Kubeconfig {
 }
 
 /** Longest silence of a call by an address, in milliseconds; one by a name may have to try several addresses. */
-const SILENCE_MS = { address: 10_000, name: 30_000 };
+const TIMEOUT_MS = { address: 10_000, name: 30_000 };
 
 /** Calls of the Kubernetes API through the load balancer, each over a connection of its own. */
 export class ApiCalls {
@@ -24,12 +24,12 @@ export class ApiCalls {
   /** With a name server, `host` is a name, which is asked for anew before each call. */
   public constructor(host: string, kubeconfig: string, nameServer?: string) {
     this.host = host;
-    this.timeout = SILENCE_MS[nameServer === undefined ? "address" : "name"];
+    this.timeout = TIMEOUT_MS[nameServer === undefined ? "address" : "name"];
     const { clusters, users } = parse(readFileSync(kubeconfig, "utf8")) as Kubeconfig;
     this.agent = new Agent({
       keepAlive: false,
       // As kubectl does with two addresses: half of its 30 seconds for the first.
-      ...(nameServer === undefined ? {} : { lookup: lookupAt(nameServer), autoSelectFamilyAttemptTimeout: 15_000 }),
+      ...(nameServer === undefined ? {} : { lookup: createLookup(nameServer), autoSelectFamilyAttemptTimeout: 15_000 }),
       ca: decode(clusters[0]?.cluster["certificate-authority-data"]),
       cert: decode(users[0]?.user["client-certificate-data"]),
       key: decode(users[0]?.user["client-key-data"]),
@@ -40,12 +40,12 @@ export class ApiCalls {
   public call(): Promise<boolean> {
     return new Promise((resolve) => {
       const { host, timeout, agent } = this;
-      const call = request({ host, timeout, agent, port: 6443, path: "/api/v1/nodes" }, (answer) => {
-        answer.resume();
-        answer.on("end", () => {
-          resolve(answer.statusCode === 200);
+      const call = request({ host, timeout, agent, port: 6443, path: "/api/v1/nodes" }, (result) => {
+        result.resume();
+        result.on("end", () => {
+          resolve(result.statusCode === 200);
         });
-        answer.on("error", () => {
+        result.on("error", () => {
           resolve(false);
         });
       });
@@ -58,19 +58,19 @@ export class ApiCalls {
   }
 
   /** Calls until it is over and a call goes well; the longest time in which none did, in seconds, 120 at most. */
-  public async silence(over: () => boolean): Promise<number> {
-    let [longest, last, isWell] = [0, Date.now(), false];
-    while (!(over() && isWell) && longest < 120) {
-      isWell = await this.call();
+  public async measureOutage(over: () => boolean): Promise<number> {
+    let [longest, last, succeeded] = [0, Date.now(), false];
+    while (!(over() && succeeded) && longest < 120) {
+      succeeded = await this.call();
       longest = Math.max(longest, (Date.now() - last) / 1000);
-      if (isWell) last = Date.now();
+      if (succeeded) last = Date.now();
       await sleep(500);
     }
     return longest;
   }
 }
 
-function lookupAt(nameServer: string): LookupFunction {
+function createLookup(nameServer: string): LookupFunction {
   const resolver = new Resolver();
   resolver.setServers([nameServer]);
   return (name, _options, callback) => {

@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import type { Checkout } from "../../lab/checkout";
-import { ended } from "../../support/commands";
+import { waitForExit } from "../../support/commands";
 import type { LabProject } from "../../lab/project";
 
 /** A line that tofu printed, and when. */
@@ -45,23 +45,23 @@ export async function apply(
       }
     });
   }
-  const { code, text } = await ended(tofu);
+  const { code, text } = await waitForExit(tofu);
   return { code, lines, seconds: Math.round((Date.now() - start) / 1000), text };
 }
 
 /** Applies, and expects it to end well. */
-export async function applyWell(...how: Parameters<typeof apply>): Promise<Applied> {
+export async function expectApply(...how: Parameters<typeof apply>): Promise<Applied> {
   const applied = await apply(...how);
   if (applied.code !== 0) throw new Error(`this apply ended with ${String(applied.code)}:\n${applied.text}`);
   return applied;
 }
 
 /** What the scripts of an apply complained of, each once. */
-export const complaints = ({ lines }: Applied): string[] =>
+export const listErrors = ({ lines }: Applied): string[] =>
   lines.flatMap(({ text }) => / \(local-exec\): error: (.*)/.exec(text)?.[1] ?? []);
 
 /** What the plan of an apply said last: a row for each node that gets something, or leaves. */
-export function lastWords(text: string): string[] {
+export function parseRolloutRows(text: string): string[] {
   const [, rows = ""] = /^  [~+] rollout\s+= \{\n([^}]*)\}/m.exec(text) ?? [];
   return rows
     .split("\n")
@@ -70,7 +70,7 @@ export function lastWords(text: string): string[] {
 }
 
 /** Seconds from when a resource began to be made until the apply was over. */
-export function secondsOf(applied: Applied, resource: string): number {
+export function measureSecondsToFailure(applied: Applied, resource: string): number {
   const began = applied.lines.find(({ text }) => text.startsWith(`${resource}: Creating...`));
   const failed = applied.lines.filter(({ text }) => text.includes("(local-exec): error: ")).at(-1);
   return began === undefined || failed === undefined ? NaN : Math.round((failed.at - began.at) / 1000);

@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import type { LabProject } from "../../lab/project";
 import { OPERATOR } from "../../lab/project";
 import { reaches } from "../../lab/reach";
-import { idOf, make } from "../../support/openstack";
+import { findId, createResource } from "../../support/openstack";
 import { waitUntil } from "../../support/wait";
 import { addFloatingIp } from "./existing-network";
 
@@ -22,8 +22,8 @@ const NAME = "bastion";
 export async function makeBastion(project: LabProject, networkId: string): Promise<Bastion> {
   const { cloud } = project;
   const [user, sshPort] = ["jump", 2222];
-  const group = await make(cloud, "network", "/v2.0/security-groups", { security_group: { name: NAME } });
-  await make(cloud, "network", "/v2.0/security-group-rules", {
+  const group = await createResource(cloud, "network", "/v2.0/security-groups", { security_group: { name: NAME } });
+  await createResource(cloud, "network", "/v2.0/security-group-rules", {
     security_group_rule: {
       security_group_id: group,
       direction: "ingress",
@@ -34,18 +34,18 @@ export async function makeBastion(project: LabProject, networkId: string): Promi
       remote_ip_prefix: `${OPERATOR}/32`,
     },
   });
-  const port = await make(cloud, "network", "/v2.0/ports", {
+  const port = await createResource(cloud, "network", "/v2.0/ports", {
     port: { name: NAME, network_id: networkId, security_groups: [group] },
   });
   const floatingIp = await addFloatingIp(cloud, port);
-  const server = await make(cloud, "compute", "/servers", {
+  const server = await createResource(cloud, "compute", "/servers", {
     server: {
       name: NAME,
-      imageRef: await idOf(cloud, "image", "/v2/images?name=debian-12", "images", "debian-12"),
-      flavorRef: await idOf(cloud, "compute", "/flavors", "flavors", "l2.c1r1.10"),
+      imageRef: await findId(cloud, "image", "/v2/images?name=debian-12", "images", "debian-12"),
+      flavorRef: await findId(cloud, "compute", "/flavors", "flavors", "l2.c1r1.10"),
       networks: [{ port }],
       config_drive: true,
-      user_data: Buffer.from(firstBoot(user, sshPort, project.privateKey)).toString("base64"),
+      user_data: Buffer.from(buildCloudConfig(user, sshPort, project.privateKey)).toString("base64"),
     },
   });
   await waitUntil("SSH of the bastion", 120, async () =>
@@ -69,7 +69,7 @@ export async function makeBastion(project: LabProject, networkId: string): Promi
 }
 
 /** One user, who has the operator's key and may do nothing, and another port. */
-const firstBoot = (user: string, port: number, privateKey: string): string =>
+const buildCloudConfig = (user: string, port: number, privateKey: string): string =>
   `#cloud-config\n${stringify({
     users: [
       { name: user, shell: "/usr/sbin/nologin", ssh_authorized_keys: [readFileSync(`${privateKey}.pub`, "utf8")] },

@@ -26,20 +26,20 @@ export class BgpRouter {
   /** Starts it, with its files and its log in a directory. */
   public static async start(directory: string, peering: Peering): Promise<BgpRouter> {
     const [config, socket] = [join(directory, "bird.conf"), join(directory, "bird.ctl")];
-    writeFileSync(config, configuration(peering, join(directory, "bird.log")));
+    writeFileSync(config, renderBirdConfig(peering, join(directory, "bird.log")));
     await waitUntil(`the gateway ${peering.address}`, 30, async () => {
-      return (await inNamespace(FABRIC, "ip", "-o", "address", "show", "to", peering.address)) || undefined;
+      return (await runInNamespace(FABRIC, "ip", "-o", "address", "show", "to", peering.address)) || undefined;
     });
     // It ends with a run that is killed.
     const command = ["setpriv", "--pdeathsig", "TERM", "bird", "-f", "-c", config, "-s", socket];
     const router = new BgpRouter(spawn("ip", ["netns", "exec", FABRIC, ...command], { stdio: "inherit" }));
-    await waitUntil("BIRD to answer", 30, () => inNamespace(FABRIC, "birdc", "-s", socket, "show", "status"));
+    await waitUntil("BIRD to answer", 30, () => runInNamespace(FABRIC, "birdc", "-s", socket, "show", "status"));
     return router;
   }
 
   /** Peers to which the router's kernel sends packets for an address. */
   public async nextHops(address: string): Promise<string[]> {
-    const routes = await inNamespace(FABRIC, "ip", "route", "show", "proto", "bird", "exact", address);
+    const routes = await runInNamespace(FABRIC, "ip", "route", "show", "proto", "bird", "exact", address);
     return Array.from(routes.matchAll(/via (\S+)/g), ([, hop = ""]) => hop).sort();
   }
 
@@ -49,7 +49,7 @@ export class BgpRouter {
   }
 }
 
-const configuration = ({ address, asn, peers, peerAsn, announced }: Peering, log: string): string => `
+const renderBirdConfig = ({ address, asn, peers, peerAsn, announced }: Peering, log: string): string => `
 log "${log}" all;
 router id ${address};
 protocol device {}
@@ -64,11 +64,17 @@ protocol bgp {
 `;
 
 /** What a server says to somebody behind a router of Neutron who sends it 64 zeros, without white space; empty if nothing. */
-export async function answerBehind(routerId: string, address: string, port: number): Promise<string> {
+export async function requestFromRouter(routerId: string, address: string, port: number): Promise<string> {
   const talk = `exec 3<>/dev/tcp/${address}/${port} && printf %064d 0 >&3 && cat <&3`;
-  const said = await inNamespace(`lab-r-${routerId.slice(0, 8)}`, "bash", "-c", 'timeout 3 bash -c "$0" || :', talk);
-  return said.replace(/\s/g, "");
+  const output = await runInNamespace(
+    `lab-r-${routerId.slice(0, 8)}`,
+    "bash",
+    "-c",
+    'timeout 3 bash -c "$0" || :',
+    talk,
+  );
+  return output.replace(/\s/g, "");
 }
 
-const inNamespace = async (namespace: string, ...command: string[]): Promise<string> =>
+const runInNamespace = async (namespace: string, ...command: string[]): Promise<string> =>
   (await promisify(execFile)("ip", ["netns", "exec", namespace, ...command])).stdout;

@@ -40,7 +40,7 @@ export async function serveCloudflare(project: LabProject): Promise<Cloudflare> 
   };
 
   const listener: RequestListener = (request, response) => {
-    const answer = async () => {
+    const respond = async () => {
       const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost");
       if (request.headers.authorization !== `Bearer ${token}`) throw new Error("Authentication error");
       if (pathname === "/zones") return searchParams.get("name") === project.zone ? [{ id: "zone" }] : [];
@@ -48,7 +48,7 @@ export async function serveCloudflare(project: LabProject): Promise<Cloudflare> 
       return change(JSON.parse(await text(request)) as Batch);
     };
     const send = (body: object) => response.setHeader("content-type", "application/json").end(JSON.stringify(body));
-    answer().then(
+    respond().then(
       (result) => send({ success: true, errors: [], result: result ?? {} }),
       (error: unknown) => send({ success: false, errors: [{ code: 10000, message: String(error) }], result: null }),
     );

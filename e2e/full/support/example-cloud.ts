@@ -1,10 +1,10 @@
 import type { Counterparts } from "../../lab/examples";
 import { addImage, type LabProject, OPERATOR } from "../../lab/project";
-import { idOf, make } from "../../support/openstack";
+import { findId, createResource } from "../../support/openstack";
 import { makeBastion } from "./bastion";
-import { addFloatingIp, existingNetwork } from "./existing-network";
+import { addFloatingIp, createExistingNetwork } from "./existing-network";
 import { makeOctaviaFlavor } from "./octavia";
-import { providerNetworks } from "./provider-networks";
+import { createProviderNetworks } from "./provider-networks";
 import { makeZones, removeZones, ZONES } from "./zones";
 
 /** Examples whose APIs have addresses of the nodes' own network. */
@@ -20,11 +20,11 @@ export interface ExampleCloud {
 export async function makeExampleCloud(project: LabProject): Promise<ExampleCloud> {
   const { cloud, admin, name } = project;
   await addImage(cloud, { name: "talos" });
-  const image = await idOf(cloud, "image", "/v2/images?name=talos", "images", "talos");
+  const image = await findId(cloud, "image", "/v2/images?name=talos", "images", "talos");
   const groups = "/v2.0/security-groups";
-  const monitoring = await make(cloud, "network", groups, { security_group: { name: "monitoring" } });
-  const team = await existingNetwork(cloud, "team", OPERATOR);
-  const provider = await providerNetworks(project);
+  const monitoring = await createResource(cloud, "network", groups, { security_group: { name: "monitoring" } });
+  const team = await createExistingNetwork(cloud, "team", OPERATOR);
+  const provider = await createProviderNetworks(project);
   const bastion = await makeBastion(project, team.id);
   const floatingIp = await addFloatingIp(cloud);
   const octaviaFlavor = await makeOctaviaFlavor(admin, name);

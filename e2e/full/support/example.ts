@@ -8,7 +8,7 @@ import type { LabProject } from "../../lab/project";
 const COMMON = /(?<=^const common = )\{$.*?^\}(?= as const )/ms;
 
 /** An example whose clusters have something else in common: the names of another cloud. */
-export function onAnotherCloud(example: string, common: Partial<ClusterConfig>): string {
+export function replaceCommonConfig(example: string, common: Partial<ClusterConfig>): string {
   if (!COMMON.test(example)) throw new Error("the example has no `const common = { … } as const` to fill in");
   return example.replace(COMMON, () => JSON.stringify(common));
 }
@@ -22,6 +22,6 @@ export async function runExample(
 ): Promise<void> {
   const path = join("examples", `${name}.ts`);
   const file = join(checkout.directory, path);
-  writeFileSync(file, onAnotherCloud(readFileSync(file, "utf8"), common));
+  writeFileSync(file, replaceCommonConfig(readFileSync(file, "utf8"), common));
   await project.commands.run("node", ["--import", "tsx", path], { cwd: checkout.directory });
 }

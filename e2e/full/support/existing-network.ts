@@ -1,4 +1,4 @@
-import { type Cloud, make } from "../../support/openstack";
+import { type Cloud, createResource } from "../../support/openstack";
 
 /** A network as a team finds it in its project. */
 export interface TeamNetwork {
@@ -17,16 +17,16 @@ export interface ExistingNetwork extends TeamNetwork {
 }
 
 /** Makes a network, a subnet and a router to the external network, by hand. */
-export async function existingNetwork(cloud: Cloud, name: string, nameServer: string): Promise<ExistingNetwork> {
-  const router = await make(cloud, "network", "/v2.0/routers", {
-    router: { name, external_gateway_info: { network_id: await externalNetwork(cloud) } },
+export async function createExistingNetwork(cloud: Cloud, name: string, nameServer: string): Promise<ExistingNetwork> {
+  const router = await createResource(cloud, "network", "/v2.0/routers", {
+    router: { name, external_gateway_info: { network_id: await findExternalNetwork(cloud) } },
   });
   const onRouter = (action: string, subnetId: string) =>
     cloud.send("PUT", "network", `/v2.0/routers/${router}/${action}_router_interface`, { subnet_id: subnetId });
   const made: TeamNetwork[] = [];
   const add = async (called: string, cidr: string): Promise<TeamNetwork> => {
-    const id = await make(cloud, "network", "/v2.0/networks", { network: { name: called } });
-    const subnetId = await make(cloud, "network", "/v2.0/subnets", {
+    const id = await createResource(cloud, "network", "/v2.0/networks", { network: { name: called } });
+    const subnetId = await createResource(cloud, "network", "/v2.0/subnets", {
       subnet: { name: called, network_id: id, ip_version: 4, cidr, dns_nameservers: [nameServer] },
     });
     await onRouter("add", subnetId);
@@ -53,13 +53,13 @@ export async function addFloatingIp(cloud: Cloud, portId?: string): Promise<{ id
     "POST",
     "network",
     "/v2.0/floatingips",
-    { floatingip: { floating_network_id: await externalNetwork(cloud), port_id: portId } },
+    { floatingip: { floating_network_id: await findExternalNetwork(cloud), port_id: portId } },
   );
   return { id: floatingip.id, address: floatingip.floating_ip_address };
 }
 
 /** ID of the external network. */
-export async function externalNetwork(cloud: Cloud): Promise<string | undefined> {
+export async function findExternalNetwork(cloud: Cloud): Promise<string | undefined> {
   const { networks } = await cloud.get<{ networks: { id: string }[] }>("network", "/v2.0/networks?name=external");
   return networks[0]?.id;
 }

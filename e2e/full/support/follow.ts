@@ -27,7 +27,7 @@ export class Follower {
   }
 
   /** Waits for a line that comes over the connection which was opened first. */
-  public async shows(expected: (lines: readonly string[]) => boolean): Promise<void> {
+  public async waitForLines(expected: (lines: readonly string[]) => boolean): Promise<void> {
     const seen = waitUntil("the next line of what is followed", 30, () =>
       Promise.resolve(!this.running || expected(this.lines) || undefined),
     );

@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { Checkout } from "../../lab/checkout";
 import { CLUSTER } from "../../lab/cluster";
-import { labDirectory } from "../../lab/directory";
+import { getLabDirectory } from "../../lab/directory";
 import type { LabProject } from "../../lab/project";
 import type { Ended } from "../../support/commands";
 
@@ -16,8 +16,8 @@ const PROGRAMS = [
 ];
 
 /** Builds sops and age, which the lab does not have; the first time takes minutes. Returns their directory. */
-function encryptionTools(): string {
-  const directory = join(labDirectory(), "encryption-tools");
+function installEncryptionTools(): string {
+  const directory = join(getLabDirectory(), "encryption-tools");
   const env = { ...process.env, GOBIN: directory, GOTOOLCHAIN: "local" };
   for (const program of PROGRAMS)
     execFileSync("go", ["install", program], { env, stdio: ["ignore", "ignore", "inherit"] });
@@ -40,7 +40,7 @@ export class Forge {
   private jobs = 0;
 
   public constructor(project: LabProject) {
-    const tools = encryptionTools();
+    const tools = installEncryptionTools();
     const identity = execFileSync(join(tools, "age-keygen"), { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
     this.project = project;
     this.repository = new Checkout(project, "forge").directory;

@@ -7,16 +7,16 @@ import { type Served, serve } from "../../support/serve";
 /** The only way out of a company's networks. */
 export interface ForwardProxy extends Served {
   /** Hosts that were asked for through it. */
-  readonly asked: ReadonlySet<string>;
+  readonly requestedHosts: ReadonlySet<string>;
 }
 
 /** Starts it on the operator's machine, where the machines of the cloud reach it; it resolves names as they do. */
 export async function startForwardProxy(): Promise<ForwardProxy> {
-  const asked = new Set<string>();
+  const requestedHosts = new Set<string>();
   const resolver = new Resolver();
   resolver.setServers([OPERATOR]);
   const addressOf = async (host: string) => {
-    asked.add(host);
+    requestedHosts.add(host);
     return isIP(host) === 0 ? ((await resolver.resolve4(host))[0] ?? host) : host;
   };
 
@@ -25,9 +25,9 @@ export async function startForwardProxy(): Promise<ForwardProxy> {
     const { hostname, port, pathname, search } = new URL(url);
     addressOf(hostname)
       .then((host) => {
-        const passed = request({ host, port, method, path: pathname + search, headers }, (answer) => {
-          outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
-          answer.pipe(outgoing);
+        const passed = request({ host, port, method, path: pathname + search, headers }, (result) => {
+          outgoing.writeHead(result.statusCode ?? 502, result.headers);
+          result.pipe(outgoing);
         });
         passed.on("error", () => outgoing.destroy());
         incoming.pipe(passed);
@@ -50,5 +50,5 @@ export async function startForwardProxy(): Promise<ForwardProxy> {
       })
       .catch(() => client.end("HTTP/1.1 502 Bad Gateway\r\n\r\n"));
   });
-  return { ...(await serve(server, OPERATOR)), asked };
+  return { ...(await serve(server, OPERATOR)), requestedHosts };
 }

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Checkout } from "../../lab/checkout";
 import type { LabProject } from "../../lab/project";
 import { apply } from "./apply";
-import { sessionMembers } from "./kill";
+import { listSessionProcesses } from "./kill";
 
 /** How an apply is interrupted: by Ctrl-C, which everything in the terminal's foreground gets, or OpenTofu is killed. */
 export type Interruption = "Ctrl-C" | "SIGKILL";
@@ -30,14 +30,14 @@ const split = <T>(all: readonly T[], isFirst: (one: T) => boolean): [T[], T[]] =
 ];
 
 /** How long what an apply has started may go on without it, in seconds: a step notices within a second, and ends its programs. */
-const BOUND_SECONDS = 10;
+const EXIT_TIMEOUT_SECONDS = 10;
 
 /**
  * Applies, interrupts it so many milliseconds after the first line that looks like this, and waits until nothing runs that it has started.
  *
  * @throws Error if the line never comes, or something still runs at the bound.
  */
-export async function interrupted(
+export async function interruptApply(
   project: LabProject,
   checkout: Checkout,
   moment: RegExp,
@@ -60,13 +60,13 @@ export async function interrupted(
   clearTimeout(timer);
   if (line === undefined) throw new Error(`this apply ended before its moment:\n${text}`);
   for (;;) {
-    const [providers, left] = split(sessionMembers(session), isProvider);
+    const [providers, left] = split(listSessionProcesses(session), isProvider);
     const gone = (Date.now() - at) / 1000;
     if (left.length === 0) {
       for (const pid of providers) process.kill(pid, "SIGKILL");
       return { line, gone };
     }
-    if (gone > BOUND_SECONDS)
+    if (gone > EXIT_TIMEOUT_SECONDS)
       throw new Error(`after ${gone}s there are still processes of the apply: ${left.join(" ")}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }

@@ -14,7 +14,7 @@ export interface Killed extends Applied {
 }
 
 /** Applies, and kills what runs at the first line that looks like this, or so many milliseconds later. */
-export async function killed(
+export async function killApply(
   project: LabProject,
   checkout: Checkout,
   moment: RegExp,
@@ -37,13 +37,13 @@ export async function killed(
   // What is left of it goes on for a while on a machine that lives, and is not to stay there for ever.
   if (victim === "tofu") {
     await new Promise((resolve) => setTimeout(resolve, 3000));
-    for (const pid of sessionMembers(session)) process.kill(pid, "SIGKILL");
+    for (const pid of listSessionProcesses(session)) process.kill(pid, "SIGKILL");
   }
   return { ...applied, moment: line };
 }
 
 /** Applies, and kills all that runs so many seconds after something began to be made. */
-export async function killedAfter(project: LabProject, checkout: Checkout, seconds: number): Promise<Applied> {
+export async function killApplyAfter(project: LabProject, checkout: Checkout, seconds: number): Promise<Applied> {
   let timer: NodeJS.Timeout | undefined;
   const applied = await apply(project, checkout, [], ({ text }, { pid }) => {
     if (pid === undefined || !text.endsWith(": Creating...")) return;
@@ -54,15 +54,15 @@ export async function killedAfter(project: LabProject, checkout: Checkout, secon
 }
 
 /** Processes of the session that an apply was started in. */
-export function sessionMembers(session: number): number[] {
+export function listSessionProcesses(session: number): number[] {
   if (session === 0) return [];
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name) && existsSync(`/proc/${name}/stat`))
     .map(Number)
-    .filter((pid) => sessionOf(pid) === session);
+    .filter((pid) => readSessionId(pid) === session);
 }
 
-function sessionOf(pid: number): number | undefined {
+function readSessionId(pid: number): number | undefined {
   try {
     // Fields after the name of the program, which may hold anything: state, parent, group, session.
     return Number(readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ")[3]);

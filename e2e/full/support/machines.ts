@@ -1,52 +1,52 @@
 import type { Cloud } from "../../support/openstack";
 import type { LabProject } from "../../lab/project";
-import { isThere } from "../../lab/reach";
+import { isMachineRunning } from "../../lab/reach";
 import * as neutron from "../../support/neutron";
 import { deleteServers, servers } from "../../support/nova";
 import { waitUntil } from "../../support/wait";
 
 /** Runs a command as root on the load balancer, as an administrator would. */
-export async function onLoadBalancer(project: LabProject, command: string): Promise<string> {
+export async function runOnLoadBalancer(project: LabProject, command: string): Promise<string> {
   return project.commands.run("ssh", [
     "-i",
     project.privateKey,
     ...["BatchMode=yes", "IdentitiesOnly=yes", "LogLevel=ERROR", "StrictHostKeyChecking=no"].flatMap((o) => ["-o", o]),
     ...["UserKnownHostsFile=/dev/null", "ConnectTimeout=5"].flatMap((o) => ["-o", o]),
-    `debian@${await neutron.floatingIp(project.cloud)}`,
+    `debian@${await neutron.getFloatingIp(project.cloud)}`,
     `sudo bash -c '${command.replace(/'/g, `'\\''`)}'`,
   ]);
 }
 
 /** Stops or starts a server, behind OpenTofu's back. */
-export async function power(cloud: Cloud, name: string, state: "stop" | "start"): Promise<void> {
+export async function setPower(cloud: Cloud, name: string, state: "stop" | "start"): Promise<void> {
   const id = (await servers(cloud)).get(name)?.id ?? "";
   await cloud.send("POST", "compute", `/servers/${id}/action`, { [`os-${state}`]: null });
 }
 
 /** Does something to a server, and waits until its machine is away, or there. */
-async function until(cloud: Cloud, name: string, there: boolean, act: () => Promise<void>): Promise<void> {
+async function actAndWait(cloud: Cloud, name: string, there: boolean, act: () => Promise<void>): Promise<void> {
   const id = (await servers(cloud)).get(name)?.id ?? "";
   await act();
   await waitUntil(`the machine of ${name} to be ${there ? "there" : "away"}`, 120, () =>
-    Promise.resolve(isThere(id) === there || undefined),
+    Promise.resolve(isMachineRunning(id) === there || undefined),
   );
 }
 
 /** Presses a server's power button, and waits until its machine is away. */
 export const switchOff = (cloud: Cloud, name: string): Promise<void> =>
-  until(cloud, name, false, () => power(cloud, name, "stop"));
+  actAndWait(cloud, name, false, () => setPower(cloud, name, "stop"));
 
 /** Starts a server, and waits until its machine boots. */
 export const switchOn = (cloud: Cloud, name: string): Promise<void> =>
-  until(cloud, name, true, () => power(cloud, name, "start"));
+  actAndWait(cloud, name, true, () => setPower(cloud, name, "start"));
 
 /** Deletes a server behind OpenTofu's back, and waits until its machine is away. */
-export const lose = (cloud: Cloud, name: string): Promise<void> =>
-  until(cloud, name, false, () => deleteServers(cloud, [name]));
+export const deleteServer = (cloud: Cloud, name: string): Promise<void> =>
+  actAndWait(cloud, name, false, () => deleteServers(cloud, [name]));
 
 /** Waits until a control plane's Talos API is gone: Nova says that a server is off before it is. */
-export async function waitForSilence(project: LabProject, name: string): Promise<void> {
-  const address = (await neutron.nodeAddresses(project.cloud, [name]))[name] ?? "";
+export async function waitUntilUnreachable(project: LabProject, name: string): Promise<void> {
+  const address = (await neutron.getNodeAddresses(project.cloud, [name]))[name] ?? "";
   const probe = `timeout 2 bash -c "exec 3<>/dev/tcp/${address}/50000" 2>/dev/null`;
-  await onLoadBalancer(project, `for i in $(seq 60); do ${probe} || exit 0; sleep 1; done; exit 1`);
+  await runOnLoadBalancer(project, `for i in $(seq 60); do ${probe} || exit 0; sleep 1; done; exit 1`);
 }

@@ -1,22 +1,22 @@
-import { type Cloud, idOf, make } from "../../support/openstack";
+import { type Cloud, findId, createResource } from "../../support/openstack";
 import { waitUntil } from "../../support/wait";
-import { externalNetwork } from "./existing-network";
+import { findExternalNetwork } from "./existing-network";
 
 /** Where the load balancer of a Service gets its address. */
-export interface Place {
+export interface ServiceSubnet {
   readonly subnetId: string;
   /** Whether a router connects the subnet with the external network. */
   readonly isRouted: boolean;
 }
 
 /** The subnet of a cluster with a network of its own. */
-export const placeOf = async (cloud: Cloud, cluster: string): Promise<Place> => ({
-  subnetId: await idOf(cloud, "network", `/v2.0/subnets?project_id=${cloud.projectId}`, "subnets", cluster),
+export const findClusterSubnet = async (cloud: Cloud, cluster: string): Promise<ServiceSubnet> => ({
+  subnetId: await findId(cloud, "network", `/v2.0/subnets?project_id=${cloud.projectId}`, "subnets", cluster),
   isRouted: true,
 });
 
 /** IDs of what a cloud controller has made for a Service. */
-export interface MadeService {
+export interface ServiceResources {
   readonly loadBalancer: string;
   readonly port: string;
   readonly floatingIp: string;
@@ -27,9 +27,9 @@ export interface MadeService {
 export async function makeService(
   cloud: Cloud,
   cluster: string,
-  { subnetId, isRouted }: Place,
+  { subnetId, isRouted }: ServiceSubnet,
   service = "web",
-): Promise<MadeService> {
+): Promise<ServiceResources> {
   const name = `kube_service_${cluster}_default_${service}`;
   const { loadbalancer } = await cloud.send<{ loadbalancer: { id: string; vip_port_id: string } }>(
     ...(["POST", "load-balancer", "/v2/lbaas/loadbalancers"] as const),
@@ -40,17 +40,17 @@ export async function makeService(
     const seen = await cloud.get<{ loadbalancer: { provisioning_status: string } }>("load-balancer", path);
     return seen.loadbalancer.provisioning_status === "ACTIVE" ? true : undefined;
   });
-  await make(cloud, "load-balancer", "/v2/lbaas/listeners", {
+  await createResource(cloud, "load-balancer", "/v2/lbaas/listeners", {
     listener: { name: `listener_0_${name}`, loadbalancer_id: loadbalancer.id, protocol: "TCP", protocol_port: 80 },
   });
-  const floatingIp = await make(cloud, "network", "/v2.0/floatingips", {
+  const floatingIp = await createResource(cloud, "network", "/v2.0/floatingips", {
     floatingip: {
-      floating_network_id: await externalNetwork(cloud),
+      floating_network_id: await findExternalNetwork(cloud),
       ...(isRouted ? { port_id: loadbalancer.vip_port_id } : {}),
       description: `Floating IP for Kubernetes external service default/${service} from cluster ${cluster}`,
     },
   });
-  const securityGroup = await make(cloud, "network", "/v2.0/security-groups", {
+  const securityGroup = await createResource(cloud, "network", "/v2.0/security-groups", {
     security_group: {
       name: `lb-sg-${cluster}-default-${service}`,
       description: `Security Group for default/${service} Service LoadBalancer in cluster ${cluster}`,
@@ -60,7 +60,7 @@ export async function makeService(
 }
 
 /** Deletes what `makeService` has made. */
-export async function deleteService(cloud: Cloud, made: MadeService): Promise<void> {
+export async function deleteService(cloud: Cloud, made: ServiceResources): Promise<void> {
   await cloud.send("DELETE", "network", `/v2.0/floatingips/${made.floatingIp}`);
   await cloud.send("DELETE", "network", `/v2.0/security-groups/${made.securityGroup}`);
   await cloud.send("DELETE", "load-balancer", `/v2/lbaas/loadbalancers/${made.loadBalancer}?cascade=true`);
@@ -74,19 +74,21 @@ export async function deleteService(cloud: Cloud, made: MadeService): Promise<vo
 export async function makeClaim(cloud: Cloud, cluster: string, name: string): Promise<void> {
   const metadata = { "cinder.csi.openstack.org/cluster": cluster };
   const claim = { "csi.storage.k8s.io/pvc/namespace": "default", "csi.storage.k8s.io/pvc/name": "data" };
-  const id = await make(cloud, "volumev3", "/volumes", {
+  const id = await createResource(cloud, "volumev3", "/volumes", {
     volume: { name: `${name}-volume`, size: 1, metadata: { ...metadata, ...claim } },
   });
   await waitUntil(`volume ${name} to be available`, 120, async () => {
     const { volume } = await cloud.get<{ volume: { status: string } }>("volumev3", `/volumes/${id}`);
     return volume.status === "available" ? true : undefined;
   });
-  await make(cloud, "volumev3", "/snapshots", { snapshot: { name: `${name}-snapshot`, volume_id: id, metadata } });
+  await createResource(cloud, "volumev3", "/snapshots", {
+    snapshot: { name: `${name}-snapshot`, volume_id: id, metadata },
+  });
 }
 
 /** Makes a network without a router, as another cluster may have. */
-export async function makePlace(cloud: Cloud, name: string): Promise<Place> {
-  const network = await make(cloud, "network", "/v2.0/networks", { network: { name } });
+export async function createIsolatedSubnet(cloud: Cloud, name: string): Promise<ServiceSubnet> {
+  const network = await createResource(cloud, "network", "/v2.0/networks", { network: { name } });
   const subnet = { name, network_id: network, ip_version: 4, cidr: "10.77.0.0/24" };
-  return { subnetId: await make(cloud, "network", "/v2.0/subnets", { subnet }), isRouted: false };
+  return { subnetId: await createResource(cloud, "network", "/v2.0/subnets", { subnet }), isRouted: false };
 }

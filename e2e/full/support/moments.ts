@@ -6,37 +6,41 @@ export interface Moment {
   readonly line: string;
 }
 
-const MADE = ": Creation complete";
-const SAYS = " \\(local-exec\\): ";
+const CREATED = ": Creation complete";
+const STEP_OUTPUT = " \\(local-exec\\): ";
 
 /** In an order in which one apply, killed again and again, comes to all of them. */
 export const MOMENTS: readonly Moment[] = [
-  { name: "after the secrets", resource: /^null_resource\.talos_secrets$/, line: MADE },
-  { name: "after the image", resource: /^openstack_images_image_v2\./, line: MADE },
-  { name: "after the network", resource: /^openstack_networking_network_v2\./, line: MADE },
-  { name: "after the router", resource: /^openstack_networking_router_v2\./, line: MADE },
-  { name: "after a port", resource: /^openstack_networking_port_v2\..*control-plane_0/, line: MADE },
-  { name: "after the floating IP", resource: /^openstack_networking_floatingip_v2\./, line: MADE },
-  { name: "after a machine config", resource: /^null_resource\..*configs_control-plane_0_[0-9A-F]+$/, line: MADE },
-  { name: "after the DNS record", resource: /^openstack_dns_recordset_v2\./, line: MADE },
+  { name: "after the secrets", resource: /^null_resource\.talos_secrets$/, line: CREATED },
+  { name: "after the image", resource: /^openstack_images_image_v2\./, line: CREATED },
+  { name: "after the network", resource: /^openstack_networking_network_v2\./, line: CREATED },
+  { name: "after the router", resource: /^openstack_networking_router_v2\./, line: CREATED },
+  { name: "after a port", resource: /^openstack_networking_port_v2\..*control-plane_0/, line: CREATED },
+  { name: "after the floating IP", resource: /^openstack_networking_floatingip_v2\./, line: CREATED },
+  { name: "after a machine config", resource: /^null_resource\..*configs_control-plane_0_[0-9A-F]+$/, line: CREATED },
+  { name: "after the DNS record", resource: /^openstack_dns_recordset_v2\./, line: CREATED },
   { name: "while servers are made", resource: /^openstack_compute_instance_v2\..*control-plane_0/, line: ": Creating" },
-  { name: "after a server", resource: /^openstack_compute_instance_v2\..*control-plane_0/, line: MADE },
-  { name: "waiting for SSH", resource: /\.apply_haproxy_config$/, line: `${SAYS}(waiting for )?SSH` },
-  { name: "waiting for the name", resource: /\.a_records$/, line: SAYS },
-  { name: "after HAProxy's configuration", resource: /\.apply_haproxy_config$/, line: MADE },
-  { name: "waiting for the Talos API", resource: /\.talos_bootstrap$/, line: `${SAYS}(waiting for )?the Talos API` },
-  { name: "at the bootstrap of etcd", resource: /\.talos_bootstrap$/, line: `${SAYS}etcd begins` },
+  { name: "after a server", resource: /^openstack_compute_instance_v2\..*control-plane_0/, line: CREATED },
+  { name: "waiting for SSH", resource: /\.apply_haproxy_config$/, line: `${STEP_OUTPUT}(waiting for )?SSH` },
+  { name: "waiting for the name", resource: /\.a_records$/, line: STEP_OUTPUT },
+  { name: "after HAProxy's configuration", resource: /\.apply_haproxy_config$/, line: CREATED },
+  {
+    name: "waiting for the Talos API",
+    resource: /\.talos_bootstrap$/,
+    line: `${STEP_OUTPUT}(waiting for )?the Talos API`,
+  },
+  { name: "at the bootstrap of etcd", resource: /\.talos_bootstrap$/, line: `${STEP_OUTPUT}etcd begins` },
   {
     name: "waiting for the Kubernetes API",
     resource: /\.talos_bootstrap$/,
-    line: `${SAYS}(waiting for )?the Kubernetes`,
+    line: `${STEP_OUTPUT}(waiting for )?the Kubernetes`,
   },
-  { name: "waiting for Ready nodes", resource: /\.nodes_ready$/, line: `${SAYS}(waiting for )?the workers` },
-  { name: "while configs are rolled out", resource: /\.rollout$/, line: SAYS },
+  { name: "waiting for Ready nodes", resource: /\.nodes_ready$/, line: `${STEP_OUTPUT}(waiting for )?the workers` },
+  { name: "while configs are rolled out", resource: /\.rollout$/, line: STEP_OUTPUT },
 ];
 
 /** Those of a cluster that lives, by the names above: their resources are replaced, and the cluster has to survive it. Nobody waits for long then: they are killed when they have run for a second. */
-export const MOMENTS_OF_LIFE: readonly string[] = [
+export const RUNNING_CLUSTER_MOMENTS: readonly string[] = [
   "waiting for SSH",
   "waiting for the name",
   "waiting for the Talos API",

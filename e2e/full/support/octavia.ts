@@ -1,4 +1,4 @@
-import { type Cloud, make } from "../../support/openstack";
+import { type Cloud, createResource } from "../../support/openstack";
 import { waitUntil } from "../../support/wait";
 import { addFloatingIp } from "./existing-network";
 
@@ -10,13 +10,13 @@ interface LoadBalancer {
 }
 
 /** A port of a load balancer of somebody else, and where an apply wants it to lead. */
-export interface PassedOn {
+export interface PortForward {
   readonly port: number;
   readonly backends: readonly string[];
 }
 
 /** What a line of an apply asks of whoever has the load balancer. */
-export function passedOn(line: string): PassedOn | undefined {
+export function parsePortForward(line: string): PortForward | undefined {
   const [, port, backends] = /null_resource\.load_balancer \(local-exec\): +port (\d+) to (.+)/.exec(line) ?? [];
   return port === undefined || backends === undefined
     ? undefined
@@ -50,7 +50,7 @@ export class OctaviaLoadBalancer {
     );
     const floatingIp = await addFloatingIp(cloud, loadbalancer.vip_port_id);
     const made = new OctaviaLoadBalancer(cloud, loadbalancer.id, loadbalancer.vip_address, floatingIp);
-    await made.settled();
+    await made.waitUntilActive();
     return made;
   }
 
@@ -68,7 +68,7 @@ export class OctaviaLoadBalancer {
   }
 
   /** Adds what the apply has asked for. */
-  public async add({ port, backends }: PassedOn): Promise<void> {
+  public async add({ port, backends }: PortForward): Promise<void> {
     for (const backend of backends) {
       const [address, to] = backend.split(":");
       await this.post(`pools/${this.pools[port] ?? ""}/members`, {
@@ -92,12 +92,12 @@ export class OctaviaLoadBalancer {
 
   private async post<T>(path: string, body: unknown): Promise<T> {
     const made = await this.cloud.send<T>("POST", "load-balancer", `/v2/lbaas/${path}`, body);
-    await this.settled();
+    await this.waitUntilActive();
     return made;
   }
 
   /** Octavia takes one change at a time. */
-  private settled(): Promise<unknown> {
+  private waitUntilActive(): Promise<unknown> {
     return waitUntil("the load balancer to be ACTIVE", 300, async () => {
       const { loadbalancer } = await this.cloud.get<{ loadbalancer: LoadBalancer }>(
         "load-balancer",
@@ -114,7 +114,7 @@ export async function makeOctaviaFlavor(
   name: string,
 ): Promise<{ readonly id: string; delete(): Promise<void> }> {
   const add = (kind: string, body: object) =>
-    make(admin, "load-balancer", `/v2/lbaas/${kind}s`, { [kind]: { name, ...body } });
+    createResource(admin, "load-balancer", `/v2/lbaas/${kind}s`, { [kind]: { name, ...body } });
   const profile = await add("flavorprofile", {
     provider_name: "amphora",
     flavor_data: JSON.stringify({ loadbalancer_topology: "ACTIVE_STANDBY" }),

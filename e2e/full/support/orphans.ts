@@ -3,7 +3,7 @@ import type { LabProject } from "../../lab/project";
 import type { Cloud } from "../../support/openstack";
 import { STATE_KEY } from "../../lab/state";
 
-interface Thing {
+interface Resource {
   readonly id: string;
   readonly name?: string;
   readonly device_owner?: string;
@@ -27,12 +27,12 @@ const KINDS = [
   ["image", "image", "/v2/images", "images"],
 ] as const;
 
-interface Orphan extends Thing {
+interface Orphan extends Resource {
   readonly kind: (typeof KINDS)[number][0];
 }
 
 /** What is in the cloud and neither in the state nor there before: a count for each kind. */
-export async function orphans(project: LabProject, before: Inventory): Promise<string[]> {
+export async function describeOrphans(project: LabProject, before: Inventory): Promise<string[]> {
   const found = await find(project, before);
   return KINDS.flatMap(([kind]) => {
     const count = found.filter((orphan) => orphan.kind === kind).length;
@@ -52,7 +52,7 @@ async function find({ cloud, bucket }: LabProject, before: Inventory): Promise<O
       const places = kind === "record" ? await zones(cloud) : [path];
       const found = await Promise.all(
         places.map(async (place) =>
-          (await cloud.get<Record<string, Thing[]>>(service, `${place}${query(cloud, service)}`))[key]?.map(
+          (await cloud.get<Record<string, Resource[]>>(service, `${place}${buildQuery(cloud, service)}`))[key]?.map(
             (thing): Orphan => ({ ...thing, kind }),
           ),
         ),
@@ -68,7 +68,7 @@ async function find({ cloud, bucket }: LabProject, before: Inventory): Promise<O
 }
 
 const zones = async (cloud: Cloud) =>
-  (await cloud.get<{ zones: Thing[] }>("dns", "/v2/zones")).zones.map(({ id }) => `/v2/zones/${id}/recordsets`);
+  (await cloud.get<{ zones: Resource[] }>("dns", "/v2/zones")).zones.map(({ id }) => `/v2/zones/${id}/recordsets`);
 
-const query = ({ projectId }: Cloud, service: string) =>
+const buildQuery = ({ projectId }: Cloud, service: string) =>
   service === "network" ? `?project_id=${projectId}` : service === "image" ? `?owner=${projectId}` : "";

@@ -1,6 +1,6 @@
 import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { labDirectory } from "../../lab/directory";
+import { getLabDirectory } from "../../lab/directory";
 import { type LabProject, OPERATOR } from "../../lab/project";
 
 /** The lab's BIND, where Designate does not stand in between. */
@@ -23,7 +23,7 @@ export interface OwnZone {
 /** Gives the lab's BIND a zone, which the machines' resolver knows too, and writes its key into a file. */
 export async function makeZone(project: LabProject, name: string, keyFile: string): Promise<OwnZone> {
   const { commands, directory } = project;
-  const files = join(labDirectory(), "state", "etc", "bind");
+  const files = join(getLabDirectory(), "state", "etc", "bind");
   const zoneFile = join(directory, `${name}.zone`);
   writeFileSync(
     zoneFile,
@@ -47,8 +47,8 @@ ns A ${OPERATOR}
     server: `${NAME_SERVER.host}:${NAME_SERVER.port}`,
     addresses: async (of) => {
       const question = [`@${NAME_SERVER.host}`, "-p", String(NAME_SERVER.port), of, "A", "+noall", "+answer"];
-      const answer = await commands.run("dig", question);
-      return Array.from(answer.matchAll(/\s(\d+)\s+IN\s+A\s+(\S+)/g), ([, ttl, address]) => `${ttl} ${address}`);
+      const result = await commands.run("dig", question);
+      return Array.from(result.matchAll(/\s(\d+)\s+IN\s+A\s+(\S+)/g), ([, ttl, address]) => `${ttl} ${address}`);
     },
     set: async (of, addresses) => {
       const additions = addresses.map((address) => `update add ${of}. 60 A ${address}`);

@@ -1,5 +1,5 @@
 import { OPERATOR, type LabProject } from "../../lab/project";
-import { make } from "../../support/openstack";
+import { createResource } from "../../support/openstack";
 import type { TeamNetwork } from "./existing-network";
 
 /** Networks that a cloud's administrator has made for everybody. */
@@ -12,9 +12,9 @@ export interface ProviderNetworks {
 }
 
 /** Makes networks that servers are in directly: there are no routers, and each network reaches the others. */
-export async function providerNetworks(project: LabProject): Promise<ProviderNetworks> {
-  const nodes = await providerNetwork(project, "nodes", "100.64.80.0/24");
-  const front = await providerNetwork(project, "public", "100.64.81.0/24");
+export async function createProviderNetworks(project: LabProject): Promise<ProviderNetworks> {
+  const nodes = await createProviderNetwork(project, "nodes", "100.64.80.0/24");
+  const front = await createProviderNetwork(project, "public", "100.64.81.0/24");
   return {
     nodes,
     front,
@@ -25,18 +25,18 @@ export async function providerNetworks(project: LabProject): Promise<ProviderNet
 }
 
 /** Makes one of them. Its IPv6 subnet is stateful, as in clouds with Calico: only a port that names no subnet gets an address. */
-export async function providerNetwork(
+export async function createProviderNetwork(
   { admin, cloud, name }: LabProject,
   called: string,
   cidr: string,
   ipv6Cidr?: string,
 ): Promise<TeamNetwork> {
   const own = { name: `${name}-${called}`, project_id: cloud.projectId };
-  const id = await make(admin, "network", "/v2.0/networks", {
+  const id = await createResource(admin, "network", "/v2.0/networks", {
     network: { ...own, "router:external": true, shared: true },
   });
   const addSubnet = (subnet: object) =>
-    make(admin, "network", "/v2.0/subnets", { subnet: { ...own, network_id: id, ...subnet } });
+    createResource(admin, "network", "/v2.0/subnets", { subnet: { ...own, network_id: id, ...subnet } });
   const subnetId = await addSubnet({ ip_version: 4, cidr, dns_nameservers: [OPERATOR] });
   if (ipv6Cidr !== undefined) {
     const mode = "dhcpv6-stateful";

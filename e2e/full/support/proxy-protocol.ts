@@ -7,7 +7,7 @@ const SIGNATURE = "0d0a0d0a000d0a515549540a";
 const TCP_OVER_IPV6 = 0x21;
 
 /** A pod that answers with so many of the first bytes of a connection, in hex. */
-export const headerPod = (bytes: number): string => `
+export const renderHeaderPod = (bytes: number): string => `
 apiVersion: v1
 kind: Pod
 metadata:
@@ -23,10 +23,10 @@ spec:
 `;
 
 /** That pod for IPv4: 16 bytes of the header, and 12 of two addresses and ports. */
-export const HEADER_POD = headerPod(28);
+export const HEADER_POD = renderHeaderPod(28);
 
 /** The Service of that pod, on two node ports. */
-export const headerService = (http: number, https: number): string => `
+export const renderHeaderService = (http: number, https: number): string => `
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,8 +41,8 @@ spec:
 `;
 
 /** The client's address in the header that arrived at the pod, through a port of the load balancer. */
-export async function clientInHeader(address: string, port: number): Promise<string> {
-  const hex = await firstBytes(address, port);
+export async function readClientAddress(address: string, port: number): Promise<string> {
+  const hex = await readFirstBytes(address, port);
   if (!hex.startsWith(SIGNATURE)) throw new Error(`${hex} does not begin as the PROXY protocol does`);
   const header = Buffer.from(hex, "hex");
   if (header[13] !== TCP_OVER_IPV6) return [...header.subarray(16, 20)].join(".");
@@ -53,16 +53,16 @@ export async function clientInHeader(address: string, port: number): Promise<str
 /** Expects that the pod learns who asks, on the load balancer's ports for ingress. */
 export async function expectOperatorInHeader(address: string): Promise<void> {
   for (const port of [80, 443]) {
-    expect(await waitUntil(`port ${port} to reach the pod`, 60, () => clientInHeader(address, port))).toBe(OPERATOR);
+    expect(await waitUntil(`port ${port} to reach the pod`, 60, () => readClientAddress(address, port))).toBe(OPERATOR);
   }
 }
 
 /** What arrived first at the pod, in hex. */
-export const firstBytes = async (address: string, port: number): Promise<string> =>
-  (await answerOf(address, port)).replace(/\s/g, "");
+export const readFirstBytes = async (address: string, port: number): Promise<string> =>
+  (await readResponse(address, port)).replace(/\s/g, "");
 
 /** What a server says to somebody who says nothing but enough for it to begin. */
-const answerOf = (host: string, port: number): Promise<string> =>
+const readResponse = (host: string, port: number): Promise<string> =>
   new Promise((resolve, reject) => {
     const socket = connect({ host, port });
     let text = "";

@@ -13,7 +13,7 @@ const ROOT = join(__dirname, "..", "..", "..");
 export const IMAGE = "talos-released";
 
 /** Their default versions, which the lab builds when somebody asks for them. */
-export const OF_RELEASES = {
+export const RELEASE_DEFAULTS = {
   talos: { version: DEFAULT_VERSIONS.talos },
   kubernetes: { version: DEFAULT_VERSIONS.kubernetes },
   image: { name: IMAGE },
@@ -26,7 +26,7 @@ export async function prepareReleases({ cloud }: LabProject): Promise<void> {
 }
 
 /** The sources of a release with the packages that its lock file names, as its users have them. */
-export function release(commit: string, directory: string): string {
+export function checkOutRelease(commit: string, directory: string): string {
   const sources = join(directory, commit);
   if (existsSync(sources)) return sources;
   mkdirSync(sources);

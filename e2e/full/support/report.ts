@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../../constructs/config/cluster";
-import { versionsOf } from "../../lab/versions";
+import { resolveVersions } from "../../lab/versions";
 
 const ROOT = join(__dirname, "..", "..", "..");
 const FILE = join(ROOT, "e2e", "full", "report.md");
@@ -75,9 +75,11 @@ export function report(
   const chapters = read();
   chapters.set(
     CHAPTERS[test],
-    [measured(test, file), intro, ...parts.map((part) => (typeof part === "string" ? part : markdown(part)))].join(
-      "\n\n",
-    ),
+    [
+      describeMeasurement(test, file),
+      intro,
+      ...parts.map((part) => (typeof part === "string" ? part : formatTable(part))),
+    ].join("\n\n"),
   );
   const ordered = Object.values(CHAPTERS).flatMap((title) => {
     const text = chapters.get(title);
@@ -89,8 +91,8 @@ export function report(
 }
 
 /** How to measure a chapter again, and with which versions this was measured: chapters are of different days. */
-function measured(test: string, file: ClusterFile): string {
-  const { talos, kubernetes, tofu, openstack } = versionsOf(file);
+function describeMeasurement(test: string, file: ClusterFile): string {
+  const { talos, kubernetes, tofu, openstack } = resolveVersions(file);
   return `Measured by \`npm run e2e:full -- ${test}\`, with Talos ${talos}, Kubernetes ${kubernetes}, OpenTofu ${tofu}, OpenStack provider ${openstack}.`;
 }
 
@@ -112,7 +114,7 @@ const PREFACE = [
 ].join("\n\n");
 
 /** A table in Markdown; prettier aligns it. */
-function markdown({ head, rows }: Table): string {
+function formatTable({ head, rows }: Table): string {
   const line = (cells: readonly (string | number)[]) =>
     `| ${cells.map((cell) => String(cell).replace(/\|/g, "\\|").replace(/\s+/g, " ")).join(" | ")} |`;
   return [line(head), line(head.map(() => "---")), ...rows.map(line)].join("\n");

@@ -8,13 +8,13 @@ interface Call {
 }
 
 /** What became of the calls. */
-export interface Steady {
+export interface CallStats {
   readonly calls: number;
   readonly failed: number;
   /** Seconds that the slowest good call took. */
   readonly slowest: number;
   /** Seconds of the longest time in which no call ended well. */
-  readonly silence: number;
+  readonly longestOutage: number;
 }
 
 /** 200 calls a minute, each over a connection of its own, whatever becomes of the ones before it. */
@@ -36,7 +36,7 @@ export class SteadyCalls {
   }
 
   /** Ends them, once the last has an answer. */
-  public async end(): Promise<Steady> {
+  public async end(): Promise<CallStats> {
     clearInterval(this.timer);
     const calls = await Promise.all(this.calls);
     const good = calls.filter((call) => call.good);
@@ -46,7 +46,7 @@ export class SteadyCalls {
       calls: calls.length,
       failed: calls.length - good.length,
       slowest: seconds(good.map(({ began, ended }) => ended - began)),
-      silence: seconds(answers.slice(1).map((at, i) => at - (answers[i] ?? at))),
+      longestOutage: seconds(answers.slice(1).map((at, i) => at - (answers[i] ?? at))),
     };
   }
 }

@@ -11,11 +11,11 @@ export interface TextServer extends Served {
 /** Serves these texts by their paths, without the leading slash. */
 export async function serveTexts(texts: Readonly<Record<string, string>>): Promise<TextServer> {
   const asked: { path: string; by: string }[] = [];
-  const answer: RequestListener = (request, response) => {
+  const respond: RequestListener = (request, response) => {
     const path = (request.url ?? "").slice(1);
     asked.push({ path, by: request.socket.remoteAddress ?? "" });
     const text = texts[path];
     response.writeHead(text === undefined ? 404 : 200, { "content-type": "application/yaml" }).end(text);
   };
-  return { ...(await serve(answer, OPERATOR)), asked };
+  return { ...(await serve(respond, OPERATOR)), asked };
 }

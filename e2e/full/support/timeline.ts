@@ -32,7 +32,7 @@ const WAITS: readonly (readonly [until: string, whose: string, line: RegExp])[] 
 ];
 
 /** An apply, cut into what everything waited for. */
-export function timeline({ lines }: Pick<Applied, "lines">, start: number): Table {
+export function buildTimeline({ lines }: Pick<Applied, "lines">, start: number): Table {
   const secondsAt = (line: RegExp): number => {
     const last = lines.filter(({ text }) => line.test(text)).at(-1);
     return last === undefined ? 0 : Math.round((last.at - start) / 1000);

@@ -17,8 +17,21 @@ export interface TlsStore extends Served {
 export async function openTlsStore(commands: Commands, directory: string): Promise<TlsStore> {
   const [key, certificate] = [join(directory, "store.key"), join(directory, "store.pem")];
   await commands.run("openssl", [
-    ...["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=store"],
-    ...["-addext", `subjectAltName=IP:${OPERATOR}`, "-keyout", key, "-out", certificate],
+    "req",
+    "-x509",
+    "-newkey",
+    "ec",
+    "-pkeyopt",
+    "ec_paramgen_curve:prime256v1",
+    "-nodes",
+    "-subj",
+    "/CN=store",
+    "-addext",
+    `subjectAltName=IP:${OPERATOR}`,
+    "-keyout",
+    key,
+    "-out",
+    certificate,
   ]);
   const clients = new Set<TLSSocket>();
   const server = createServer({ key: readFileSync(key), cert: readFileSync(certificate) }, (client) => {

@@ -3,8 +3,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Schematic, schematicId } from "../../../constructs/machine/schematic";
-import { labDirectory, labScript } from "../../lab/directory";
-import { addressOf } from "../../lab/factory/images";
+import { getLabDirectory, getLabScript } from "../../lab/directory";
+import { getImagePath } from "../../lab/factory/images";
 import type { ImageServer } from "../../lab/image-server";
 import type { Server } from "../../support/nova";
 import { waitUntil } from "../../support/wait";
@@ -13,11 +13,11 @@ import { waitUntil } from "../../support/wait";
 export const EMULATED_SECONDS = 1800;
 
 /** Has the lab make the disk and the installer of a schematic, and the factory serve that disk. */
-export async function offerVirtualImage(factory: ImageServer, wanted: Schematic, version: string): Promise<void> {
-  const schematic = schematicId(wanted);
+export async function offerVirtualImage(factory: ImageServer, desired: Schematic, version: string): Promise<void> {
+  const schematic = schematicId(desired);
   const build = async (kind: string) =>
-    (await promisify(execFile)(labScript("lab.sh"), ["vm-image", kind, schematic])).stdout.trim();
-  factory.files.set(addressOf({ schematic, version, format: "raw.xz" }), await build("disk"));
+    (await promisify(execFile)(getLabScript("lab.sh"), ["vm-image", kind, schematic])).stdout.trim();
+  factory.files.set(getImagePath({ schematic, version, format: "raw.xz" }), await build("disk"));
   await build("installer");
 }
 
@@ -26,11 +26,11 @@ export class Console {
   private readonly file: string;
 
   public constructor({ name, id }: Pick<Server, "name" | "id">) {
-    this.file = join(labDirectory(), "state", "log", "hv", `machine-${name}-${id.slice(0, 8)}.log`);
+    this.file = join(getLabDirectory(), "state", "log", "hv", `machine-${name}-${id.slice(0, 8)}.log`);
   }
 
   /** Does something, and waits until the console has said these texts since, in this order. */
-  public async saysAfter(act: () => Promise<unknown>, ...texts: readonly string[]): Promise<void> {
+  public async expectOutputAfter(act: () => Promise<unknown>, ...texts: readonly string[]): Promise<void> {
     let from = (await this.read()).length;
     await act();
     for (const text of texts) {

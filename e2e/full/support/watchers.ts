@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { LabProject } from "../../lab/project";
 import type { ClusterClient } from "../../support/kubernetes";
 import { servers } from "../../support/nova";
-import { askFromPods } from "../../support/pods";
+import { probeFromPods } from "../../support/pods";
 import { waitUntil } from "../../support/wait";
 
 /** More changes than a restored cluster makes by itself in the minute that a change may take to be heard of. */
@@ -24,7 +24,7 @@ export class Watchers {
   }
 
   /** Has them know a revision of etcd that a snapshot taken before has yet to reach. */
-  public async goAhead(): Promise<void> {
+  public async advanceRevision(): Promise<void> {
     const items = Array.from({ length: CHANGES / 2 }, (_, n) => ({
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -35,11 +35,11 @@ export class Watchers {
     await this.client.kubectl("create", "namespace", "ahead");
     await this.client.kubectl("-n", "ahead", "create", "-f", file);
     await this.client.kubectl("delete", "namespace", "ahead", "--timeout=120s", "--request-timeout=0");
-    await this.hearOf("before");
+    await this.expectUpdatesSeen("before");
   }
 
   /** Makes a pod for the worker and a service, which answers there when both have heard of it. */
-  public async hearOf(name: string): Promise<void> {
+  public async expectUpdatesSeen(name: string): Promise<void> {
     const pod = {
       apiVersion: "v1",
       spec: {
@@ -53,7 +53,9 @@ export class Watchers {
     const address = await this.client.kubectl("get", "service", name, "-o", "jsonpath={.spec.clusterIP}");
     const server = (await servers(this.project.cloud)).get(this.worker);
     await waitUntil(`the service ${name} on ${this.worker}`, SECONDS, () => {
-      const proxy = askFromPods(server?.id ?? "", `http://${address.trim()}/`).find(({ who }) => who === "kube-proxy");
+      const proxy = probeFromPods(server?.id ?? "", `http://${address.trim()}/`).find(
+        ({ who }) => who === "kube-proxy",
+      );
       return Promise.resolve((proxy !== undefined && proxy.status > 0) || undefined);
     });
   }

@@ -17,7 +17,7 @@ const PACKERS: Readonly<Record<Exclude<Format, "raw" | "qcow2">, readonly [strin
 };
 
 /** What one address of a factory stands for. */
-export interface Wanted {
+export interface ImageSpec {
   readonly schematic: string;
   /** Of Talos, with a leading "v". */
   readonly version: string;
@@ -31,11 +31,11 @@ export class Images {
   private readonly directory = mkdtempSync(join(tmpdir(), "factory-"));
 
   /** What is sent for an address. */
-  public packed(wanted: Wanted): Buffer {
-    const { format } = wanted;
-    const given = this.files.get(addressOf(wanted));
+  public packed(desired: ImageSpec): Buffer {
+    const { format } = desired;
+    const given = this.files.get(getImagePath(desired));
     if (given !== undefined) return readFileSync(given);
-    const raw = this.raw(wanted);
+    const raw = this.raw(desired);
     if (format === "raw") return readFileSync(raw);
     const file = raw.replace(/raw$/, format);
     if (format === "qcow2") {
@@ -47,8 +47,8 @@ export class Images {
   }
 
   /** What Glance is to have of it: unpacked, where the provider unpacks. */
-  public content(wanted: Wanted): Buffer {
-    return wanted.format === "qcow2" ? this.packed(wanted) : readFileSync(this.raw(wanted));
+  public content(desired: ImageSpec): Buffer {
+    return desired.format === "qcow2" ? this.packed(desired) : readFileSync(this.raw(desired));
   }
 
   public remove(): void {
@@ -56,12 +56,12 @@ export class Images {
   }
 
   /** Path of the raw disk. */
-  private raw({ schematic, version }: Wanted): string {
+  private raw({ schematic, version }: ImageSpec): string {
     const file = join(this.directory, `${schematic}-${version}.raw`);
     if (existsSync(file)) return file;
     // Its last name comes last: half of a disk is none, also for the next who asks.
     const unfinished = `${file}.new`;
-    const given = this.files.get(addressOf({ schematic, version, format: "raw.xz" }));
+    const given = this.files.get(getImagePath({ schematic, version, format: "raw.xz" }));
     if (given === undefined) {
       execFileSync(join(__dirname, "disk.sh"), [schematic, version, unfinished], { stdio: "pipe" });
     } else {
@@ -75,5 +75,5 @@ export class Images {
 }
 
 /** Where a factory has an image, without the host. */
-export const addressOf = ({ schematic, version, format }: Wanted): string =>
+export const getImagePath = ({ schematic, version, format }: ImageSpec): string =>
   `/image/${schematic}/${version}/openstack-amd64.${format}`;

@@ -31,16 +31,16 @@ export function readSchematic(text: string): Registered {
   const { data, error } = SCHEMATIC.safeParse(parse(text));
   if (error !== undefined) throw new Error(error.issues.map(({ message }) => message).join("; "));
   const { customization = {} } = data;
-  const schematic = stringify({ customization: withoutEmpty(customization) }, { indent: 4, lineWidth: 0 });
+  const schematic = stringify({ customization: omitEmpty(customization) }, { indent: 4, lineWidth: 0 });
   return { id: createHash("sha256").update(schematic).digest("hex"), schematic };
 }
 
 /** Go's omitempty: lists and mappings without content are not written. */
-function withoutEmpty(mapping: object): object {
+function omitEmpty(mapping: object): object {
   const kept = Object.entries(mapping)
     .map(([key, value]: [string, unknown]): [string, unknown] => [
       key,
-      typeof value === "object" && value !== null && !Array.isArray(value) ? withoutEmpty(value) : value,
+      typeof value === "object" && value !== null && !Array.isArray(value) ? omitEmpty(value) : value,
     ])
     .filter(([, value]) => typeof value !== "object" || value === null || Object.keys(value).length > 0);
   return Object.fromEntries(kept);

@@ -1,5 +1,5 @@
 import type { Cloud, Row } from "../../../../bin/lib/openstack/resources/cloud";
-import { leftovers } from "../../../../bin/lib/openstack/resources/leftovers";
+import { findLeftovers } from "../../../../bin/lib/openstack/resources/leftovers";
 import type { JsonObject, Stack, State } from "../../../../bin/lib/tofu/stack";
 
 const tags = ["cluster=demo", "team-a"];
@@ -18,38 +18,38 @@ const STACK: Stack = {
 const ours = { project_id: "ours", tags };
 
 /** Lists by their names in an answer; all others are empty. */
-const cloudOf = (lists: Readonly<Record<string, readonly Row[]>>): Cloud => ({
+const stubCloud = (lists: Readonly<Record<string, readonly Row[]>>): Cloud => ({
   project: "ours",
   list: (_, __, key) => Promise.resolve(lists[key] ?? []),
 });
 
-const stateOf = (...ids: readonly string[]): State => ({
+const buildState = (...ids: readonly string[]): State => ({
   version: 4,
   serial: 1,
   lineage: "line",
   resources: ids.map((id) => ({ mode: "managed", type: "t", name: id, instances: [{ attributes: { id } }] })),
 });
 
-const found = async (lists: Readonly<Record<string, readonly JsonObject[]>>, ...ids: readonly string[]) =>
-  leftovers(STACK, stateOf(...ids), () => Promise.resolve(cloudOf(lists)));
+const searchLeftovers = async (lists: Readonly<Record<string, readonly JsonObject[]>>, ...ids: readonly string[]) =>
+  findLeftovers(STACK, buildState(...ids), () => Promise.resolve(stubCloud(lists)));
 
 test("duplicates that are not in the state are listed as leftovers, in deletion order", async () => {
-  const twice = (row: JsonObject) => [
+  const duplicate = (row: JsonObject) => [
     { ...row, id: "old" },
     { ...row, id: "kept" },
   ];
-  const list = await found(
+  const list = await searchLeftovers(
     {
-      networks: twice({ ...ours, name: "demo" }),
-      routers: twice({ ...ours, name: "demo" }),
+      networks: duplicate({ ...ours, name: "demo" }),
+      routers: duplicate({ ...ours, name: "demo" }),
       ports: [
-        ...twice({ ...ours, name: "demo-lb" }),
+        ...duplicate({ ...ours, name: "demo-lb" }),
         { id: "interface", device_id: "old", device_owner: "network:router_interface" },
       ],
-      floatingips: twice({ ...ours, description: "demo-lb" }),
-      servers: twice({ name: "demo-node-0", metadata: { cluster: "demo" } }),
-      server_groups: twice({ name: "demo-node" }),
-      volumes: twice({ name: "demo-node-0-data" }),
+      floatingips: duplicate({ ...ours, description: "demo-lb" }),
+      servers: duplicate({ name: "demo-node-0", metadata: { cluster: "demo" } }),
+      server_groups: duplicate({ name: "demo-node" }),
+      volumes: duplicate({ name: "demo-node-0-data" }),
     },
     "kept",
   );
@@ -72,11 +72,11 @@ test("resources of another project or cluster, or with another name, are not lef
     { id: "b", name: "demo", project_id: "ours", tags: ["cluster=blue"] },
     { id: "c", name: "team", project_id: "ours", tags: [] },
   ];
-  expect(await found({ networks })).toEqual([]);
+  expect(await searchLeftovers({ networks })).toEqual([]);
 });
 
 test("a leftover port is marked as used if a server in the state is attached to it", async () => {
   const ports = [{ ...ours, id: "old", name: "demo-lb", device_id: "server" }];
-  expect(await found({ ports }, "server")).toMatchObject([{ id: "old", used: true }]);
-  expect(await found({ ports })).toMatchObject([{ id: "old", used: false }]);
+  expect(await searchLeftovers({ ports }, "server")).toMatchObject([{ id: "old", used: true }]);
+  expect(await searchLeftovers({ ports })).toMatchObject([{ id: "old", used: false }]);
 });

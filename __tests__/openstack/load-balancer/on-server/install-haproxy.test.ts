@@ -35,24 +35,24 @@ describe("on the load balancer", () => {
       {},
       configuration,
     );
-  const reloads = () => shell.calls.filter((call) => call.startsWith("systemctl reload")).length;
-  const files = () => shell.runText("ls -A etc", {}).stdout.split("\n").filter(Boolean);
+  const countReloads = () => shell.calls.filter((call) => call.startsWith("systemctl reload")).length;
+  const listFiles = () => shell.runText("ls -A etc", {}).stdout.split("\n").filter(Boolean);
 
   test("a valid HAProxy configuration is installed and reloaded, and the previous one is kept", () => {
     expect(install("after\n")).toMatchObject({ status: 0, stdout: "haproxy serves the new configuration\n" });
     expect([shell.read("etc/haproxy.cfg"), shell.read("etc/haproxy.cfg.previous")]).toEqual(["after\n", "before\n"]);
-    expect([shell.mode("etc/haproxy.cfg"), reloads(), files().length]).toEqual(["644", 1, 3]);
+    expect([shell.mode("etc/haproxy.cfg"), countReloads(), listFiles().length]).toEqual(["644", 1, 3]);
   });
 
   test("an invalid HAProxy configuration is refused, and the previous one stays in place", () => {
     expect(install("bad\n").status).not.toBe(0);
-    expect([shell.read("etc/haproxy.cfg"), reloads(), files()]).toEqual(["before\n", 0, ["haproxy.cfg"]]);
+    expect([shell.read("etc/haproxy.cfg"), countReloads(), listFiles()]).toEqual(["before\n", 0, ["haproxy.cfg"]]);
   });
 
   test("installing the HAProxy configuration that is already loaded causes no reload", () => {
     shell.write("etc/haproxy.cfg.loaded", "before\n");
     expect(install("before\n")).toMatchObject({ status: 0, stdout: "haproxy serves this configuration already\n" });
-    expect([reloads(), files()]).toEqual([0, ["haproxy.cfg", "haproxy.cfg.loaded"]]);
+    expect([countReloads(), listFiles()]).toEqual([0, ["haproxy.cfg", "haproxy.cfg.loaded"]]);
   });
 
   describe("after a kill between writing the file and the reload", () => {
@@ -64,7 +64,7 @@ describe("on the load balancer", () => {
 
     test("an HAProxy configuration that was written but never loaded is reloaded by the next run", () => {
       expect(install("after\n")).toMatchObject({ status: 0, stdout: "haproxy serves the new configuration\n" });
-      expect([reloads(), shell.read("etc/haproxy.cfg.loaded")]).toEqual([2, "after\n"]);
+      expect([countReloads(), shell.read("etc/haproxy.cfg.loaded")]).toEqual([2, "after\n"]);
       expect(install("after\n")).toMatchObject({ stdout: "haproxy serves this configuration already\n" });
     });
 
@@ -83,7 +83,7 @@ describe("on the load balancer", () => {
   test("an HAProxy configuration is rolled back when the reload fails", () => {
     const { status, last } = install("broken\n");
     expect([status, last]).toEqual([1, "haproxy did not reload; the previous configuration is restored"]);
-    expect([shell.read("etc/haproxy.cfg"), reloads()]).toEqual(["before\n", 2]);
+    expect([shell.read("etc/haproxy.cfg"), countReloads()]).toEqual(["before\n", 2]);
   });
 
   test("an HAProxy configuration is rolled back when the reload succeeds but no new worker starts", () => {
@@ -102,6 +102,6 @@ describe("on the load balancer", () => {
   test("the first HAProxy configuration is installed when no previous one exists", () => {
     shell.runText("rm etc/haproxy.cfg", {});
     expect(install("after\n").status).toBe(0);
-    expect(files()).toEqual(["haproxy.cfg", "haproxy.cfg.loaded"]);
+    expect(listFiles()).toEqual(["haproxy.cfg", "haproxy.cfg.loaded"]);
   });
 });

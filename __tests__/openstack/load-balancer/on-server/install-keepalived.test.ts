@@ -30,12 +30,12 @@ const install = (configuration: string): Run =>
     {},
     configuration,
   );
-const reloads = () => shell.calls.filter((call) => call.startsWith("systemctl reload")).length;
-const files = () => shell.runText("ls -A etc", {}).stdout.split("\n").filter(Boolean);
+const countReloads = () => shell.calls.filter((call) => call.startsWith("systemctl reload")).length;
+const listFiles = () => shell.runText("ls -A etc", {}).stdout.split("\n").filter(Boolean);
 
 test("a valid keepalived configuration is installed, and the service is reloaded and enabled", () => {
   expect(install("after\n")).toMatchObject({ status: 0, stdout: "keepalived uses the new configuration\n" });
-  expect([shell.read("etc/keepalived.conf"), shell.mode("etc/keepalived.conf"), reloads()]).toEqual([
+  expect([shell.read("etc/keepalived.conf"), shell.mode("etc/keepalived.conf"), countReloads()]).toEqual([
     "after\n",
     "644",
     1,
@@ -48,18 +48,22 @@ test("an invalid keepalived configuration is refused, and the previous one stays
     status: 1,
     last: expect.stringMatching(/^keepalived refuses it/) as string,
   });
-  expect([shell.read("etc/keepalived.conf"), reloads(), files()]).toEqual(["before\n", 0, ["keepalived.conf"]]);
+  expect([shell.read("etc/keepalived.conf"), countReloads(), listFiles()]).toEqual([
+    "before\n",
+    0,
+    ["keepalived.conf"],
+  ]);
 });
 
 test("installing the keepalived configuration that is already in use causes no reload", () => {
   install("after\n");
   expect(install("after\n")).toMatchObject({ status: 0, stdout: "keepalived uses this configuration already\n" });
-  expect(reloads()).toBe(1);
+  expect(countReloads()).toBe(1);
 });
 
 test("keepalived is started if it is not running, even when its configuration is unchanged", () => {
   expect(install("before\n").status).toBe(0);
-  expect([reloads(), shell.exists("runs")]).toEqual([1, true]);
+  expect([countReloads(), shell.exists("runs")]).toEqual([1, true]);
 });
 
 test("a keepalived configuration is rolled back when keepalived exits with it", () => {

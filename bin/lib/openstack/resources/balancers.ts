@@ -1,12 +1,12 @@
 import type { Json } from "../../tofu/stack";
 import type { Cloud, Row } from "./cloud";
-import { filtered, idOf, type Kind, named, objects, type Progress } from "./kind";
+import { appendQuery, filterByName, getId, type Kind, type Progress, toObjects } from "./kind";
 
 /** A list of Octavia, restricted to this project, since administrators see all. */
-const octavia = (cloud: Cloud, list: string): Promise<readonly Row[]> =>
-  cloud.list("load-balancer", filtered(`/v2.0/lbaas/${list}`, { project_id: cloud.project }), list);
+const listOctavia = (cloud: Cloud, list: string): Promise<readonly Row[]> =>
+  cloud.list("load-balancer", appendQuery(`/v2.0/lbaas/${list}`, { project_id: cloud.project }), list);
 
-function progress({ provisioning_status: status }: Row): Progress {
+function getProgress({ provisioning_status: status }: Row): Progress {
   if (status === "ERROR" || status === "DELETED") return "failed";
   return typeof status === "string" && status.startsWith("PENDING") ? "unfinished" : "ready";
 }
@@ -15,17 +15,17 @@ function progress({ provisioning_status: status }: Row): Progress {
 const belongs = () => true;
 
 const refersTo = (references: Json | undefined, id: Json): boolean =>
-  objects(references).some((reference) => idOf(reference) === id);
+  toObjects(references).some((reference) => getId(reference) === id);
 
 /** An Octavia load balancer and its parts, ordered so that each can be found by an earlier one. */
 export const BALANCERS: Readonly<Record<string, Kind>> = {
   openstack_lb_loadbalancer_v2: {
     what: "load balancer",
     command: "loadbalancer",
-    find: async (wanted, cloud) => named(await octavia(cloud, "loadbalancers"), wanted, cloud),
+    find: async (desired, cloud) => filterByName(await listOctavia(cloud, "loadbalancers"), desired, cloud),
     // It has the address of the cluster's port.
-    belongs: (row, wanted) => row["vip_address"] === wanted["vip_address"],
-    progress,
+    belongs: (row, desired) => row["vip_address"] === desired["vip_address"],
+    progress: getProgress,
   },
   openstack_lb_listener_v2: {
     what: "listener",
@@ -33,7 +33,7 @@ export const BALANCERS: Readonly<Record<string, Kind>> = {
     find: async ({ loadbalancer_id: balancer, protocol_port: port }, cloud) =>
       balancer === undefined
         ? []
-        : (await octavia(cloud, "listeners")).filter(
+        : (await listOctavia(cloud, "listeners")).filter(
             (row) => row["protocol_port"] === port && refersTo(row["loadbalancers"], balancer),
           ),
     belongs,
@@ -43,25 +43,25 @@ export const BALANCERS: Readonly<Record<string, Kind>> = {
     what: "pool of a load balancer",
     command: "loadbalancer pool",
     find: ({ listener_id: listener }, cloud, known) =>
-      pool(cloud, listener === undefined ? undefined : known.byId(listener)?.["default_pool_id"]),
+      findPool(cloud, listener === undefined ? undefined : known.findById(listener)?.["default_pool_id"]),
     belongs,
-    progress,
+    progress: getProgress,
   },
   openstack_lb_monitor_v2: {
     what: "health monitor",
     command: "loadbalancer healthmonitor",
     find: async ({ pool_id: id }, cloud) =>
-      id === undefined ? [] : (await octavia(cloud, "healthmonitors")).filter((row) => refersTo(row["pools"], id)),
+      id === undefined ? [] : (await listOctavia(cloud, "healthmonitors")).filter((row) => refersTo(row["pools"], id)),
     belongs,
   },
   openstack_lb_members_v2: {
     what: "members of a pool",
     // All members are a single resource with the pool's ID.
     command: "loadbalancer pool",
-    find: ({ pool_id: id }, cloud) => pool(cloud, id),
+    find: ({ pool_id: id }, cloud) => findPool(cloud, id),
     belongs,
   },
 };
 
-const pool = async (cloud: Cloud, id: Json | undefined): Promise<readonly Row[]> =>
-  id === undefined ? [] : (await octavia(cloud, "pools")).filter((row) => row["id"] === id);
+const findPool = async (cloud: Cloud, id: Json | undefined): Promise<readonly Row[]> =>
+  id === undefined ? [] : (await listOctavia(cloud, "pools")).filter((row) => row["id"] === id);

@@ -1,5 +1,5 @@
 import { OpenStack } from "../../../../runtime/openstack/client";
-import { credentials } from "../../../../runtime/openstack/clouds";
+import { resolveCredentials } from "../../../../runtime/openstack/clouds";
 import type { JsonObject, Stack } from "../../tofu/stack";
 
 /** An entry of a list, with the keys of its API. */
@@ -27,7 +27,9 @@ export class StackCloud implements Cloud {
   /** Logs in with the settings of the stack's provider. */
   public static async login({ provider }: Stack): Promise<StackCloud> {
     const settings = provider?.["openstack"]?.[0];
-    return new StackCloud(await OpenStack.login(credentials({ ...settings, endpoints: settings?.endpoint_overrides })));
+    return new StackCloud(
+      await OpenStack.login(resolveCredentials({ ...settings, endpoints: settings?.endpoint_overrides })),
+    );
   }
 
   public list(service: string, path: string, key: string): Promise<readonly Row[]> {

@@ -7,7 +7,7 @@ export type Progress = "ready" | "unfinished" | "failed";
 /** Known attributes of the cluster's resources. */
 export interface Attributes {
   /** Attributes of the resource with this ID. */
-  readonly byId: (id: Json | undefined) => JsonObject | undefined;
+  readonly findById: (id: Json | undefined) => JsonObject | undefined;
 }
 
 /** Describes how resources of a type are found in a cloud. */
@@ -17,13 +17,13 @@ export interface Kind {
   /** Name in the openstack command, to delete it by hand. */
   readonly command: string;
   /** Finds candidates for a resource; none while an identifying attribute is unknown. */
-  readonly find: (wanted: JsonObject, cloud: Cloud, known: Attributes) => Promise<readonly Row[]>;
+  readonly find: (desired: JsonObject, cloud: Cloud, known: Attributes) => Promise<readonly Row[]>;
   /**
    * ID in the state.
    *
    * @default - the ID in OpenStack
    */
-  readonly id?: (row: Row, wanted: JsonObject) => string;
+  readonly id?: (row: Row, desired: JsonObject) => string;
   /**
    * Progress of its creation.
    *
@@ -41,7 +41,7 @@ export interface Kind {
    *
    * @default - there is no such property
    */
-  readonly belongs?: (row: Row, wanted: JsonObject) => boolean;
+  readonly belongs?: (row: Row, desired: JsonObject) => boolean;
   /**
    * Attributes besides the ID that other resources refer to.
    *
@@ -51,40 +51,40 @@ export interface Kind {
 }
 
 /** String value of a key; undefined for other types. */
-export function text(row: JsonObject, key: string): string | undefined {
+export function getString(row: JsonObject, key: string): string | undefined {
   const value = row[key];
   return typeof value === "string" ? value : undefined;
 }
 
 /** ID of an entry. */
-export const idOf = (row: Row): string => text(row, "id") ?? "";
+export const getId = (row: Row): string => getString(row, "id") ?? "";
 
 /** Mappings in a list; empty for other types. */
-export const objects = (value: Json | undefined): readonly JsonObject[] =>
+export const toObjects = (value: Json | undefined): readonly JsonObject[] =>
   Array.isArray(value) ? (value as readonly JsonObject[]) : [];
 
 /** The project's own rows with the name of a resource. */
-export const named = (rows: readonly Row[], wanted: JsonObject, cloud: Cloud): readonly Row[] =>
-  rows.filter((row) => row["name"] === wanted["name"] && isOurs(row, cloud));
+export const filterByName = (rows: readonly Row[], desired: JsonObject, cloud: Cloud): readonly Row[] =>
+  rows.filter((row) => row["name"] === desired["name"] && isOurs(row, cloud));
 
 /** Lists also contain resources shared by other projects, and all projects' for administrators. Only Glance calls the project "owner". */
 export const isOurs = (row: Row, { project }: Cloud): boolean => {
-  const owner = text(row, "project_id") ?? text(row, "tenant_id") ?? text(row, "owner");
+  const owner = getString(row, "project_id") ?? getString(row, "tenant_id") ?? getString(row, "owner");
   return owner === undefined || owner === project;
 };
 
 /** A path with the filters of its list. */
-export const filtered = (path: string, filter: Readonly<Record<string, string>>): string =>
+export const appendQuery = (path: string, filter: Readonly<Record<string, string>>): string =>
   `${path}?${new URLSearchParams(filter).toString()}`;
 
 /** Images that match a filter, optionally with the hidden ones, which Glance lists only on their own. */
-export async function imagesOf(
+export async function listImages(
   cloud: Cloud,
   filter: Readonly<Record<string, string>>,
   withHidden: boolean,
 ): Promise<readonly Row[]> {
   const lists = [filter, ...(withHidden ? [{ ...filter, os_hidden: "true" }] : [])].map((one) =>
-    cloud.list("image", filtered("/v2/images", one), "images"),
+    cloud.list("image", appendQuery("/v2/images", one), "images"),
   );
-  return [...new Map((await Promise.all(lists)).flat().map((row) => [idOf(row), row])).values()];
+  return [...new Map((await Promise.all(lists)).flat().map((row) => [getId(row), row])).values()];
 }

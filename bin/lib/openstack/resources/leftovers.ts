@@ -1,9 +1,9 @@
 import type { Json, Stack, State } from "../../tofu/stack";
 import type { Cloud, Row } from "./cloud";
-import { idOf, imagesOf, isOurs, text } from "./kind";
+import { getId, getString, isOurs, listImages } from "./kind";
 import { KINDS } from "./kinds";
-import { INTERFACE_OWNERS, neutron } from "./networking";
-import { clusterOf } from "./servers";
+import { INTERFACE_OWNERS, listNeutron } from "./networking";
+import { getClusterName } from "./servers";
 
 /** A resource of the cluster in OpenStack that its state lacks. */
 export interface Leftover {
@@ -21,22 +21,22 @@ export interface Leftover {
   readonly removal: readonly string[];
 }
 
-const ports = (cloud: Cloud) => neutron(cloud, "ports", { project_id: cloud.project });
+const listPorts = (cloud: Cloud) => listNeutron(cloud, "ports", { project_id: cloud.project });
 
 /** Lists all resources of a type, ordered so that they can be deleted. */
 const LISTS: Readonly<Record<string, (cloud: Cloud) => Promise<readonly Row[]>>> = {
-  openstack_networking_floatingip_v2: (cloud) => neutron(cloud, "floatingips", { project_id: cloud.project }),
+  openstack_networking_floatingip_v2: (cloud) => listNeutron(cloud, "floatingips", { project_id: cloud.project }),
   openstack_compute_instance_v2: (cloud) => cloud.list("compute", "/servers/detail", "servers"),
-  openstack_networking_port_v2: ports,
-  openstack_networking_router_v2: (cloud) => neutron(cloud, "routers"),
-  openstack_networking_subnet_v2: (cloud) => neutron(cloud, "subnets"),
-  openstack_networking_network_v2: (cloud) => neutron(cloud, "networks"),
-  openstack_networking_secgroup_v2: (cloud) => neutron(cloud, "security_groups"),
+  openstack_networking_port_v2: listPorts,
+  openstack_networking_router_v2: (cloud) => listNeutron(cloud, "routers"),
+  openstack_networking_subnet_v2: (cloud) => listNeutron(cloud, "subnets"),
+  openstack_networking_network_v2: (cloud) => listNeutron(cloud, "networks"),
+  openstack_networking_secgroup_v2: (cloud) => listNeutron(cloud, "security_groups"),
   openstack_compute_servergroup_v2: (cloud) => cloud.list("compute", "/os-server-groups", "server_groups"),
   openstack_blockstorage_volume_v3: (cloud) => cloud.list("volumev3", "/volumes/detail", "volumes"),
   // Complete images may be kept on purpose; interrupted uploads are useless.
   openstack_images_image_v2: async (cloud) =>
-    (await imagesOf(cloud, { owner: cloud.project }, true)).filter(
+    (await listImages(cloud, { owner: cloud.project }, true)).filter(
       ({ status }) => status === "queued" || status === "saving",
     ),
 };
@@ -45,14 +45,14 @@ const LISTS: Readonly<Record<string, (cloud: Cloud) => Promise<readonly Row[]>>>
  * Resources that the state lacks, with the cluster's tag or metadata, or with a name of the stack and no tags: a killed apply
  * created them, and a later one created others.
  */
-export async function leftovers(
+export async function findLeftovers(
   { resource = {} }: Stack,
   state: State | undefined,
   cloud: () => Promise<Cloud>,
 ): Promise<readonly Leftover[]> {
   const known = new Set(
     state?.resources.flatMap(({ mode, instances }) =>
-      mode === "managed" ? instances.flatMap(({ attributes }) => text(attributes, "id")?.split("/") ?? []) : [],
+      mode === "managed" ? instances.flatMap(({ attributes }) => getString(attributes, "id")?.split("/") ?? []) : [],
     ),
   );
   const found = await Promise.all(
@@ -62,50 +62,50 @@ export async function leftovers(
         const bodies = Object.values(resource[type] ?? {});
         const names = new Set<Json | undefined>(bodies.map((body) => body["name"] ?? body["description"]));
         const tags = new Set(
-          bodies.flatMap((body) => tagsOf(body["tags"]).filter((tag) => tag.startsWith("cluster="))),
+          bodies.flatMap((body) => parseTags(body["tags"]).filter((tag) => tag.startsWith("cluster="))),
         );
         const clusters = new Set<Json>(
-          bodies.map((body) => clusterOf(body["metadata"])).filter((name) => name !== null),
+          bodies.map((body) => getClusterName(body["metadata"])).filter((name) => name !== null),
         );
-        const to = await cloud();
-        const rows = (await list(to)).filter((row) => !known.has(idOf(row)) && isOurs(row, to));
+        const client = await cloud();
+        const rows = (await list(client)).filter((row) => !known.has(getId(row)) && isOurs(row, client));
         const isProven = (row: Row) =>
-          clusters.has(clusterOf(row["metadata"])) || tagsOf(row["tags"]).some((tag) => tags.has(tag));
-        const isNamed = (row: Row) => tagsOf(row["tags"]).length === 0 && names.has(nameOf(row));
+          clusters.has(getClusterName(row["metadata"])) || parseTags(row["tags"]).some((tag) => tags.has(tag));
+        const isNamed = (row: Row) => parseTags(row["tags"]).length === 0 && names.has(getName(row));
         return Promise.all(
           rows
             .filter((row) => isProven(row) || isNamed(row))
-            .map(async (row) => ({ ...(await leftover(type, row, known, to)), proven: isProven(row) })),
+            .map(async (row) => ({ ...(await toLeftover(type, row, known, client)), proven: isProven(row) })),
         );
       }),
   );
   return found.flat();
 }
 
-async function leftover(type: string, row: Row, known: ReadonlySet<string>, cloud: Cloud) {
+async function toLeftover(type: string, row: Row, known: ReadonlySet<string>, cloud: Cloud) {
   const { what = type, command = "" } = KINDS[type] ?? {};
-  const id = idOf(row);
+  const id = getId(row);
   const interfaces =
     type === "openstack_networking_router_v2"
-      ? (await ports(cloud)).filter(
+      ? (await listPorts(cloud)).filter(
           (port) => port["device_id"] === id && INTERFACE_OWNERS.includes(port["device_owner"]),
         )
       : [];
   return {
     what,
-    name: text(row, "name") ?? text(row, "description") ?? "",
+    name: getString(row, "name") ?? getString(row, "description") ?? "",
     id,
-    createdAt: text(row, "created_at") ?? text(row, "created"),
-    used: known.has(text(row, "device_id") ?? ""),
+    createdAt: getString(row, "created_at") ?? getString(row, "created"),
+    used: known.has(getString(row, "device_id") ?? ""),
     removal: [
-      ...interfaces.map((port) => `openstack router remove port ${id} ${idOf(port)}`),
+      ...interfaces.map((port) => `openstack router remove port ${id} ${getId(port)}`),
       `openstack ${command} delete ${id}`,
     ],
   };
 }
 
 /** A floating IP has no name. */
-const nameOf = (row: Row): Json => row["name"] ?? row["description"] ?? null;
+const getName = (row: Row): Json => row["name"] ?? row["description"] ?? null;
 
-const tagsOf = (tags: Json | undefined): readonly string[] =>
+const parseTags = (tags: Json | undefined): readonly string[] =>
   Array.isArray(tags) ? (tags as readonly Json[]).filter((tag) => typeof tag === "string") : [];

@@ -1,28 +1,28 @@
 import type { Json, JsonObject } from "../../tofu/stack";
 import type { Cloud, Row } from "./cloud";
-import { idOf, type Kind, named, objects, type Progress, text } from "./kind";
+import { filterByName, getId, getString, type Kind, type Progress, toObjects } from "./kind";
 
-const volumes = (cloud: Cloud) => cloud.list("volumev3", "/volumes/detail", "volumes");
+const listVolumes = (cloud: Cloud) => cloud.list("volumev3", "/volumes/detail", "volumes");
 
 /** Servers on the expected port, and servers with the expected name that have no address yet. */
-const servers: Kind["find"] = async (wanted, cloud, known) => {
-  const port = objects(wanted["network"])[0]?.["port"];
-  const addresses = known.byId(port)?.["all_fixed_ips"];
-  const ofPort = new Set(Array.isArray(addresses) ? (addresses as readonly Json[]) : []);
-  return named(await cloud.list("compute", "/servers/detail", "servers"), wanted, cloud).filter((row) => {
-    const own = addressesOf(row);
-    return own.length === 0 || own.some((address) => ofPort.has(address));
+const findServers: Kind["find"] = async (desired, cloud, known) => {
+  const port = toObjects(desired["network"])[0]?.["port"];
+  const addresses = known.findById(port)?.["all_fixed_ips"];
+  const portAddresses = new Set(Array.isArray(addresses) ? (addresses as readonly Json[]) : []);
+  return filterByName(await cloud.list("compute", "/servers/detail", "servers"), desired, cloud).filter((row) => {
+    const own = listAddresses(row);
+    return own.length === 0 || own.some((address) => portAddresses.has(address));
   });
 };
 
 /** Cluster in a server's metadata; null if it is not a node. */
-export const clusterOf = (metadata: Json | undefined): Json =>
+export const getClusterName = (metadata: Json | undefined): Json =>
   (metadata as JsonObject | undefined)?.["cluster"] ?? null;
 
 /** Addresses of a server, in all its networks. */
-export function addressesOf({ addresses: networks = {} }: Row): readonly Json[] {
+export function listAddresses({ addresses: networks = {} }: Row): readonly Json[] {
   return Object.values(networks as Readonly<Record<string, Json>>)
-    .flatMap(objects)
+    .flatMap(toObjects)
     .map(({ addr }) => addr ?? null);
 }
 
@@ -32,55 +32,55 @@ export function addressesOf({ addresses: networks = {} }: Row): readonly Json[] 
  */
 const READABLE = ["ACTIVE", "BUILD", "MIGRATING", "PAUSED", "SHELVED", "SHELVED_OFFLOADED", "SHUTOFF"];
 
-function progressOfServer(row: Row): Progress {
-  const status = text(row, "status") ?? "";
+function getServerProgress(row: Row): Progress {
+  const status = getString(row, "status") ?? "";
   if (status === "ERROR" || status === "DELETED") return "failed";
   // The owner of a server without an address is unknown.
-  if (status === "BUILD" && addressesOf(row).length === 0) return "unfinished";
+  if (status === "BUILD" && listAddresses(row).length === 0) return "unfinished";
   return READABLE.includes(status) ? "ready" : "unfinished";
 }
 
-function progressOfVolume(row: Row): Progress {
-  const status = text(row, "status") ?? "";
+function getVolumeProgress(row: Row): Progress {
+  const status = getString(row, "status") ?? "";
   if (status.startsWith("error")) return "failed";
   return ["available", "in-use"].includes(status) ? "ready" : "unfinished";
 }
 
 const isAttachedTo = ({ attachments }: Row, server: Json | undefined) =>
-  objects(attachments).some((on) => on["server_id"] === server);
+  toObjects(attachments).some((on) => on["server_id"] === server);
 
 /** Types of servers and their parts, ordered so that each can be found by an earlier one. */
 export const SERVERS: Readonly<Record<string, Kind>> = {
   openstack_compute_instance_v2: {
     what: "server",
     command: "server",
-    find: servers,
+    find: findServers,
     // A server with an address was found by the cluster's port.
     belongs: (row, { metadata }) =>
-      addressesOf(row).length > 0 || (clusterOf(metadata) ?? "") === clusterOf(row["metadata"]),
-    progress: progressOfServer,
+      listAddresses(row).length > 0 || (getClusterName(metadata) ?? "") === getClusterName(row["metadata"]),
+    progress: getServerProgress,
   },
   openstack_compute_servergroup_v2: {
     what: "server group",
     command: "server group",
-    find: async (wanted, cloud) =>
-      named(await cloud.list("compute", "/os-server-groups", "server_groups"), wanted, cloud),
+    find: async (desired, cloud) =>
+      filterByName(await cloud.list("compute", "/os-server-groups", "server_groups"), desired, cloud),
     inUse: ({ members }) => Array.isArray(members) && members.length > 0,
   },
   openstack_blockstorage_volume_v3: {
     what: "volume",
     command: "volume",
-    find: async (wanted, cloud) => named(await volumes(cloud), wanted, cloud),
-    inUse: ({ attachments }) => objects(attachments).length > 0,
-    progress: progressOfVolume,
+    find: async (desired, cloud) => filterByName(await listVolumes(cloud), desired, cloud),
+    inUse: ({ attachments }) => toObjects(attachments).length > 0,
+    progress: getVolumeProgress,
   },
   openstack_compute_volume_attach_v2: {
     what: "volume attachment",
     command: "volume",
-    find: async (wanted, cloud) =>
-      (await volumes(cloud)).filter(
-        (row) => idOf(row) === wanted["volume_id"] && isAttachedTo(row, wanted["instance_id"]),
+    find: async (desired, cloud) =>
+      (await listVolumes(cloud)).filter(
+        (row) => getId(row) === desired["volume_id"] && isAttachedTo(row, desired["instance_id"]),
       ),
-    id: (row, wanted) => `${text(wanted, "instance_id") ?? ""}/${idOf(row)}`,
+    id: (row, desired) => `${getString(desired, "instance_id") ?? ""}/${getId(row)}`,
   },
 };
