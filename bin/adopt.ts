@@ -9,61 +9,64 @@ import { adaptCommands } from "./lib/cli/adapt-commands";
 import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { type Cloud, StackCloud } from "./lib/openstack/resources/cloud";
-import { findLeftovers, type Leftover } from "./lib/openstack/resources/leftovers";
-import { findNameConflicts, NAME_CONFLICT_ADVICE, type NameConflict } from "./lib/openstack/resources/name-conflicts";
+import {
+  findLeftovers,
+  findNameConflicts,
+  type Leftover,
+  NAME_CONFLICT_ADVICE,
+} from "./lib/openstack/resources/leftovers";
 import { omitResources, type State } from "./lib/tofu/stack";
 import { StackDirectory } from "./lib/tofu/stack-directory";
 
 const formatResource = ({ kind, name, id }: CloudResource): string => `  ${kind.what} ${name}: ${id}`;
 
-const describeCreation = ({ createdAt: date }: CloudResource): string => `made ${date ?? "at an unknown time"}`;
+const describeCreation = ({ createdAt }: CloudResource | Leftover): string =>
+  `made ${createdAt ?? "at an unknown time"}`;
 
 /** Command that deletes a resource. That of a record also needs its zone. */
 const formatDeleteCommand = ({ kind, id, cloudId }: CloudResource): string =>
   `openstack ${kind.command} delete ${kind.command === "recordset" ? id.replace("/", " ") : cloudId}`;
 
+/** Prints a heading and its entries; nothing if there are none. */
+function printSection(heading: string, entries: readonly string[]): void {
+  if (entries.length > 0) for (const line of [heading, ...entries]) console.log(line);
+}
+
+const formatWithStatus = (resource: CloudResource): string => `${formatResource(resource)}, ${resource.status ?? ""}`;
+const formatWithDate = (resource: CloudResource): string =>
+  `${formatResource(resource)}, ${describeCreation(resource)}`;
+
 function reportProblems({ ambiguous, unfinished, failed, unproven }: AdoptionResult): void {
-  if (failed.length > 0) {
-    console.log("These resources have failed or are incomplete. Delete or repair them, and run this command again:");
-    for (const resource of failed) {
-      console.log(
-        `${formatResource(resource)}, ${resource.status ?? ""}, ${describeCreation(resource)}\n    ${formatDeleteCommand(resource)}`,
-      );
-    }
-  }
-  if (unfinished.length > 0) {
-    console.log("OpenStack is still changing these resources. Run this command again when they are active or stopped:");
-    for (const resource of unfinished) console.log(`${formatResource(resource)}, ${resource.status ?? ""}`);
-  }
+  printSection(
+    "These resources have failed or are incomplete. Delete or repair them, and run this command again:",
+    failed.map((one) => `${formatWithStatus(one)}, ${describeCreation(one)}\n    ${formatDeleteCommand(one)}`),
+  );
+  printSection(
+    "OpenStack is still changing these resources. Run this command again when they are active or stopped:",
+    unfinished.map(formatWithStatus),
+  );
   for (const resources of ambiguous) {
-    console.log(
+    printSection(
       "The cluster needs one of these, but cannot tell which. Delete the others, and run this command again:",
+      resources.map(formatWithDate),
     );
-    for (const resource of resources) console.log(`${formatResource(resource)}, ${describeCreation(resource)}`);
   }
-  if (unproven.length > 0) {
-    console.log(
-      "These have the name of a missing resource, but no tag or relation that shows that they belong to this cluster:",
-    );
-    for (const resource of unproven) console.log(`${formatResource(resource)}, ${describeCreation(resource)}`);
-    console.log("If some belong to it, run this command again with their IDs; if none do, choose another name:");
-    console.log(adaptCommands(`  npm run adopt -- ${unproven.map(({ cloudId }) => `--also ${cloudId}`).join(" ")}`));
-  }
+  if (unproven.length === 0) return;
+  printSection(
+    "These have the name of a missing resource, but no tag or relation that shows that they belong to this cluster:",
+    unproven.map(formatWithDate),
+  );
+  console.log("If some belong to it, run this command again with their IDs; if none do, choose another name:");
+  console.log(adaptCommands(`  npm run adopt -- ${unproven.map(({ cloudId }) => `--also ${cloudId}`).join(" ")}`));
 }
 
 /** Resources of other owners stay; the next apply creates the missing ones beside them. */
 function reportOthers({ theirs, absent }: AdoptionResult): void {
-  if (theirs.length > 0) {
-    console.log("These have the name of a missing resource, but tags of another owner. They stay unchanged:");
-    for (const resource of theirs) console.log(formatResource(resource));
-  }
+  printSection(
+    "These have the name of a missing resource, but tags of another owner. They stay unchanged:",
+    theirs.map(formatResource),
+  );
   if (absent.length > 0) console.log(`Missing in OpenStack too, to be created by the next apply: ${absent.length}.`);
-}
-
-function reportNameConflicts(servers: readonly NameConflict[]): void {
-  if (servers.length === 0) return;
-  console.log(`These servers have the name of one of the cluster's, but not its port; ${NAME_CONFLICT_ADVICE}:`);
-  for (const { name, id } of servers) console.log(`  server ${name}: ${id}`);
 }
 
 /** Resources of the cluster that later ones have replaced. */
@@ -75,10 +78,9 @@ function reportLeftovers(left: readonly Leftover[], desired: ReadonlySet<string>
   console.log(
     "Delete those that are not needed, in this order. Check the content of volumes first, and the owner of those with 'only the name matches':",
   );
-  for (const { what, name, id, createdAt: date, proven, used, removal } of left) {
-    console.log(
-      `  ${what} ${name}: ${id}, made ${date ?? "at an unknown time"}${proven ? "" : ", only the name matches"}`,
-    );
+  for (const leftover of left) {
+    const { what, name, id, proven, used, removal } = leftover;
+    console.log(`  ${what} ${name}: ${id}, ${describeCreation(leftover)}${proven ? "" : ", only the name matches"}`);
     if (used) console.log("    A server in the state uses it. Replace that server first; the next plan says how.");
     else for (const command of removal) console.log(`    ${command}`);
   }
@@ -119,15 +121,19 @@ async function main(_: readonly string[], option: (name: string) => readonly str
   const state = await directory.readState();
   let login: Promise<Cloud> | undefined;
   const openCloud = () => (login ??= StackCloud.login(stack));
-  const deleted =
-    state === undefined || state.resources.length === 0 ? new Set<string>() : await directory.findDeleted();
-  const found = await find(stack, omitResources(state, deleted), openCloud, new Set(option("also")));
+  const isEmpty = state === undefined || state.resources.length === 0;
+  const deleted = isEmpty ? new Set<string>() : await directory.findDeleted();
+  const living = omitResources(state, deleted);
+  const found = await find(stack, living, openCloud, new Set(option("also")));
   const { adopted, superfluous, ambiguous, unfinished, failed, unproven } = found;
   const matches = [adopted, superfluous, ...ambiguous, unfinished, failed].flat();
-  const foreign = (await findNameConflicts(stack, omitResources(state, deleted), openCloud)).filter(
+  const foreign = (await findNameConflicts(stack, living, openCloud)).filter(
     ({ id }) => !matches.some(({ cloudId }) => cloudId === id),
   );
-  reportNameConflicts(foreign);
+  printSection(
+    `These servers have the name of one of the cluster's, but not its port; ${NAME_CONFLICT_ADVICE}:`,
+    foreign.map(({ name, id }) => `  server ${name}: ${id}`),
+  );
   reportProblems(found);
   if ([failed, unfinished, ambiguous, unproven].some(({ length }) => length > 0)) {
     console.log("The state is unchanged.");
@@ -140,8 +146,7 @@ async function main(_: readonly string[], option: (name: string) => readonly str
   const after = adopted.length === 0 ? repairedState : addToState(repairedState, adopted, stack, provider);
   if (after !== undefined && adopted.length + repaired.size > 0) {
     const backupFile = await directory.push(state, { ...after, serial: (state?.serial ?? 0) + 1 });
-    if (adopted.length > 0) console.log("Now in the state:");
-    for (const resource of adopted) console.log(formatResource(resource));
+    printSection("Now in the state:", adopted.map(formatResource));
     for (const address of repaired) console.log(`No longer marked for replacement, since it is complete: ${address}`);
     if (backupFile !== undefined) console.log(`The previous state is saved in ${backupFile}.`);
   } else console.log("The state lacks nothing that is in OpenStack.");
@@ -149,15 +154,13 @@ async function main(_: readonly string[], option: (name: string) => readonly str
     ({ id }) => !foreign.some((server) => server.id === id),
   );
   const others = superfluous.filter(({ cloudId }) => !left.some(({ id }) => id === cloudId));
-  if (others.length > 0) {
-    console.log(
-      "These have the same names as adopted resources, but no relation to the cluster. Delete them if they are not needed:",
-    );
-    for (const resource of others) console.log(`${formatResource(resource)}\n    ${formatDeleteCommand(resource)}`);
-  }
+  printSection(
+    "These have the same names as adopted resources, but no relation to the cluster. Delete them if they are not needed:",
+    others.map((one) => `${formatResource(one)}\n    ${formatDeleteCommand(one)}`),
+  );
   reportLeftovers(left, listNamesToCreate(found));
   if (adopted.length === 0) return;
-  if (state === undefined || state.resources.length === 0) {
+  if (isEmpty) {
     console.log(
       `The state was empty. If this project has another cluster ${config.name}, which is not yours, all of this belongs to it: choose a new name, and neither apply nor destroy with this state.`,
     );

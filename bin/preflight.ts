@@ -7,8 +7,7 @@ import { adaptCommands } from "./lib/cli/adapt-commands";
 import { replaceFile } from "./lib/cluster/edited-file";
 import { EXIT_STATUS } from "./lib/cli/exit-status";
 import { runPreflight } from "./lib/preflight/preflight";
-import { formatPreflight } from "./lib/preflight/screen";
-import { buildCorrection } from "./lib/preflight/screen";
+import { buildCorrection, formatPreflight } from "./lib/preflight/screen";
 
 void command(
   {

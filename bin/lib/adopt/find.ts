@@ -1,6 +1,6 @@
 import type { Cloud, Row } from "../openstack/resources/cloud";
-import { getId, getString, type Kind, type Progress } from "../openstack/resources/kind";
-import { DATA, KINDS } from "../openstack/resources/kinds";
+import { getId, getString, type Kind, parseTags, type Progress } from "../openstack/resources/kind";
+import { findData, KINDS } from "../openstack/resources/kinds";
 import { findMissingResources, type StackResource } from "../tofu/resources";
 import type { Json, JsonObject, Stack, State } from "../tofu/stack";
 import { KnownAttributes } from "./known-attributes";
@@ -9,38 +9,13 @@ import { KnownAttributes } from "./known-attributes";
  * Owner of a resource that matches by name: this cluster, another one, or unknown, since its type has no tags or an apply was
  * killed before it set them.
  */
-export type Owner = "ours" | "theirs" | "unknown";
-
-/** Evidence of an owner. */
-interface Evidence {
-  /** Tags in the stack; undefined for a type without tags. */
-  readonly tags: Json | undefined;
-  /** Attributes of the stack whose values are known. */
-  readonly desired: JsonObject;
-  readonly kind: Kind;
-  /** The resource as OpenStack lists it. */
-  readonly row: Row;
-  /** ID in OpenStack. */
-  readonly id: string;
-}
-
-/** Finds the owner by the cluster's tag, or by relations to known resources. */
-export function findOwner({ tags, desired, kind, row, id }: Evidence, known: KnownAttributes): Owner {
-  const [found, tag] = [parseTags(row["tags"]), parseTags(tags).find((one) => one.startsWith("cluster="))];
-  if (tag !== undefined && found.length > 0) return found.includes(tag) ? "ours" : "theirs";
-  const belongs = known.isMentioned(id) || known.refersToKnown(row) || (kind.belongs?.(row, desired) ?? false);
-  return belongs ? "ours" : "unknown";
-}
-
-/** Tags of a resource in OpenStack or in the stack. */
-const parseTags = (value: Json | undefined): readonly string[] =>
-  Array.isArray(value) ? (value as readonly Json[]).filter((tag) => typeof tag === "string") : [];
+type Owner = "ours" | "theirs" | "unknown";
 
 /** A resource in OpenStack that the stack has and the state lacks. */
 export interface CloudResource {
   readonly desired: StackResource;
   readonly kind: Kind;
-  /** Name in messages. */
+  /** Name in messages; without one, its ID in the stack. */
   readonly name: string;
   /** ID in the state. */
   readonly id: string;
@@ -97,9 +72,10 @@ export async function find(
   const desired = findMissingResources(stack, state);
   for (const [type, kind] of Object.entries(KINDS)) {
     for (const one of desired.filter((resource) => resource.type === type)) {
-      await addData(one, stack, known, cloud);
-      const named = await findCandidates(one, kind, known, await cloud());
-      const filterByOwner = (owner: Owner) => named.filter((match) => resolveOwner(match, known, also) === owner);
+      const client = await cloud();
+      await addData(one.body, stack, known, client);
+      const named = await findCandidates(one, kind, known, client);
+      const filterByOwner = (owner: Owner) => named.filter((match) => findOwner(match, known, also) === owner);
       const filterByProgress = (progress: Progress, matches: readonly Candidate[]) =>
         matches.filter(({ row }) => (kind.progress?.(row) ?? "ready") === progress);
       const [ours, unknown] = [filterByOwner("ours"), filterByOwner("unknown")];
@@ -152,7 +128,7 @@ async function findCandidates(
       return {
         desired,
         kind,
-        name: getResourceName(desired),
+        name: getString(desired.body, "name") ?? desired.name.replace(/_[0-9A-F]{8}$/, ""),
         id,
         cloudId: getId(row),
         status: getString(row, "status") ?? getString(row, "provisioning_status"),
@@ -164,18 +140,17 @@ async function findCandidates(
     .filter(({ id }) => !known.isClaimed(desired.type, id));
 }
 
-function resolveOwner(
+/** Finds the owner by the cluster's tag, or by relations to known resources. */
+function findOwner(
   { desired, kind, row, cloudId, attributes }: Candidate,
   known: KnownAttributes,
   also: ReadonlySet<string>,
 ): Owner {
-  const owner = findOwner({ tags: desired.body["tags"], desired: attributes, kind, row, id: cloudId }, known);
-  return owner === "unknown" && also.has(cloudId) ? "ours" : owner;
-}
-
-/** Name of a resource; without one, its ID in the stack. */
-function getResourceName({ body, name }: StackResource): string {
-  return getString(body, "name") ?? name.replace(/_[0-9A-F]{8}$/, "");
+  const tags = parseTags(row["tags"]);
+  const tag = parseTags(desired.body["tags"]).find((one) => one.startsWith("cluster="));
+  if (tag !== undefined && tags.length > 0) return tags.includes(tag) ? "ours" : "theirs";
+  const belongs = known.isMentioned(cloudId) || known.refersToKnown(row) || (kind.belongs?.(row, attributes) ?? false);
+  return belongs || also.has(cloudId) ? "ours" : "unknown";
 }
 
 /** Of several matches, the one that the state refers to; otherwise the one that belongs to a known resource or is in use. */
@@ -190,22 +165,17 @@ function pickMostRelated(matches: readonly Candidate[], known: KnownAttributes):
 }
 
 /** Looks up data sources in OpenStack, since a lost state lacks them too. */
-async function addData(
-  { body }: Pick<StackResource, "body">,
-  stack: Stack,
-  known: KnownAttributes,
-  cloud: () => Promise<Cloud>,
-): Promise<void> {
+async function addData(body: Json, stack: Stack, known: KnownAttributes, cloud: Cloud): Promise<void> {
   for (const [, type = "", name = ""] of JSON.stringify(body).matchAll(/\$\{data\.(\w+)\.([\w-]+)\./g)) {
     const address = `data.${type}.${name}`;
     const source = stack.data?.[type]?.[name];
     if (known.has(address) || source === undefined) continue;
     // A subnet is looked up in its network.
     const { network_id: written = null } = source;
-    await addData({ body: { written } }, stack, known, cloud);
+    await addData(written, stack, known, cloud);
     const network = known.resolve(written);
     if (network === undefined) continue;
-    const rows = (await DATA[type]?.({ ...source, network_id: network }, await cloud())) ?? [];
+    const rows = await findData(type, { ...source, network_id: network }, cloud);
     if (rows.length === 1 && rows[0] !== undefined) known.add(address, type, { id: getId(rows[0]) });
   }
 }

@@ -1,5 +1,6 @@
 import { isIpv4, isIpv6 } from "../../../constructs/config/ip";
 import { IPV4_EXPRESSION, IPV6_EXPRESSION } from "../../../constructs/openstack/port";
+import { getValueAt } from "../../../runtime/common/json";
 import { getResourceAddress, type Json, type JsonObject, type State } from "../tofu/stack";
 
 const REFERENCE = /\$\{((?:data\.)?[\w-]+\.[\w-]+)((?:\.[\w-]+|\[\d+\])+)\}/g;
@@ -77,7 +78,7 @@ export class KnownAttributes {
         createPortReplacer((ips) => ips.sort().find(isIpv6)),
       );
     const resolved = addressed.replaceAll(REFERENCE, (expression, address: string, path: string) => {
-      const found = getAtPath(this.attributes.get(address), path.match(/[\w-]+/g) ?? []);
+      const found = getValueAt(this.attributes.get(address), path.match(/[\w-]+/g) ?? []);
       return typeof found === "string" ? found : expression;
     });
     if (/(?<!\$)\$\{|(?<!%)%\{/.test(resolved)) return undefined;
@@ -85,16 +86,7 @@ export class KnownAttributes {
   }
 }
 
-function getAtPath(value: Json | undefined, path: readonly string[]): Json | undefined {
-  return path.reduce<Json | undefined>(
-    (inner, key) =>
-      inner !== null && typeof inner === "object" ? (inner as Readonly<Record<string, Json>>)[key] : undefined,
-    value,
-  );
-}
-
-/** All strings in a value. */
-export function collectStrings(value: Json): string[] {
+function collectStrings(value: Json): string[] {
   if (typeof value === "string") return [value];
   return value !== null && typeof value === "object" ? Object.values(value).flatMap(collectStrings) : [];
 }

@@ -110,14 +110,14 @@ async function expire(bucket: Bucket, { key }: S3State, done: string[], problems
 
 /** Rules for all objects with the state's key as prefix, such as its lock and plans. Keys need no escaping in XML. */
 const buildLifecycleRules = (id: string, key: string): string =>
-  rule(
+  buildRule(
     `versions-${id}`,
     key,
     "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>" +
       `<NoncurrentVersionExpiration><NoncurrentDays>${VERSION_DAYS}</NoncurrentDays></NoncurrentVersionExpiration>`,
-  ) + rule(`plans-${id}`, `${key}.plan-`, `<Expiration><Days>${PLAN_DAYS}</Days></Expiration>`);
+  ) + buildRule(`plans-${id}`, `${key}.plan-`, `<Expiration><Days>${PLAN_DAYS}</Days></Expiration>`);
 
-const rule = (id: string, prefix: string, what: string): string =>
+const buildRule = (id: string, prefix: string, what: string): string =>
   `<Rule><ID>${id}</ID><Filter><Prefix>${prefix}</Prefix></Filter><Status>Enabled</Status>${what}</Rule>`;
 
 const toRefusalProblem = (what: string, response: HttpResponse, remedy: string): Problem => ({

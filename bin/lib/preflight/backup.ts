@@ -1,11 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { HttpResponse } from "../../../runtime/http";
 import { type CheckOutcome, type Problem, toOutcome } from "../cluster/checks";
 import { Bucket, buildAwsEndpoint, formatS3Error, readCredentialsFile } from "../s3/bucket";
 import { checkRemoval, remove, write } from "../s3/test-object";
-import type { Check } from "./check";
+import { type Check, findMissingFiles } from "./check";
 
 type Backup = NonNullable<ResolvedClusterConfig["backup"]["etcd"]>;
 
@@ -15,23 +14,13 @@ export const backupCheck: Check = {
   isNeeded: ({ config }) => config.backup.etcd !== undefined,
   run: async ({ config: { backup } }) => {
     if (backup.etcd === undefined) return "";
-    const missing = findMissingFiles(backup.etcd);
+    const missing = findMissingFiles([
+      ["backup.etcd.s3.credentialsFile", backup.etcd.s3.credentialsFile],
+      ["backup.etcd.encryptionKeyFile", backup.etcd.encryptionKeyFile],
+    ]);
     return missing.length > 0 ? missing : checkStore(backup.etcd);
   },
 };
-
-/** Problems of missing files, which the apply reads. */
-function findMissingFiles({ encryptionKeyFile, s3 }: Backup): readonly Problem[] {
-  const files = {
-    "backup.etcd.s3.credentialsFile": s3.credentialsFile,
-    "backup.etcd.encryptionKeyFile": encryptionKeyFile,
-  };
-  return Object.entries(files).flatMap(([key, file]) =>
-    file === undefined || existsSync(file)
-      ? []
-      : [{ text: `${file} is not on this machine`, remedy: `put it there, or correct ${key}` }],
-  );
-}
 
 async function checkStore({ s3 }: Backup): Promise<CheckOutcome> {
   const { bucket: name, region, endpoint, prefix, credentialsFile } = s3;
@@ -41,12 +30,7 @@ async function checkStore({ s3 }: Backup): Promise<CheckOutcome> {
     return [{ text: `${credentialsFile} has no keys of the profile "default"`, remedy }];
   }
   // The same settings as rclone's in the cluster, which does not have this machine's variables.
-  const location = {
-    bucket: name,
-    region,
-    endpoint: endpoint ?? buildAwsEndpoint(region),
-    pathStyle: endpoint !== undefined,
-  };
+  const location = { ...s3, endpoint: endpoint ?? buildAwsEndpoint(region), pathStyle: endpoint !== undefined };
   const bucket = new Bucket(location, credentials);
   const listed = await bucket.request("GET", "", { query: `max-keys=1&prefix=${encodeURIComponent(prefix)}` });
   if (listed.status === 404) {

@@ -2,8 +2,7 @@ import type { OpenStack } from "../../../runtime/openstack/client";
 import { getMessage } from "../../../runtime/result";
 import { type Problem, toOutcome } from "../cluster/checks";
 import { buildTofuExports } from "../openstack/exports";
-import type { CheckContext, CloudCheck } from "./check";
-import { listDesiredVolumes } from "./desired";
+import { type CheckContext, type CloudCheck, dedupeBy, listDesiredVolumes } from "./check";
 
 /** Services that an apply needs, each with the remedy for a cloud without it. */
 const SERVICES: readonly (readonly [type: string, needed: (context: CheckContext) => boolean, remedy: string])[] = [
@@ -36,7 +35,7 @@ export const credentialsCheck: CloudCheck = {
       ...checkProject(context, cloud),
       ...checkRegion(context, cloud),
       ...checkKeystone(context, cloud),
-      ...checkVariables(context, process.env),
+      ...checkVariables(context),
       ...(await checkEndpoints(cloud)),
     ];
     const where = region === undefined ? "" : `, region ${region}`;
@@ -99,19 +98,17 @@ function checkRegion(context: CheckContext, cloud: OpenStack): readonly Problem[
   }
   const configured = credentials.entry?.region_name;
   const isOverruled = context.settings.region === undefined && configured !== undefined && configured !== region;
-  return [
-    ...(isOverruled && isFirstApply(context)
-      ? [
-          {
-            text: `an apply would use region ${region ?? ""}, by OS_REGION_NAME, but the entry ${credentials.entry?.name ?? ""} of clouds.yaml has ${configured}`,
-            remedy: `unset OS_REGION_NAME; if this is intended, set openstack.region to ${region ?? ""}`,
-          },
-        ]
-      : []),
-    ...needed
-      .filter(([type]) => !cloud.has(type))
-      .map(([type, , remedy]) => ({ text: `the cloud has no ${type} service in its catalogue`, remedy })),
-  ];
+  const problems: Problem[] = [];
+  if (isOverruled && isFirstApply(context)) {
+    problems.push({
+      text: `an apply would use region ${region ?? ""}, by OS_REGION_NAME, but the entry ${credentials.entry?.name ?? ""} of clouds.yaml has ${configured}`,
+      remedy: `unset OS_REGION_NAME; if this is intended, set openstack.region to ${region ?? ""}`,
+    });
+  }
+  for (const [type, , remedy] of needed) {
+    if (!cloud.has(type)) problems.push({ text: `the cloud has no ${type} service in its catalogue`, remedy });
+  }
+  return problems;
 }
 
 /** True if the selected region does not exist. */
@@ -126,12 +123,8 @@ function checkKeystone({ stack }: CheckContext, cloud: OpenStack): readonly Prob
   if (cloud.has("identity", region) || (configured === undefined && isUnknownRegion(cloud))) return [];
   const regions = cloud.listRegions("identity");
   if (regions.length === 0) {
-    return [
-      {
-        text: "the catalogue has no Keystone (identity), which every plan needs",
-        remedy: "ask the cloud's operator to add its endpoint",
-      },
-    ];
+    const remedy = "ask the cloud's operator to add its endpoint";
+    return [{ text: "the catalogue has no Keystone (identity), which every plan needs", remedy }];
   }
   return [
     {
@@ -152,10 +145,9 @@ const SERVER_VARIABLES = [
   ["OS_IMAGE_ID", "image_name", "image"],
 ] as const;
 
-function checkVariables({ desired }: CheckContext, variables: NodeJS.ProcessEnv): readonly Problem[] {
-  const servers = desired.filter(({ type }) => type === "openstack_compute_instance_v2");
+function checkVariables({ servers }: CheckContext): readonly Problem[] {
   return SERVER_VARIABLES.filter(
-    ([name, key]) => variables[name] && servers.some(({ body }) => body[key] !== undefined),
+    ([name, key]) => process.env[name] && servers.some(({ body }) => body[key] !== undefined),
   ).map(([name, , what]) => ({
     text: `${name} is set, and would give servers another ${what} than the cluster file says`,
     remedy: `unset ${name}`,
@@ -183,7 +175,7 @@ async function checkEndpoints(cloud: OpenStack): Promise<readonly Problem[]> {
     }),
   );
   // Several services may have the same remedy.
-  return [...new Map(problems.flat().map((problem) => [problem.remedy, problem])).values()];
+  return dedupeBy(problems.flat(), ({ remedy }) => remedy);
 }
 
 const toVersionProblem = (service: string, address: string): Problem => ({

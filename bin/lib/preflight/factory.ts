@@ -4,8 +4,7 @@ import { schematicId } from "../../../constructs/machine/schematic";
 import { type HttpResponse, send, type TlsSettings } from "../../../runtime/http";
 import { resolveCredentials } from "../../../runtime/openstack/clouds";
 import { type CheckOutcome, type Problem, toOutcome } from "../cluster/checks";
-import type { Check, CheckContext } from "./check";
-import { sortUnique } from "./desired";
+import { type Check, type CheckContext, dedupeBy, listProblems, sortUnique } from "./check";
 
 type Factory = Extract<ResolvedImage, { kind: "factory" }>;
 
@@ -17,14 +16,23 @@ interface ImageDownload {
 
 const REQUEST_TIMEOUT = 20;
 
+const request = (method: string, url: string, trust: TlsSettings) =>
+  send(method, url, {}, undefined, trust, REQUEST_TIMEOUT);
+
+const isReachable = (url: string, trust: TlsSettings): Promise<boolean> =>
+  request("GET", url, trust).then(
+    () => true,
+    () => false,
+  );
+
 /** Distinct images that the apply downloads for nodes. */
-function listDownloads({ config }: Pick<CheckContext, "config">): readonly ImageDownload[] {
+function listDownloads({ config }: CheckContext): readonly ImageDownload[] {
   const fetched = listPools(config).flatMap((pool) => {
     const image = getPoolImage(pool, config);
     const key = pool.image === undefined ? "image" : `${getPoolPath(pool).join(".")}.image`;
     return image.kind === "factory" ? [{ image, key }] : [];
   });
-  return [...new Map(fetched.map((one) => [buildImageUrl(one.image, ""), one])).values()];
+  return dedupeBy(fetched, ({ image }) => buildImageUrl(image, ""));
 }
 
 const buildImageUrl = ({ url, schematic, architecture, format }: Factory, talos: string): string =>
@@ -46,13 +54,8 @@ export const factoryCheck: Check = {
         }
       }),
     );
-    const problems = new Map(
-      outcomes.flatMap((one) => (typeof one === "string" ? [] : one)).map((one) => [one.text, one]),
-    );
-    return toOutcome(
-      [...problems.values()],
-      sortUnique(outcomes.flatMap((one) => (typeof one === "string" ? [one] : []))).join(", "),
-    );
+    const problems = dedupeBy(outcomes.flatMap(listProblems), ({ text }) => text);
+    return toOutcome(problems, sortUnique(outcomes.filter((one) => typeof one === "string")).join(", "));
   },
 };
 
@@ -72,10 +75,7 @@ function resolveTlsOptions({ settings }: CheckContext): TlsSettings {
 
 /** Problem of a server with an untrusted certificate; other errors are thrown again. */
 async function diagnoseUntrusted(url: string, trust: TlsSettings, error: unknown): Promise<Problem> {
-  if (trust.verify === false || !url.startsWith("https:")) throw error;
-  await send("GET", url, {}, undefined, { verify: false }, REQUEST_TIMEOUT).catch(() => {
-    throw error;
-  });
+  if (trust.verify === false || !url.startsWith("https:") || !(await isReachable(url, { verify: false }))) throw error;
   return {
     text: `the apply could not download the image: OpenStack's provider does not trust the certificate of ${url}`,
     remedy:
@@ -88,11 +88,7 @@ async function diagnoseUntrusted(url: string, trust: TlsSettings, error: unknown
 /** Problem of an untrusted server whose certificate the provider does not verify. */
 async function checkUnverifiedDownload({ url, sha256 }: Factory, trust: TlsSettings): Promise<readonly Problem[]> {
   if (trust.verify !== false || sha256 !== undefined || !url.startsWith("https:")) return [];
-  const isKnown = await send("GET", url, {}, undefined, {}, REQUEST_TIMEOUT).then(
-    () => true,
-    () => false,
-  );
-  if (isKnown) return [];
+  if (await isReachable(url, {})) return [];
   return [
     {
       text: `the certificate of ${url} is not trusted, and with verify: false the apply would accept an image from any server`,
@@ -107,7 +103,7 @@ const PACKED = /^(application\/)?(x-)?(gz|gzip|bzip2|xz|zst|zstd)$/;
 /** Requests the image itself, since a mirror has files but no lists. */
 async function checkMirror({ image, key }: ImageDownload, talos: string, trust: TlsSettings): Promise<CheckOutcome> {
   const address = buildImageUrl(image, talos);
-  const { status, headers } = await send("HEAD", address, {}, undefined, trust, REQUEST_TIMEOUT);
+  const { status, headers } = await request("HEAD", address, trust);
   if (status >= 400) {
     const remedy = `put the image there, or correct image.factoryUrl, ${key}.schematic, image.format or talos.version`;
     return [{ text: `${address} returns HTTP ${status}`, remedy }];
@@ -120,23 +116,18 @@ async function checkMirror({ image, key }: ImageDownload, talos: string, trust: 
     text: `${address} has the content type ${type || "none"}, which does not tell OpenStack's provider how to unpack it`,
     remedy: `let the mirror send the type application/${image.format.replace("raw.", "").replace("gz", "gzip")}, or set image.format to raw or qcow2`,
   };
-  const isPacked = image.format.startsWith("raw.");
-  return toOutcome(
-    [
-      ...(isPacked && !declaresCompression ? [contentTypeProblem] : []),
-      ...(await checkUnverifiedDownload(image, trust)),
-    ],
-    image.url,
-  );
+  const problems = image.format.startsWith("raw.") && !declaresCompression ? [contentTypeProblem] : [];
+  return toOutcome([...problems, ...(await checkUnverifiedDownload(image, trust))], image.url);
 }
 
 /** Checks the lists of Image Factory, since a request for an image would build it, which takes minutes. */
 async function checkFactory({ image, key }: ImageDownload, talos: string, trust: TlsSettings): Promise<CheckOutcome> {
   const { url, schematic } = image;
-  const get = (address: string) => send("GET", address, {}, undefined, trust, REQUEST_TIMEOUT);
   const [versions, extensions] = await Promise.all([
-    get(`${url}/versions`),
-    schematic.extensions.length === 0 ? undefined : get(`${url}/version/${talos}/extensions/official`),
+    request("GET", `${url}/versions`, trust),
+    schematic.extensions.length === 0
+      ? undefined
+      : request("GET", `${url}/version/${talos}/extensions/official`, trust),
   ]);
   if (versions.status === 404) return `${url} answers, and has no list of versions`;
   const known = parseList(versions);

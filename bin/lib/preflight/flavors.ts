@@ -3,9 +3,7 @@ import { isUuid } from "../../../constructs/config/texts";
 import { formatList } from "../cli/format";
 import { type Problem, toOutcome } from "../cluster/checks";
 import { type Flavor, listFlavors } from "../openstack/lists";
-import type { CloudCheck } from "./check";
-import { type DesiredServer, getLiteral, sortUnique } from "./desired";
-import { listNewServers } from "./new-servers";
+import { type CloudCheck, dedupeBy, type DesiredServer, getLiteral, listNewServers, sortUnique } from "./check";
 
 /** Flavors that the provider finds for a text: the stack gives it a UUID as an ID, and everything else as a name. */
 const findFlavors = (text: string, flavors: readonly Flavor[]): readonly Flavor[] =>
@@ -14,6 +12,9 @@ const findFlavors = (text: string, flavors: readonly Flavor[]): readonly Flavor[
 /** Finds a flavor by name or UUID. */
 export const findFlavor = (text: string, flavors: readonly Flavor[]): Flavor | undefined =>
   findFlavors(text, flavors)[0];
+
+/** One server of each pool, whose servers all have the same size. */
+export const pickOnePerPool = (servers: readonly DesiredServer[]) => dedupeBy(servers, ({ configKey }) => configKey);
 
 /** Minimum memory of Talos in MiB. https://docs.siderolabs.com/talos/v1.13/getting-started/system-requirements */
 const MIN_MEMORY = { controlPlane: 2048, worker: 1024 };
@@ -59,13 +60,8 @@ function checkFlavor(
         : ["the name of a flavor", looseMatch.id];
     const text = `${configKey}: ${name} is ${is}, and only a UUID counts as an ID`;
     if (findFlavors(value, flavors).length !== 1) return [{ text, remedy: chooseAnother }];
-    return [
-      {
-        text,
-        remedy: `set ${configKey}.flavor to ${value}`,
-        changes: [{ path: [...configKey.split("."), "flavor"], value }],
-      },
-    ];
+    const changes = [{ path: [...configKey.split("."), "flavor"], value }];
+    return [{ text, remedy: `set ${configKey}.flavor to ${value}`, changes }];
   }
   if (duplicate !== undefined) {
     const ids = findFlavors(name, flavors).map(({ id }) => id);
@@ -97,10 +93,8 @@ export const flavorsCheck: CloudCheck = {
   run: async (context, cloud) => {
     const { servers } = context;
     const flavors = await listFlavors(cloud);
-    // Servers of a pool have the same size.
-    const pools = new Map(servers.map((server) => [server.configKey, server]));
     const growing = new Set(listNewServers(context).map(({ configKey }) => configKey));
-    const problems = [...pools.values()].flatMap((server) =>
+    const problems = pickOnePerPool(servers).flatMap((server) =>
       checkFlavor(server, flavors, cloud.has("volumev3"), growing.has(server.configKey)),
     );
     return toOutcome(problems, sortUnique(servers.map(({ flavor }) => flavor)).join(", "));

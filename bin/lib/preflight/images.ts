@@ -6,11 +6,18 @@ import { formatList } from "../cli/format";
 import { type Problem, toOutcome } from "../cluster/checks";
 import { type Flavor, listFlavors } from "../openstack/lists";
 import { appendQuery } from "../openstack/resources/kind";
-import type { CheckContext, CloudCheck } from "./check";
-import { type DesiredServer, filterByType, getLiteral, sortUnique } from "./desired";
-import { findFlavor } from "./flavors";
-import { listNewServers } from "./new-servers";
-import { findExceededQuotas } from "./quota-use";
+import {
+  type CheckContext,
+  type CloudCheck,
+  dedupeBy,
+  type DesiredServer,
+  filterByType,
+  getLiteral,
+  listNewServers,
+  sortUnique,
+} from "./check";
+import { findFlavor, pickOnePerPool } from "./flavors";
+import { findExceededQuotas } from "./quota";
 
 interface Image {
   readonly id: string;
@@ -57,9 +64,7 @@ function listReferencedImages(context: CheckContext): readonly NamedImage[] {
       servers: findServersUsing(JSON.stringify(("id" in one ? one.id : one.name) ?? "")),
     })),
   ];
-  return [...new Map(all.map((one) => [`${one.name ?? one.id ?? ""} ${one.newest}`, one])).values()].filter(
-    ({ name, id }) => name ?? id,
-  );
+  return dedupeBy(all, (one) => `${one.name ?? one.id ?? ""} ${one.newest}`).filter(({ name, id }) => name ?? id);
 }
 
 /** Servers that are too small for their image. */
@@ -69,28 +74,20 @@ function checkMinimumSize(
   flavors: readonly Flavor[],
 ): readonly Problem[] {
   const { name, min_disk: disk = 0, min_ram: memory = 0 } = image;
-  // Servers of a pool have the same size.
-  const pools = new Map(servers.map((server) => [server.configKey, server]));
-  return [...pools.values()].flatMap(({ configKey, flavor: flavorName, rootVolume }) => {
+  const texts: string[] = [];
+  for (const { configKey, flavor: flavorName, rootVolume } of pickOnePerPool(servers)) {
     const flavor = findFlavor(flavorName, flavors);
     const has = rootVolume?.sizeGiB ?? flavor?.disk ?? Infinity;
     // Nova does not check the disk of a flavor without one.
-    const isDiskSmall = has !== 0 && has < disk;
-    const remedy = "use a larger flavor or root volume, or another image";
-    return [
-      ...(isDiskSmall
-        ? [{ text: `${configKey}: image ${name} needs a disk of ${disk} GiB, but it has ${has}`, remedy }]
-        : []),
-      ...(flavor !== undefined && flavor.ram < memory
-        ? [
-            {
-              text: `${configKey}: image ${name} needs ${memory} MiB of memory, but flavor ${flavorName} has ${flavor.ram}`,
-              remedy,
-            },
-          ]
-        : []),
-    ];
-  });
+    if (has !== 0 && has < disk)
+      texts.push(`${configKey}: image ${name} needs a disk of ${disk} GiB, but it has ${has}`);
+    if (flavor !== undefined && flavor.ram < memory) {
+      texts.push(
+        `${configKey}: image ${name} needs ${memory} MiB of memory, but flavor ${flavorName} has ${flavor.ram}`,
+      );
+    }
+  }
+  return texts.map((text) => ({ text, remedy: "use a larger flavor or root volume, or another image" }));
 }
 
 /** Images that Glance lists only on request, so that OpenTofu does not find them by name. */
@@ -133,12 +130,8 @@ async function checkImage(
   if (image === undefined) {
     const is = images[0] === undefined ? "does not exist" : `is ${images[0].status}`;
     const remedy = "use one of these: openstack image list --status active";
-    return [
-      (name === undefined ? undefined : await explainUnlisted(name, cloud)) ?? {
-        text: `image ${name ?? id ?? ""} ${is}`,
-        remedy,
-      },
-    ];
+    const unlisted = name === undefined ? undefined : await explainUnlisted(name, cloud);
+    return [unlisted ?? { text: `image ${name ?? id ?? ""} ${is}`, remedy }];
   }
   // An existing server does not look its image up again.
   if (newest || images.length === 1 || servers.length === 0) return checkMinimumSize(image, servers, flavors);
@@ -214,7 +207,7 @@ const listImageQueries = ({ config }: CheckContext): readonly string[] =>
   );
 
 /** The image that OpenTofu takes, if there is one; the check of images reports the others. */
-async function find(request: string, cloud: OpenStack): Promise<readonly Image[]> {
+async function findImage(request: string, cloud: OpenStack): Promise<readonly Image[]> {
   const found = request.startsWith("id=")
     ? await cloud.find<Image>("image", `/v2/images/${request.slice(3)}`)
     : (await cloud.list<Image>("image", `/v2/images?${request}&status=active&sort=created_at:desc`, "images"))[0];
@@ -229,7 +222,7 @@ export const guestAgentCheck: CloudCheck = {
   name: "guest agent",
   isNeeded: (context) => listImageQueries(context).length > 0,
   run: async (context, cloud) => {
-    const images = (await Promise.all(listImageQueries(context).map((request) => find(request, cloud)))).flat();
+    const images = (await Promise.all(listImageQueries(context).map((request) => findImage(request, cloud)))).flat();
     const without = images.filter((image) => !isTrueForNova(image[GUEST_AGENT_PROPERTY] ?? ""));
     const agent = new RegExp(`qemu-guest-agent|${schematicId({ extensions: [GUEST_AGENT], kernelArgs: [] })}`);
     const problems = without

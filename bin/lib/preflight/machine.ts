@@ -9,8 +9,7 @@ import { getOutputDirectory } from "../../../runtime/files";
 import { getMessage } from "../../../runtime/result";
 import { type Problem, toOutcome } from "../cluster/checks";
 import type { Json } from "../tofu/stack";
-import type { Check, CheckContext } from "./check";
-import { filterByType, getLiteral } from "./desired";
+import { type Check, type CheckContext, filterByType, findMissingFiles, getLiteral } from "./check";
 
 /** A version of Talos or Kubernetes that the output `rollout` of the last apply has; that of a file without one by default. */
 function findVersion(rollout: Json, what: "Talos" | "Kubernetes"): string {
@@ -27,15 +26,12 @@ function getLastRollout(state: CheckContext["state"]): Json | undefined {
 }
 
 /** True if the next apply gives running nodes another version of Talos. */
-export function upgradesTalos({ state, config: { talos } }: Pick<CheckContext, "state" | "config">): boolean {
+function upgradesTalos({ state, config: { talos } }: CheckContext): boolean {
   const rollout = getLastRollout(state);
   return rollout !== undefined && talos.upgradeTo !== undefined && talos.upgradeTo !== findVersion(rollout, "Talos");
 }
 
-function collectNotes({
-  state,
-  config: { talos, kubernetes },
-}: Pick<CheckContext, "state" | "config">): readonly string[] {
+function collectNotes({ state, config: { talos, kubernetes } }: CheckContext): readonly string[] {
   const rollout = getLastRollout(state);
   if (rollout === undefined) return [];
   const listNotes = (what: "Talos" | "Kubernetes", { upgradeTo }: { readonly upgradeTo: string | undefined }) =>
@@ -80,12 +76,7 @@ const TOOLS: readonly Tool[] = [
     install: "https://docs.siderolabs.com/talos/latest/getting-started/talosctl",
   },
   { command: "kubectl", args: ["version", "--client"], install: "https://kubernetes.io/docs/tasks/tools/" },
-  {
-    command: "node",
-    args: ["--version"],
-    versions: () => ">=20.9.0",
-    install: "https://nodejs.org/en/download",
-  },
+  { command: "node", args: ["--version"], versions: () => ">=20.9.0", install: "https://nodejs.org/en/download" },
   {
     command: "ssh",
     args: ["-V"],
@@ -99,9 +90,6 @@ const TOOLS: readonly Tool[] = [
     install: "the package bind9-dnsutils, bind-utils or bind-tools",
   },
 ];
-
-/** The first version in a text. */
-const parseVersion = (text: string): string | undefined => /\bv?(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(text)?.[1];
 
 async function checkTool(
   { command, args, versions, install }: Tool,
@@ -118,7 +106,7 @@ async function checkTool(
     return [{ text: `${command} does not run: ${reason}`, remedy: `correct that, or install it again: ${install}` }];
   }
   const range = versions?.(context);
-  const version = parseVersion(ended.stdout);
+  const version = /\bv?(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(ended.stdout)?.[1];
   if (range === undefined || version === undefined) return [];
   if (satisfies(version, range, { includePrerelease: true })) return [];
   return [
@@ -160,9 +148,7 @@ export const diskSpaceCheck: Check = {
 };
 
 /** Files of the cluster file that are read only during an apply, with their keys. Other checks cover the rest. */
-const listReferencedFiles = ({
-  config,
-}: Pick<CheckContext, "config">): readonly (readonly [key: string, file: string])[] => [
+const listReferencedFiles = ({ config }: CheckContext): readonly (readonly [key: string, file: string])[] => [
   ...(config.image.kind === "file" ? [["image.file", config.image.path] as const] : []),
   ...config.patches.secret.map((file, i) => [`patches.secret[${i}]`, file] as const),
   ...config.registries.flatMap(({ host, credentialsFile: file }) =>
@@ -180,15 +166,6 @@ export const filesCheck: Check = {
   isNeeded: (context) => listReferencedFiles(context).length > 0,
   run: (context) => {
     const files = listReferencedFiles(context);
-    const missing = files.filter(([, file]) => !existsSync(file));
-    return Promise.resolve(
-      toOutcome(
-        missing.map(([key, file]) => ({
-          text: `${file} is not on this machine`,
-          remedy: `put it there, or correct ${key}`,
-        })),
-        files.map(([, file]) => file).join(", "),
-      ),
-    );
+    return Promise.resolve(toOutcome(findMissingFiles(files), files.map(([, file]) => file).join(", ")));
   },
 };

@@ -1,3 +1,4 @@
+import { isUuid } from "../../../constructs/config/texts";
 import type { OpenStack } from "../../../runtime/openstack/client";
 import { formatList } from "../cli/format";
 import type { Change } from "../cluster/change";
@@ -6,9 +7,66 @@ import { listNetworks, type Network } from "../openstack/lists";
 import { lookUp } from "../openstack/lookups";
 import { getId } from "../openstack/resources/kind";
 import type { Json, JsonObject, Stack } from "../tofu/stack";
-import type { CheckContext, CloudCheck } from "./check";
-import { filterByType, getLiteral, sortUnique } from "./desired";
-import { listNamedNetworks, type NamedNetwork } from "./named-networks";
+import { type CheckContext, type CloudCheck, dedupeBy, filterByType, getLiteral, sortUnique } from "./check";
+
+/** Resource type of a network. */
+export const NETWORK = "openstack_networking_network_v2";
+
+/** An existing network, by name or ID. */
+export interface NamedNetwork {
+  readonly name?: string | undefined;
+  readonly id?: string | undefined;
+  /** True if it must be an external network. */
+  readonly external: boolean;
+  /** The cluster's ports in this network. */
+  readonly ports: readonly JsonObject[];
+}
+
+/** Networks that must exist: those that the stack looks up, and those of its ports and floating IPs. */
+export function listNamedNetworks({ stack, desired }: CheckContext): readonly NamedNetwork[] {
+  const all = filterByType(desired, "openstack_networking_port_v2");
+  const findPorts = (id: string) => all.filter((port) => port["network_id"] === id);
+  const lookedUp = Object.entries(stack.data?.[NETWORK] ?? {}).map(([address, body]) => ({
+    name: getLiteral(body["name"]),
+    id: getLiteral(body["network_id"]),
+    external: body["external"] === true,
+    ports: findPorts(`\${data.${NETWORK}.${address}.id}`),
+  }));
+  const byId = sortUnique(all.flatMap((port) => getLiteral(port["network_id"]) ?? [])).map((id) => ({
+    id,
+    external: false,
+    ports: findPorts(id),
+  }));
+  // Networks that are looked up are in the list already.
+  const pools = filterByType(desired, "openstack_networking_floatingip_v2")
+    .flatMap(({ pool }) => getLiteral(pool) ?? [])
+    .map((name) => ({ name, external: true, ports: [] }))
+    .filter(({ name }) => !lookedUp.some((one) => one.external && one.name === name));
+  return mergeDuplicates([...lookedUp, ...byId, ...pools]);
+}
+
+/** Merges equal networks, since several parts of a stack may look up the same one. */
+function mergeDuplicates(networks: readonly NamedNetwork[]): readonly NamedNetwork[] {
+  const found = new Map<string, NamedNetwork>();
+  for (const one of networks) {
+    const key = JSON.stringify([one.name, one.id, one.external]);
+    found.set(key, { ...one, ports: [...(found.get(key)?.ports ?? []), ...one.ports] });
+  }
+  return [...found.values()];
+}
+
+/** A network of the cluster file is an ID if it is a UUID, otherwise a name. */
+export const parseNameOrId = (text: string): Pick<NamedNetwork, "name" | "id"> =>
+  isUuid(text) ? { id: text } : { name: text };
+
+/** Networks that a name or an ID matches: normally exactly one. */
+export const matchNetworks = (
+  { name, id, external }: Partial<NamedNetwork>,
+  networks: readonly Network[],
+): readonly Network[] =>
+  networks
+    .filter((network) => (id === undefined ? network.name === name : network.id === id))
+    .filter((network) => external !== true || network["router:external"] === true);
 
 /** Data sources beside networks, each with its name in messages and its argument for an ID. */
 const TYPES = [
@@ -17,10 +75,8 @@ const TYPES = [
   ["openstack_networking_secgroup_v2", "security group", "secgroup_id"],
 ] as const;
 
-const NETWORK = "openstack_networking_network_v2";
-
 /** Routers, subnets and security groups of the cluster file that a plan would not find, or find twice. */
-export async function checkLookups({ data = {} }: Stack, cloud: OpenStack): Promise<readonly Problem[]> {
+async function checkLookups({ data = {} }: Stack, cloud: OpenStack): Promise<readonly Problem[]> {
   const resolveNetworkId = async (id: Json): Promise<string | undefined> => {
     const [, body] =
       Object.entries(data[NETWORK] ?? {}).find(([name]) => id === `\${data.${NETWORK}.${name}.id}`) ?? [];
@@ -38,21 +94,16 @@ export async function checkLookups({ data = {} }: Stack, cloud: OpenStack): Prom
     const ids = (await lookUp(type, { ...body, network_id: network }, cloud)).map(getId);
     if (ids.length === 1) return [];
     const where = network === null ? "" : ` in network ${network}`;
-    return [
-      ids.length === 0
-        ? {
-            text: `the project cannot see any ${what} ${reference}${where}`,
-            remedy: `use one of these: openstack ${what} list`,
-          }
-        : {
-            text: `${ids.length} ${what}s have the name ${reference}: ${ids.join(", ")}`,
-            remedy: "use the ID of one of them",
-          },
-    ];
+    if (ids.length === 0) {
+      const remedy = `use one of these: openstack ${what} list`;
+      return [{ text: `the project cannot see any ${what} ${reference}${where}`, remedy }];
+    }
+    const text = `${ids.length} ${what}s have the name ${reference}: ${ids.join(", ")}`;
+    return [{ text, remedy: "use the ID of one of them" }];
   };
   const all = TYPES.flatMap((one) => Object.values(data[one[0]] ?? {}).map((body) => checkLookup(one, body)));
   // Several pools may name the same group.
-  return [...new Map((await Promise.all(all)).flat().map((problem) => [problem.text, problem])).values()];
+  return dedupeBy((await Promise.all(all)).flat(), ({ text }) => text);
 }
 
 interface Subnet {
@@ -124,12 +175,8 @@ function checkNetwork(
     const available = sortUnique(
       networks.filter((one) => !named.external || one["router:external"]).map(({ name }) => name),
     );
-    return [
-      {
-        text: `the project cannot see any ${what}`,
-        remedy: `use one of ${formatList(available) || "those that the cloud's operator shares with it"}`,
-      },
-    ];
+    const remedy = `use one of ${formatList(available) || "those that the cloud's operator shares with it"}`;
+    return [{ text: `the project cannot see any ${what}`, remedy }];
   }
   if (others.length > 0) {
     const ids = [network, ...others].map(({ id }) => id);
@@ -160,7 +207,7 @@ export const networksCheck: CloudCheck = {
     const problems = await Promise.all([
       ...named.map(async (one) => {
         const { name = null, id = null, external } = one;
-        const rows = await lookUp("openstack_networking_network_v2", { name, network_id: id, external }, cloud);
+        const rows = await lookUp(NETWORK, { name, network_id: id, external }, cloud);
         const found = networks.filter((network) => rows.some((row) => row["id"] === network.id));
         return checkNetwork(one, found, networks, subnets, context);
       }),

@@ -1,14 +1,11 @@
 import { type Problem, toOutcome } from "../cluster/checks";
 import { listNetworks, type Network } from "../openstack/lists";
 import type { JsonObject } from "../tofu/stack";
-import type { CheckContext, CloudCheck } from "./check";
-import { filterByType, getLiteral } from "./desired";
-import { listNamedNetworks, matchNetworks, type NamedNetwork } from "./named-networks";
-
-const NETWORK = "openstack_networking_network_v2";
+import { type CheckContext, type CloudCheck, filterByType, getLiteral } from "./check";
+import { listNamedNetworks, matchNetworks, type NamedNetwork, NETWORK } from "./networks";
 
 /** Port settings that Neutron allows only to the owner of the network. https://opendev.org/openstack/neutron/src/branch/master/neutron/conf/policies/port.py */
-const OWNER_ONLY_SETTINGS: readonly (readonly [what: string, isSaid: (port: JsonObject) => boolean, remedy: string])[] =
+const OWNER_ONLY_SETTINGS: readonly (readonly [what: string, isSet: (port: JsonObject) => boolean, remedy: string])[] =
   [
     [
       "give ports address pairs",

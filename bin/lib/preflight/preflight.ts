@@ -12,12 +12,63 @@ import {
   type Problem,
 } from "../cluster/checks";
 import { findMissingResources } from "../tofu/resources";
-import type { Stack, State } from "../tofu/stack";
+import type { Stack } from "../tofu/stack";
 import { synthesizeStack } from "../tofu/synthesized";
-import type { Check, CheckContext } from "./check";
-import { CLOUD_CHECKS, OTHER_CHECKS } from "./checks";
-import { listDesiredServers } from "./desired";
-import { readStoredState } from "./state";
+import { backupCheck } from "./backup";
+import { type Check, type CheckContext, type CloudCheck, listDesiredServers } from "./check";
+import { cloudProviderCheck } from "./cloud-provider";
+import { credentialsCheck, timeCheck } from "./credentials";
+import { factoryCheck } from "./factory";
+import { flavorsCheck, keyPairCheck } from "./flavors";
+import { guestAgentCheck, imagesCheck, uploadCheck } from "./images";
+import { floatingIpCheck, octaviaCheck } from "./load-balancer";
+import { diskSpaceCheck, filesCheck, toolsCheck, upgradeCheck } from "./machine";
+import { networksCheck } from "./networks";
+import { patchesCheck } from "./patches";
+import { addressesCheck, portsCheck } from "./ports";
+import { balancerQuota, computeQuota, networkQuota, volumeQuota } from "./quota";
+import { designateCheck, nameServerCheck } from "./records";
+import { leftoversCheck, readStoredState, stateCheck } from "./state";
+import { computeZones, volumeTypes, volumeZones } from "./zones";
+
+/** Checks that query OpenStack, in the order of the output. */
+const CLOUD_CHECKS: readonly CloudCheck[] = [
+  credentialsCheck,
+  timeCheck,
+  computeQuota,
+  volumeQuota,
+  networkQuota,
+  balancerQuota,
+  flavorsCheck,
+  computeZones,
+  volumeZones,
+  volumeTypes,
+  networksCheck,
+  portsCheck,
+  addressesCheck,
+  floatingIpCheck,
+  octaviaCheck,
+  cloudProviderCheck,
+  imagesCheck,
+  guestAgentCheck,
+  uploadCheck,
+  keyPairCheck,
+  designateCheck,
+  leftoversCheck,
+];
+
+/** All other checks. */
+const OTHER_CHECKS: readonly Check[] = [
+  nameServerCheck,
+  stateCheck,
+  upgradeCheck,
+  backupCheck,
+  factoryCheck,
+  filesCheck,
+  patchesCheck,
+  toolsCheck,
+  diskSpaceCheck,
+];
 
 /** Output of `npm run preflight -- --json`. */
 export interface Preflight {
@@ -34,7 +85,8 @@ const CHECK_TIMEOUT = 60;
 
 /** Runs all checks of a file and its stack in parallel. Changes nothing, except for test objects in S3. */
 export async function runPreflight(resolved: ResolvedFile, stack = synthesizeStack(resolved)): Promise<Preflight> {
-  const { context, stateError } = await buildContext(resolved, stack);
+  const context = await buildContext(resolved, stack);
+  const { state } = context;
   const cloud = login(resolved);
   const results = await Promise.all([
     ...CLOUD_CHECKS.filter(({ isNeeded }) => isNeeded?.(context) ?? true).map(async ({ name, run }) => {
@@ -44,37 +96,24 @@ export async function runPreflight(resolved: ResolvedFile, stack = synthesizeSta
         return name === "credentials" ? toLoginFailure(session.reason) : toUnknownResult(name, "need a login");
       return runCheck(name, () => run(context, session));
     }),
-    ...OTHER_CHECKS.filter(({ isNeeded }) => isNeeded?.(context) ?? true).map(({ name, run }: Check) =>
+    ...OTHER_CHECKS.filter(({ isNeeded }) => isNeeded?.(context) ?? true).map(({ name, run }) =>
       runCheck(name, () => run(context)),
     ),
   ]);
   const checks = results.map((result) =>
-    result.name === "state" && result.status === "well" && stateError !== undefined
-      ? toUnknownResult("state", `${stateError}; existing resources of the cluster are counted as missing`)
+    result.name === "state" && result.status === "well" && state !== undefined && "reason" in state
+      ? toUnknownResult("state", `${state.reason}; existing resources of the cluster are counted as missing`)
       : result,
   );
   return { format: 1, cluster: resolved.config.name, status: findWorstStatus(checks), checks };
 }
 
 /** Context of all checks; without a readable state, every resource counts as missing. */
-async function buildContext(
-  resolved: ResolvedFile,
-  stack: Stack,
-): Promise<{ context: CheckContext; stateError: string | undefined }> {
+async function buildContext(resolved: ResolvedFile, stack: Stack): Promise<CheckContext> {
   const desired = findMissingResources(stack, undefined);
-  const stored: State | undefined | { reason: string } = await readStoredState(resolved).catch((error: unknown) => ({
-    reason: getMessage(error),
-  }));
-  const isRead = stored === undefined || !("reason" in stored);
-  const context = {
-    ...resolved,
-    stack,
-    desired,
-    missing: isRead ? findMissingResources(stack, stored) : desired,
-    state: stored,
-    servers: listDesiredServers(desired),
-  };
-  return { context, stateError: isRead ? undefined : stored.reason };
+  const state = await readStoredState(resolved).catch((error: unknown) => ({ reason: getMessage(error) }));
+  const missing = state !== undefined && "reason" in state ? desired : findMissingResources(stack, state);
+  return { ...resolved, stack, desired, missing, state, servers: listDesiredServers(desired) };
 }
 
 async function login({ settings }: ResolvedFile): Promise<OpenStack | { readonly reason: Problem }> {

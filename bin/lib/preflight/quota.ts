@@ -1,18 +1,60 @@
 import type { OpenStack } from "../../../runtime/openstack/client";
-import type { Problem } from "../cluster/checks";
+import { type CheckOutcome, type Problem, toOutcome } from "../cluster/checks";
 import { listFlavors } from "../openstack/lists";
+import { toObjects } from "../openstack/resources/kind";
 import type { JsonObject } from "../tofu/stack";
-import type { CheckContext, CloudCheck } from "./check";
 import {
-  type DesiredServer,
-  type DesiredVolume,
+  type CheckContext,
+  type CloudCheck,
   filterByType,
   listDesiredServers,
   listDesiredVolumes,
+  listProblems,
   sortUnique,
-} from "./desired";
+} from "./check";
 import { findFlavor } from "./flavors";
-import { checkQuotas, findExceededQuotas, type QuotaUse, sum } from "./quota-use";
+
+/** Use of one quota of the project. */
+interface QuotaUse {
+  readonly what: string;
+  /** Number of new resources. */
+  readonly needed: number;
+  /** Quota; -1 means no limit. */
+  readonly limit: number | undefined;
+  readonly used: number | undefined;
+}
+
+/** Problems of quotas that an apply would exceed. */
+export const findExceededQuotas = (uses: readonly QuotaUse[]): readonly Problem[] =>
+  uses.flatMap(({ what, needed, limit = -1, used = 0 }) => {
+    if (needed === 0 || limit < 0 || used + needed <= limit) return [];
+    return [
+      {
+        text: `${what}: ${needed} more needed, ${Math.max(limit - used, 0)} of ${limit} free`,
+        remedy: `ask the cloud's operator for ${used + needed}, free some, or make the cluster smaller`,
+      },
+    ];
+  });
+
+const checkQuotas = (uses: readonly QuotaUse[]): CheckOutcome =>
+  toOutcome(
+    findExceededQuotas(uses),
+    uses.every(({ needed }) => needed === 0)
+      ? "nothing more is needed"
+      : `there is room: ${uses.flatMap(({ what, needed }) => (needed > 0 ? [`${what} ${needed}`] : [])).join(", ")}`,
+  );
+
+const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
+
+/** Checks the largest of some sizes against a limit; a missing or negative one means no limit. */
+export function checkLargest(
+  sizes: readonly number[],
+  max: number | undefined,
+  toProblem: (largest: number, max: number) => Problem,
+): readonly Problem[] {
+  const largest = Math.max(0, ...sizes);
+  return max === undefined || max < 0 || largest <= max ? [] : [toProblem(largest, max)];
+}
 
 /** https://docs.openstack.org/api-ref/compute/#limits-limits */
 type ComputeLimits = Readonly<Record<string, number | undefined>>;
@@ -26,7 +68,8 @@ export const computeQuota: CloudCheck = {
       listFlavors(cloud),
     ]);
     const { absolute } = limits;
-    const newFlavors = listDesiredServers(missing).flatMap(({ flavor }) => findFlavor(flavor, flavors) ?? []);
+    const newServers = listDesiredServers(missing);
+    const newFlavors = newServers.flatMap(({ flavor }) => findFlavor(flavor, flavors) ?? []);
     const members = sortUnique(servers.flatMap(({ group }) => group ?? [])).map(
       (name) => servers.filter(({ group }) => group === name).length,
     );
@@ -37,36 +80,28 @@ export const computeQuota: CloudCheck = {
       used: absolute[used],
     });
     const groups = filterByType(missing, "openstack_compute_servergroup_v2").length;
-    const max = absolute["maxServerGroupMembers"] ?? -1;
     const outcome = checkQuotas([
-      toQuotaUse("servers", listDesiredServers(missing).length, "maxTotalInstances", "totalInstancesUsed"),
+      toQuotaUse("servers", newServers.length, "maxTotalInstances", "totalInstancesUsed"),
       toQuotaUse("cores", sum(newFlavors.map(({ vcpus }) => vcpus)), "maxTotalCores", "totalCoresUsed"),
       toQuotaUse("MiB of memory", sum(newFlavors.map(({ ram }) => ram)), "maxTotalRAMSize", "totalRAMUsed"),
       toQuotaUse("server groups", groups, "maxServerGroups", "totalServerGroupsUsed"),
     ]);
-    const largest = Math.max(0, ...members);
-    const metadata = checkMetadataLimit(listDesiredServers(missing), absolute["maxServerMeta"]);
-    const others = [...(typeof outcome === "string" ? [] : outcome), ...metadata];
-    if (max < 0 || largest <= max) return others.length > 0 ? others : outcome;
-    return [
-      ...others,
-      {
+    const keys = newServers.map(({ body }) => Object.keys((body["metadata"] ?? {}) as JsonObject).length);
+    const problems = [
+      ...listProblems(outcome),
+      ...checkLargest(keys, absolute["maxServerMeta"], (largest, max) => ({
+        text: `a server would have ${largest} keys of metadata, but the cloud allows ${max}`,
+        remedy: "remove keys from the pools' metadata",
+      })),
+      ...checkLargest(members, absolute["maxServerGroupMembers"] ?? -1, (largest, max) => ({
         text: `a server group would have ${largest} members, but the cloud allows ${max}`,
         remedy: `set openstack.serverGroupSize to ${max}`,
         changes: [{ path: ["openstack", "serverGroupSize"], value: max }],
-      },
+      })),
     ];
+    return problems.length > 0 ? problems : outcome;
   },
 };
-
-/** Checks Nova's limit for the metadata of a server. */
-function checkMetadataLimit(servers: readonly DesiredServer[], max = -1): readonly Problem[] {
-  const counts = servers.map(({ body }) => Object.keys((body["metadata"] ?? {}) as JsonObject).length);
-  const largest = Math.max(0, ...counts);
-  if (max < 0 || largest <= max) return [];
-  const text = `a server would have ${largest} keys of metadata, but the cloud allows ${max}`;
-  return [{ text, remedy: "remove keys from the pools' metadata" }];
-}
 
 type Usage = Readonly<Record<string, { readonly limit: number; readonly in_use: number; readonly reserved: number }>>;
 
@@ -94,38 +129,20 @@ export const volumeQuota: CloudCheck = {
         `_${type}`,
       ),
     );
+    const sizes = volumes.map(({ sizeGiB }) => sizeGiB);
     const problems = [
       ...findExceededQuotas([...all, ...ofTypes]),
-      ...checkVolumeSize(volumes, quota["per_volume_gigabytes"]?.limit),
+      ...checkLargest(sizes, quota["per_volume_gigabytes"]?.limit, (largest, max) => ({
+        text: `a volume would have ${largest} GiB, but the cloud allows ${max}`,
+        remedy: `set sizeGiB of rootVolume and of volumes to ${max} at most, or ask the cloud's operator for more`,
+      })),
     ];
     return problems.length > 0 ? problems : checkQuotas(all);
   },
 };
 
-/** Checks Cinder's limit for the size of a volume. */
-function checkVolumeSize(volumes: readonly DesiredVolume[], max = -1): readonly Problem[] {
-  const largest = Math.max(0, ...volumes.map(({ sizeGiB }) => sizeGiB));
-  if (max < 0 || largest <= max) return [];
-  return [
-    {
-      text: `a volume would have ${largest} GiB, but the cloud allows ${max}`,
-      remedy: `set sizeGiB of rootVolume and of volumes to ${max} at most, or ask the cloud's operator for more`,
-    },
-  ];
-}
-
-/** A quota of Neutron. */
-interface NeutronQuota {
-  readonly what: string;
-  /** Name in a quota. */
-  readonly name: string;
-  /** Types of the stack's resources that count as one each. */
-  readonly types: readonly string[];
-  /** Name of the list of existing ones. */
-  readonly list: string;
-}
-
-const NEUTRON_QUOTAS: readonly NeutronQuota[] = [
+/** Quotas of Neutron: the `name` in a quota, the `types` of the stack that count as one each, and the `list` of existing ones. */
+const NEUTRON_QUOTAS = [
   { what: "networks", name: "network", types: ["network"], list: "networks" },
   { what: "subnets", name: "subnet", types: ["subnet"], list: "subnets" },
   { what: "routers", name: "router", types: ["router"], list: "routers" },
@@ -136,7 +153,7 @@ const NEUTRON_QUOTAS: readonly NeutronQuota[] = [
   { what: "floating IPs", name: "floatingip", types: ["floatingip"], list: "floatingips" },
 ];
 
-const countNeeded = ({ missing }: CheckContext, { types }: NeutronQuota) =>
+const countNeeded = ({ missing }: CheckContext, types: readonly string[]) =>
   sum(types.map((type) => filterByType(missing, `openstack_networking_${type}_v2`).length));
 
 interface Details {
@@ -154,7 +171,7 @@ export const networkQuota: CloudCheck = {
     return checkQuotas(
       NEUTRON_QUOTAS.map((kind) => {
         const { limit, used = 0, reserved = 0 } = details.quota[kind.name] ?? {};
-        return { what: kind.what, needed: countNeeded(context, kind), limit, used: used + reserved };
+        return { what: kind.what, needed: countNeeded(context, kind.types), limit, used: used + reserved };
       }),
     );
   },
@@ -165,34 +182,22 @@ async function countUsage(context: CheckContext, cloud: OpenStack): Promise<read
   const { id } = cloud.project;
   const { quota } = await cloud.get<{ quota: Readonly<Record<string, number>> }>("network", `/v2.0/quotas/${id}`);
   return Promise.all(
-    NEUTRON_QUOTAS.map(async (kind) => {
-      const key = kind.list.replaceAll("-", "_");
-      const existing = await cloud.list("network", `/v2.0/${kind.list}?project_id=${id}&fields=id`, key);
-      return { what: kind.what, needed: countNeeded(context, kind), limit: quota[kind.name], used: existing.length };
+    NEUTRON_QUOTAS.map(async ({ what, name, types, list }) => {
+      const key = list.replaceAll("-", "_");
+      const existing = await cloud.list("network", `/v2.0/${list}?project_id=${id}&fields=id`, key);
+      return { what, needed: countNeeded(context, types), limit: quota[name], used: existing.length };
     }),
   );
 }
 
-/** A quota of Octavia. */
-interface OctaviaQuota {
-  readonly what: string;
-  /** Name in a quota, with an underscore in some releases. */
-  readonly name: RegExp;
-  /** Type of the stack's resources that count as one each. */
-  readonly type: string;
-  /** Name of the list of existing ones. */
-  readonly list: string;
-}
-
-const OCTAVIA_QUOTAS: readonly OctaviaQuota[] = [
+/** Quotas of Octavia, like those of Neutron. Some releases have an underscore in a name. */
+const OCTAVIA_QUOTAS = [
   { what: "load balancers", name: /^load_?balancer$/, type: "loadbalancer", list: "loadbalancers" },
   { what: "listeners", name: /^listener$/, type: "listener", list: "listeners" },
   { what: "pools", name: /^pool$/, type: "pool", list: "pools" },
   { what: "members of pools", name: /^member$/, type: "members", list: "pools" },
   { what: "health monitors", name: /^health_?monitor$/, type: "monitor", list: "healthmonitors" },
 ];
-
-const countItems = (value: unknown): number => (Array.isArray(value) ? value.length : 0);
 
 /** Checks Octavia's quota. It has the limits only, so existing resources are counted from their lists. */
 export const balancerQuota: CloudCheck = {
@@ -209,9 +214,9 @@ export const balancerQuota: CloudCheck = {
       const areMembers = type === "members";
       return {
         what,
-        needed: areMembers ? sum(desired.map(({ member }) => countItems(member))) : desired.length,
+        needed: areMembers ? sum(desired.map(({ member }) => toObjects(member).length)) : desired.length,
         limit: Object.entries(quota).find(([key, limit]) => name.test(key) && limit !== null)?.[1] ?? undefined,
-        used: areMembers ? sum(existing.map(({ members }) => countItems(members))) : existing.length,
+        used: areMembers ? sum(existing.map(({ members }) => toObjects(members).length)) : existing.length,
       };
     });
     return checkQuotas(await Promise.all(uses));

@@ -6,9 +6,10 @@ import type { OpenStack } from "../../../runtime/openstack/client";
 import { formatList } from "../cli/format";
 import type { Change } from "../cluster/change";
 import { type Problem, toOutcome } from "../cluster/checks";
+import { toValues } from "../openstack/resources/kind";
 import type { JsonObject } from "../tofu/stack";
-import type { Check, CheckContext, CloudCheck } from "./check";
-import { filterByType, getLiteral, sortUnique } from "./desired";
+import { type Check, type CloudCheck, filterByType, getLiteral, sortUnique } from "./check";
+import { checkLargest } from "./quota";
 
 interface Zone {
   readonly id: string;
@@ -31,8 +32,6 @@ interface Limits {
   readonly max_recordset_name_length?: number;
 }
 
-const toLimit = (limit = -1): number => (limit < 0 ? Infinity : limit);
-
 const toNameTakenProblem = (name: string, what: string, removal: string): Problem => ({
   text: `${name} is taken: ${what}, which the state of this cluster does not have`,
   remedy: `choose another name or domain; if it is left from a deleted cluster: ${removal}; if it belongs to this one: npm run adopt`,
@@ -52,13 +51,8 @@ export const designateCheck: CloudCheck = {
       const available = formatList(zones.map(({ name }) => stripTrailingDot(name)));
       const others = available === "" ? "" : `set dns.zone to one of ${available}, or `;
       const remedy = `${others}create it: openstack zone create --email ADDRESS ${zoneName}`;
-      return [
-        {
-          text: `the project has no zone ${stripTrailingDot(zoneName)}`,
-          remedy,
-          changes: proposeZone(`${fqdn}.`, zones),
-        },
-      ];
+      const text = `the project has no zone ${stripTrailingDot(zoneName)}`;
+      return [{ text, remedy, changes: proposeZone(`${fqdn}.`, zones) }];
     }
     const records = filterByType(missing, "openstack_dns_recordset_v2");
     const names = sortUnique(records.flatMap(({ name }) => getLiteral(name) ?? []));
@@ -69,12 +63,8 @@ export const designateCheck: CloudCheck = {
       ...(records.length > 0 ? [checkLimits(records, cloud)] : []),
     ]);
     if (zone.status === "ERROR") {
-      problems.push([
-        {
-          text: `zone ${zoneName} is in status ERROR`,
-          remedy: "ask the cloud's operator: its records are not published",
-        },
-      ]);
+      const remedy = "ask the cloud's operator: its records are not published";
+      problems.push([{ text: `zone ${zoneName} is in status ERROR`, remedy }]);
     }
     return toOutcome(problems.flat(), `zone ${stripTrailingDot(zoneName)}`);
   },
@@ -85,38 +75,23 @@ async function checkLimits(records: readonly JsonObject[], cloud: OpenStack): Pr
   const limits = await cloud.find<Limits>("dns", "/v2/limits").catch(() => undefined);
   const minTtl = limits?.min_ttl ?? 0;
   const ttl = Math.min(...records.map((record) => Number(record["ttl"] ?? Infinity)));
-  const longest = Math.max(...records.map(({ name }) => getLiteral(name)?.length ?? 0));
-  const recordCount = Math.max(
-    ...records.map((record) => (Array.isArray(record["records"]) ? record["records"].length : 0)),
-  );
-  const maxRecords = toLimit(limits?.max_recordset_records);
-  const length = toLimit(limits?.max_recordset_name_length);
+  const counts = records.map((record) => toValues(record["records"]).length);
+  const lengths = records.map(({ name }) => getLiteral(name)?.length ?? 0);
+  const ttlProblem = {
+    text: `a record would have a TTL of ${ttl} seconds, but Designate requires at least ${minTtl}`,
+    remedy: `set dns.ttl to ${minTtl}`,
+    changes: [{ path: ["dns", "ttl"], value: minTtl }],
+  };
   return [
-    ...(ttl < minTtl
-      ? [
-          {
-            text: `a record would have a TTL of ${ttl} seconds, but Designate requires at least ${minTtl}`,
-            remedy: `set dns.ttl to ${minTtl}`,
-            changes: [{ path: ["dns", "ttl"], value: minTtl }],
-          },
-        ]
-      : []),
-    ...(recordCount > maxRecords
-      ? [
-          {
-            text: `a record would have ${recordCount} addresses, but Designate allows ${maxRecords}`,
-            remedy: "set a loadBalancer.kind whose API has a single address",
-          },
-        ]
-      : []),
-    ...(longest > length
-      ? [
-          {
-            text: `the name of a record would have ${longest} characters, but Designate allows ${length}`,
-            remedy: "choose a shorter name or domain",
-          },
-        ]
-      : []),
+    ...(ttl < minTtl ? [ttlProblem] : []),
+    ...checkLargest(counts, limits?.max_recordset_records, (count, max) => ({
+      text: `a record would have ${count} addresses, but Designate allows ${max}`,
+      remedy: "set a loadBalancer.kind whose API has a single address",
+    })),
+    ...checkLargest(lengths, limits?.max_recordset_name_length, (length, max) => ({
+      text: `the name of a record would have ${length} characters, but Designate allows ${max}`,
+      remedy: "choose a shorter name or domain",
+    })),
   ];
 }
 
@@ -140,11 +115,8 @@ async function checkName(
     .map(({ id, type, records }) => {
       // The client refuses a name that several record sets have.
       const which = found.length > 1 ? id : name;
-      return toNameTakenProblem(
-        stripTrailingDot(name),
-        `${type} ${records.join(" ")}`,
-        `openstack recordset delete ${zone.name} ${which}`,
-      );
+      const removal = `openstack recordset delete ${zone.name} ${which}`;
+      return toNameTakenProblem(stripTrailingDot(name), `${type} ${records.join(" ")}`, removal);
     });
 }
 
@@ -164,7 +136,7 @@ const DNS_TIMEOUT = 5;
 export const nameServerCheck: Check = {
   name: "DNS",
   isNeeded: ({ config }) => config.dns.kind === "rfc2136",
-  run: async ({ config, servers, missing }: CheckContext) => {
+  run: async ({ config, servers, missing }) => {
     const { dns, fqdn } = config;
     if (dns.kind !== "rfc2136") return "";
     const problems: Problem[] = [];
@@ -179,7 +151,8 @@ export const nameServerCheck: Check = {
       const text = `${dns.server} does not answer for zone ${dns.zone}: ${(error as Error).message}`;
       return [...problems, { text, remedy: "correct dns.server or dns.zone, or open port 53 there for this machine" }];
     }
-    const isNew = areServersNew(servers.length, missing);
+    // Records of dynamic updates are not OpenStack resources; a cluster with servers has created its own.
+    const isNew = filterByType(missing, "openstack_compute_instance_v2").length === servers.length;
     const { ipv4, ipv6 } = resolveFamilies(config).api;
     const found = {
       A: isNew && ipv4 ? await resolver.resolve4(fqdn).catch(() => []) : [],
@@ -191,10 +164,6 @@ export const nameServerCheck: Check = {
     return toOutcome(problems, `zone ${dns.zone} at ${dns.server}`);
   },
 };
-
-/** True for a new cluster. Records of dynamic updates are not OpenStack resources; a cluster with servers has created its own. */
-const areServersNew = (servers: number, missing: CheckContext["missing"]) =>
-  filterByType(missing, "openstack_compute_instance_v2").length === servers;
 
 async function createResolver(server: string): Promise<Resolver> {
   const [host = "", port = "53"] = server.split(":");

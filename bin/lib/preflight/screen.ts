@@ -13,7 +13,7 @@ const WRITE_HINT = "npm run preflight -- --write --dry-run shows what it can wri
 
 /** Formats a preflight for the screen: problems with their remedies, unknown results, then the rest. */
 export function formatPreflight({ cluster, status, checks }: Preflight): string {
-  const isWritable = checks.some(({ troubles: problems }) => problems.some(({ changes = [] }) => changes.length > 0));
+  const isWritable = checks.some(({ troubles }) => troubles.some(({ changes = [] }) => changes.length > 0));
   const hint = isWritable ? `\n\n${WRITE_HINT}` : "";
   return `${cluster}  ${STATUS_LABELS[status]}\n\n${formatCheckTable(checks)}${hint}`;
 }
@@ -28,7 +28,7 @@ export interface Correction {
 
 /** Applies the changes of a preflight to the text of the cluster file, without writing it. */
 export function buildCorrection(file: string, { checks }: Preflight): Correction {
-  const changes = checks.flatMap(({ troubles: problems }) => problems).flatMap((problem) => problem.changes ?? []);
+  const changes = checks.flatMap(({ troubles }) => troubles).flatMap((problem) => problem.changes ?? []);
   const { text, difference, refused } = editClusterText(readFileSync(file, "utf8"), file, changes);
   const lines = [...difference, ...refused.map((one) => `not changed: ${one}`)];
   return difference.length === 0

@@ -2,8 +2,7 @@ import { getPoolPath, listPools } from "../../../constructs/config/nodes";
 import type { Change } from "../cluster/change";
 import { type CheckOutcome, toOutcome } from "../cluster/checks";
 import { listZones } from "../openstack/lists";
-import type { CheckContext, CloudCheck } from "./check";
-import { listDesiredVolumes, listVolumeZones, sortUnique } from "./desired";
+import { type CheckContext, type CloudCheck, filterByType, getLiteral, listDesiredVolumes, sortUnique } from "./check";
 
 /** Checks that names of the cluster file exist in the cloud; `changes` returns the corrections of a name. */
 function checkNames(
@@ -48,19 +47,21 @@ function proposeVolumeZone(
   );
 }
 
+const listVolumeZones = ({ desired }: CheckContext): readonly string[] =>
+  sortUnique(
+    filterByType(desired, "openstack_blockstorage_volume_v3").flatMap(
+      (body) => getLiteral(body["availability_zone"]) ?? [],
+    ),
+  );
+
 /** Checks the availability zones of data volumes, whose names differ from Nova's on many clouds. */
 export const volumeZones: CloudCheck = {
   name: "volume zones",
-  isNeeded: ({ desired }) => listVolumeZones(desired).length > 0,
+  isNeeded: (context) => listVolumeZones(context).length > 0,
   run: async (context, cloud) => {
     const available = await listZones(cloud, "volumev3");
-    return checkNames(
-      listVolumeZones(context.desired),
-      available,
-      "available volume zone",
-      "the volume's zone",
-      (name) => proposeVolumeZone(available, context, name),
-    );
+    const propose = (name: string) => proposeVolumeZone(available, context, name);
+    return checkNames(listVolumeZones(context), available, "available volume zone", "the volume's zone", propose);
   },
 };
 

@@ -18,19 +18,17 @@ export interface Credentials {
 }
 
 /** Value of the first variable that is set. Like in the AWS SDK, an empty one counts as not set. */
-const readFirstVariable = (variables: NodeJS.ProcessEnv, ...names: readonly string[]): string | undefined =>
-  names.map((name) => variables[name]).find(Boolean);
+const readFirstVariable = (...names: readonly string[]): string | undefined =>
+  names.map((name) => process.env[name]).find(Boolean);
 
 /** Variables with the endpoint of S3, by precedence. OpenTofu reads the first two, and the AWS SDK the last. */
 const ENDPOINT_VARIABLES = ["AWS_ENDPOINT_URL_S3", "AWS_S3_ENDPOINT", "AWS_ENDPOINT_URL"];
 
 /** Variable that sets the endpoint of a state without `state.endpoint`; undefined if there is none. */
-export function findEndpointVariable(
-  variables: NodeJS.ProcessEnv = process.env,
-): { readonly name: string; readonly url: string } | undefined {
-  const name = ENDPOINT_VARIABLES.find((one) => variables[one]);
+export function findEndpointVariable(): { readonly name: string; readonly url: string } | undefined {
+  const name = ENDPOINT_VARIABLES.find((one) => process.env[one]);
   if (name === undefined) return undefined;
-  const value = variables[name] ?? "";
+  const value = process.env[name] ?? "";
   return { name, url: value.includes("://") ? value : `https://${value}` };
 }
 
@@ -47,6 +45,12 @@ const PARTITIONS: readonly (readonly [region: RegExp, domain: string])[] = [
 export const buildAwsEndpoint = (region: string): string =>
   `https://s3.${region}.${PARTITIONS.find(([regions]) => regions.test(region))?.[1] ?? "amazonaws.com"}`;
 
+interface S3Request {
+  readonly query?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
+
 /** Client for a bucket. By default it uses the credentials of the environment, like the backend of a state. */
 export class Bucket {
   private readonly address: URL;
@@ -55,7 +59,7 @@ export class Bucket {
 
   public constructor(
     { bucket, endpoint, region, pathStyle }: Pick<S3State, "bucket" | "endpoint" | "region" | "pathStyle">,
-    credentials = resolveCredentials(process.env),
+    credentials = resolveCredentials(),
   ) {
     const address = new URL(endpoint ?? findEndpointVariable()?.url ?? buildAwsEndpoint(region));
     if (pathStyle) address.pathname = `${address.pathname.replace(/\/$/, "")}/${bucket}`;
@@ -66,15 +70,7 @@ export class Bucket {
   }
 
   /** Sends a signed request for an object, or for the bucket itself; `query` has no question mark. */
-  public request(
-    method: string,
-    key = "",
-    {
-      query = "",
-      headers = {},
-      body,
-    }: { query?: string; headers?: Readonly<Record<string, string>>; body?: string } = {},
-  ): Promise<HttpResponse> {
+  public request(method: string, key = "", { query = "", headers, body }: S3Request = {}): Promise<HttpResponse> {
     const { origin, host, pathname } = this.address;
     const bucket = pathname.replace(/\/$/, "");
     const resourcePath = key === "" ? bucket || "/" : `${bucket}/${key.split("/").map(encodeURIComponent).join("/")}`;
@@ -91,29 +87,23 @@ export class Bucket {
     );
     const all = Object.entries(signed.headers ?? {}).map(([name, value]) => [name, String(value)] as const);
     const trust = { cacert: process.env["AWS_CA_BUNDLE"] };
-    return send(
-      method,
-      `${origin}${signed.path ?? resourcePath}`,
-      Object.fromEntries(all),
-      body,
-      trust,
-      REQUEST_TIMEOUT,
-    );
+    const url = `${origin}${signed.path ?? resourcePath}`;
+    return send(method, url, Object.fromEntries(all), body, trust, REQUEST_TIMEOUT);
   }
 }
 
 const REQUEST_TIMEOUT = 15;
 
 /** Reads the two sources that need no login: environment variables, and the credentials file of the AWS tools. */
-function resolveCredentials(variables: NodeJS.ProcessEnv): Credentials {
-  const accessKeyId = readFirstVariable(variables, "AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY");
-  const secretAccessKey = readFirstVariable(variables, "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY");
-  const token = readFirstVariable(variables, "AWS_SESSION_TOKEN");
+function resolveCredentials(): Credentials {
+  const accessKeyId = readFirstVariable("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY");
+  const secretAccessKey = readFirstVariable("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY");
+  const token = readFirstVariable("AWS_SESSION_TOKEN");
   if (accessKeyId !== undefined && secretAccessKey !== undefined) {
     return { accessKeyId, secretAccessKey, ...(token === undefined ? {} : { sessionToken: token }) };
   }
-  const file = readFirstVariable(variables, "AWS_SHARED_CREDENTIALS_FILE") ?? join(homedir(), ".aws", "credentials");
-  const profile = readFirstVariable(variables, "AWS_PROFILE", "AWS_DEFAULT_PROFILE") ?? "default";
+  const file = readFirstVariable("AWS_SHARED_CREDENTIALS_FILE") ?? join(homedir(), ".aws", "credentials");
+  const profile = readFirstVariable("AWS_PROFILE", "AWS_DEFAULT_PROFILE") ?? "default";
   const keys = readCredentialsFile(file, profile);
   if (keys === undefined) {
     throw new Failure(

@@ -65,7 +65,7 @@ const isAws = ({ endpoint }: S3State): boolean => isAwsEndpoint(endpoint ?? find
 /** Problem of another store without `state.endpoint`: `tofu init` validates the keys at AWS, and fails. */
 function checkEndpoint({ endpoint }: S3State): readonly Problem[] {
   const other = endpoint === undefined ? findEndpointVariable() : undefined;
-  if (other === undefined || isAwsEndpoint(other.url) || isStsElsewhere(process.env)) return [];
+  if (other === undefined || isAwsEndpoint(other.url) || isStsElsewhere()) return [];
   return [
     {
       text: `${other.name} sets the endpoint ${other.url}, but tofu init validates the keys at AWS, since the file has no state.endpoint`,
@@ -75,8 +75,7 @@ function checkEndpoint({ endpoint }: S3State): readonly Problem[] {
   ];
 }
 
-const isStsElsewhere = (variables: NodeJS.ProcessEnv): boolean =>
-  ["AWS_ENDPOINT_URL_STS", "AWS_STS_ENDPOINT"].some((name) => variables[name]);
+const isStsElsewhere = (): boolean => ["AWS_ENDPOINT_URL_STS", "AWS_STS_ENDPOINT"].some((name) => process.env[name]);
 
 /** Most applies take less time. */
 const STALE_LOCK_MINUTES = 60;
@@ -113,12 +112,8 @@ function checkLocking(second: HttpResponse | undefined, isVersioned: boolean): r
 }
 
 /** Only for AWS: Ceph RGW 16.2 does not lock in a versioned bucket, so versioning is not recommended there. */
-const checkVersioning = ({ bucket, endpoint }: S3State): readonly Problem[] =>
-  endpoint === undefined
-    ? [
-        {
-          text: `bucket ${bucket} keeps no versions, so a damaged or deleted state is lost`,
-          remedy: "run npm run bucket, which turns versioning on",
-        },
-      ]
-    : [];
+function checkVersioning({ bucket, endpoint }: S3State): readonly Problem[] {
+  if (endpoint !== undefined) return [];
+  const text = `bucket ${bucket} keeps no versions, so a damaged or deleted state is lost`;
+  return [{ text, remedy: "run npm run bucket, which turns versioning on" }];
+}

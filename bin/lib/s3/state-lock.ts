@@ -7,15 +7,7 @@ import { type Bucket, buildStateHeaders, type S3State } from "./bucket";
 import { type Content, removeVersion, tryWrites, type WriteTestResult } from "./test-object";
 
 /** Content of OpenTofu's lock, which it prints if a state is locked. */
-interface LockInfo {
-  readonly ID: string;
-  readonly Operation: string;
-  readonly Info: string;
-  readonly Who: string;
-  readonly Version: string;
-  readonly Created: string;
-  readonly Path: string;
-}
+type LockInfo = Readonly<Record<"ID" | "Operation" | "Info" | "Who" | "Version" | "Created" | "Path", string>>;
 
 const getLockKey = ({ key }: S3State): string => `${key}.tflock`;
 
@@ -87,9 +79,9 @@ export async function tryLock(bucket: Bucket, state: S3State): Promise<WriteTest
     return parseLockInfo(present.text).ID === id ? bucket.request("DELETE", key) : present;
   };
   try {
-    const tried = await tryWrites(bucket, key, true, content, async (_, __, written) => {
-      return (await removeVersion(bucket, key, written)) ?? release();
-    });
+    const removal = async (written: HttpResponse["headers"]) =>
+      (await removeVersion(bucket, key, written)) ?? release();
+    const tried = await tryWrites(bucket, key, true, content, removal);
     // A write is repeated if its response was lost; the second attempt is refused because of the first.
     if (tried.written.status === 412) await release();
     return tried;

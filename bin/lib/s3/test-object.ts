@@ -28,16 +28,13 @@ export interface WriteTestResult {
   readonly removals: readonly HttpResponse[];
 }
 
-/** Removes a written object; by default including its versions. */
-type Removal = (bucket: Bucket, key: string, written: HttpResponse["headers"]) => Promise<HttpResponse>;
-
 /** Writes an object and removes it again. For a lock, writes it twice with a condition: a store that locks refuses the second with 412. */
 export async function tryWrites(
   bucket: Bucket,
   key: string,
   lock: boolean,
-  content = EMPTY,
-  removal: Removal = remove,
+  content: Content,
+  removal = (headers: HttpResponse["headers"]) => remove(bucket, key, headers),
 ): Promise<WriteTestResult> {
   const written = await write(bucket, key, content, lock);
   const removals: HttpResponse[] = [];
@@ -48,7 +45,7 @@ export async function tryWrites(
     second = lock ? await write(bucket, key, content, true) : undefined;
     if (second !== undefined && second.status < 300) left.push(second);
   } finally {
-    for (const { headers } of left) removals.push(await removal(bucket, key, headers));
+    for (const { headers } of left) removals.push(await removal(headers));
   }
   return { written, second, removals };
 }
@@ -69,7 +66,7 @@ export async function removeVersion(
 }
 
 /** Removes a written object with its version. Without permission for that, only deletes the object, as OpenTofu does with its lock. */
-export const remove: Removal = async (bucket, key, written) =>
+export const remove = async (bucket: Bucket, key: string, written: HttpResponse["headers"]): Promise<HttpResponse> =>
   (await removeVersion(bucket, key, written)) ?? bucket.request("DELETE", key);
 
 /** Problem of a test object that cannot be removed; `neither` says what else could not be removed later. */

@@ -59,9 +59,16 @@ export function getString(row: JsonObject, key: string): string | undefined {
 /** ID of an entry. */
 export const getId = (row: Row): string => getString(row, "id") ?? "";
 
+/** Items of a list; empty for other types. */
+export const toValues = (value: Json | undefined): readonly Json[] =>
+  Array.isArray(value) ? (value as readonly Json[]) : [];
+
+/** Tags of a resource in OpenStack or in the stack. */
+export const parseTags = (tags: Json | undefined): readonly string[] =>
+  toValues(tags).filter((tag) => typeof tag === "string");
+
 /** Mappings in a list; empty for other types. */
-export const toObjects = (value: Json | undefined): readonly JsonObject[] =>
-  Array.isArray(value) ? (value as readonly JsonObject[]) : [];
+export const toObjects = (value: Json | undefined): readonly JsonObject[] => toValues(value) as readonly JsonObject[];
 
 /** The project's own rows with the name of a resource. */
 export const filterByName = (rows: readonly Row[], desired: JsonObject, cloud: Cloud): readonly Row[] =>

@@ -1,8 +1,8 @@
-import type { Json, JsonObject } from "../../tofu/stack";
+import type { JsonObject } from "../../tofu/stack";
 import { lookUp, LOOKUPS } from "../lookups";
 import { BALANCERS } from "./balancers";
 import type { Cloud, Row } from "./cloud";
-import { filterByName, getId, getString, type Kind, listImages } from "./kind";
+import { filterByName, getId, getString, type Kind, listImages, toValues } from "./kind";
 import { NETWORKING } from "./networking";
 import { SERVERS } from "./servers";
 
@@ -19,10 +19,6 @@ const findRecordsets: Kind["find"] = async (desired, cloud) => {
   const all = await cloud.list("dns", `/v2/zones/${zone}/recordsets`, "recordsets");
   return all.filter((row) => row["name"] === desired["name"] && row["type"] === desired["type"]);
 };
-
-/** Values of a record. */
-const toValues = (records: Json | undefined): readonly Json[] =>
-  Array.isArray(records) ? (records as readonly Json[]) : [];
 
 /** Types of resources that an apply creates, ordered so that each can be found by an earlier one. */
 export const KINDS: Readonly<Record<string, Kind>> = {
@@ -46,11 +42,9 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   ...SERVERS,
 };
 
-/** Finds the IDs of data sources that resources refer to. */
-export const DATA: Readonly<Record<string, (desired: JsonObject, cloud: Cloud) => Promise<readonly Row[]>>> = {
-  ...Object.fromEntries(
-    LOOKUPS.map((type) => [type, (desired: JsonObject, cloud: Cloud) => lookUp(type, desired, cloud)]),
-  ),
-  openstack_dns_zone_v2: async (desired, cloud) =>
-    (await cloud.list("dns", "/v2/zones", "zones")).filter((row) => row["name"] === desired["name"]),
-};
+/** Everything that a data source finds; nothing for other types than those of Neutron and zones of Designate. */
+export async function findData(type: string, desired: JsonObject, cloud: Cloud): Promise<readonly Row[]> {
+  if (LOOKUPS.includes(type)) return lookUp(type, desired, cloud);
+  if (type !== "openstack_dns_zone_v2") return [];
+  return (await cloud.list("dns", "/v2/zones", "zones")).filter((row) => row["name"] === desired["name"]);
+}

@@ -1,9 +1,10 @@
+import { findMissingResources } from "../../tofu/resources";
 import type { Json, Stack, State } from "../../tofu/stack";
 import type { Cloud, Row } from "./cloud";
-import { getId, getString, isOurs, listImages } from "./kind";
+import { filterByName, getId, getString, isOurs, listImages, parseTags, toObjects } from "./kind";
 import { KINDS } from "./kinds";
-import { INTERFACE_OWNERS, listNeutron } from "./networking";
-import { getClusterName } from "./servers";
+import { INTERFACE_OWNERS, listInProject, listNeutron } from "./networking";
+import { getClusterName, listAddresses } from "./servers";
 
 /** A resource of the cluster in OpenStack that its state lacks. */
 export interface Leftover {
@@ -21,13 +22,11 @@ export interface Leftover {
   readonly removal: readonly string[];
 }
 
-const listPorts = (cloud: Cloud) => listNeutron(cloud, "ports", { project_id: cloud.project });
-
 /** Lists all resources of a type, ordered so that they can be deleted. */
 const LISTS: Readonly<Record<string, (cloud: Cloud) => Promise<readonly Row[]>>> = {
-  openstack_networking_floatingip_v2: (cloud) => listNeutron(cloud, "floatingips", { project_id: cloud.project }),
+  openstack_networking_floatingip_v2: (cloud) => listInProject(cloud, "floatingips"),
   openstack_compute_instance_v2: (cloud) => cloud.list("compute", "/servers/detail", "servers"),
-  openstack_networking_port_v2: listPorts,
+  openstack_networking_port_v2: (cloud) => listInProject(cloud, "ports"),
   openstack_networking_router_v2: (cloud) => listNeutron(cloud, "routers"),
   openstack_networking_subnet_v2: (cloud) => listNeutron(cloud, "subnets"),
   openstack_networking_network_v2: (cloud) => listNeutron(cloud, "networks"),
@@ -87,7 +86,7 @@ async function toLeftover(type: string, row: Row, known: ReadonlySet<string>, cl
   const id = getId(row);
   const interfaces =
     type === "openstack_networking_router_v2"
-      ? (await listPorts(cloud)).filter(
+      ? (await listInProject(cloud, "ports")).filter(
           (port) => port["device_id"] === id && INTERFACE_OWNERS.includes(port["device_owner"]),
         )
       : [];
@@ -107,5 +106,37 @@ async function toLeftover(type: string, row: Row, known: ReadonlySet<string>, cl
 /** A floating IP has no name. */
 const getName = (row: Row): Json => row["name"] ?? row["description"] ?? null;
 
-const parseTags = (tags: Json | undefined): readonly string[] =>
-  Array.isArray(tags) ? (tags as readonly Json[]).filter((tag) => typeof tag === "string") : [];
+/** A server with the name of one of the cluster's, but without its port: this program has not created it. */
+export interface NameConflict {
+  readonly name: string;
+  readonly id: string;
+}
+
+/** Consequence of a name conflict, and its remedy. */
+export const NAME_CONFLICT_ADVICE =
+  "an apply would create a second cluster beside them, and take none of them over; choose another name, and do not give it their secrets.yaml";
+
+/** Existing servers with the name of one that the next apply would create. */
+export async function findNameConflicts(
+  stack: Stack,
+  state: State | undefined,
+  cloud: () => Promise<Cloud>,
+): Promise<readonly NameConflict[]> {
+  const desired = findMissingResources(stack, state).filter(
+    ({ type, body }) =>
+      type === "openstack_compute_instance_v2" && toObjects(body["network"])[0]?.["port"] !== undefined,
+  );
+  if (desired.length === 0) return [];
+  const client = await cloud();
+  const all = await client.list("compute", "/servers/detail", "servers");
+  // A server without an address may still get the port.
+  const servers = desired
+    .flatMap(({ body }) => filterByName(all, body, client))
+    .filter((row) => listAddresses(row).length > 0);
+  if (servers.length === 0) return [];
+  const names = new Set(Object.values(stack.resource?.["openstack_networking_port_v2"] ?? {}).map(({ name }) => name));
+  const ports = (await listInProject(client, "ports")).filter(({ name }) => names.has(name));
+  return servers
+    .filter((row) => !ports.some((port) => port["device_id"] === getId(row)))
+    .map((row) => ({ name: getString(row, "name") ?? "", id: getId(row) }));
+}

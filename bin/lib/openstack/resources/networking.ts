@@ -17,7 +17,8 @@ const findByName =
   async (desired, cloud) =>
     filterByName(await listNeutron(cloud, list), desired, cloud);
 
-const listInProject = (cloud: Cloud, list: string) => listNeutron(cloud, list, { project_id: cloud.project });
+/** Entries of a Neutron list that belong to the project. */
+export const listInProject = (cloud: Cloud, list: string) => listNeutron(cloud, list, { project_id: cloud.project });
 
 const getFixedIps = (port: Row) => toObjects(port["fixed_ips"]);
 

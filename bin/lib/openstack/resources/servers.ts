@@ -1,14 +1,13 @@
 import type { Json, JsonObject } from "../../tofu/stack";
 import type { Cloud, Row } from "./cloud";
-import { filterByName, getId, getString, type Kind, type Progress, toObjects } from "./kind";
+import { filterByName, getId, getString, type Kind, type Progress, toObjects, toValues } from "./kind";
 
 const listVolumes = (cloud: Cloud) => cloud.list("volumev3", "/volumes/detail", "volumes");
 
 /** Servers on the expected port, and servers with the expected name that have no address yet. */
 const findServers: Kind["find"] = async (desired, cloud, known) => {
   const port = toObjects(desired["network"])[0]?.["port"];
-  const addresses = known.findById(port)?.["all_fixed_ips"];
-  const portAddresses = new Set(Array.isArray(addresses) ? (addresses as readonly Json[]) : []);
+  const portAddresses = new Set(toValues(known.findById(port)?.["all_fixed_ips"]));
   return filterByName(await cloud.list("compute", "/servers/detail", "servers"), desired, cloud).filter((row) => {
     const own = listAddresses(row);
     return own.length === 0 || own.some((address) => portAddresses.has(address));

@@ -1,22 +1,30 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { OpenStack } from "../../../runtime/openstack/client";
+import { findMissingOffers } from "../../../runtime/openstack/octavia";
 import { Failure } from "../../../runtime/result";
-import type { CheckOutcome } from "../cluster/checks";
+import { type CheckOutcome, toOutcome } from "../cluster/checks";
 import { listNetworks, type Network } from "../openstack/lists";
-import type { CheckContext, CloudCheck } from "./check";
-import { filterByType } from "./desired";
-import { matchNetworks, type NamedNetwork, parseNameOrId } from "./named-networks";
+import { type CheckContext, type CloudCheck, filterByType } from "./check";
+import { matchNetworks, type NamedNetwork, parseNameOrId } from "./networks";
+
+/** Checks that Octavia has the provider, the flavor and the zone of the cluster file. */
+export const octaviaCheck: CloudCheck = {
+  name: "Octavia",
+  isNeeded: ({ config }) => config.loadBalancer.kind === "octavia",
+  run: async ({ config: { loadBalancer } }, cloud) =>
+    loadBalancer.kind === "octavia"
+      ? toOutcome(await findMissingOffers(cloud, ["loadBalancer"], loadBalancer), `provider ${loadBalancer.provider}`)
+      : "",
+};
 
 const getFloatingIpPool = ({ loadBalancer }: ResolvedClusterConfig): string | undefined =>
   "floatingIpPool" in loadBalancer ? loadBalancer.floatingIpPool : undefined;
 
 /** Existing network of the load balancer; undefined if the apply creates it. */
-function getBalancerNetwork({ loadBalancer, network }: ResolvedClusterConfig): Omit<NamedNetwork, "ports"> | undefined {
-  const toInternal = (named: Pick<NamedNetwork, "name" | "id">) => ({ ...named, external: false });
-  if ("network" in loadBalancer && loadBalancer.network !== undefined)
-    return toInternal(parseNameOrId(loadBalancer.network));
-  if (network.kind === "id") return toInternal({ id: network.id });
-  return network.kind === "name" ? toInternal({ name: network.name }) : undefined;
+function getBalancerNetwork({ loadBalancer, network }: ResolvedClusterConfig): Partial<NamedNetwork> | undefined {
+  if ("network" in loadBalancer && loadBalancer.network !== undefined) return parseNameOrId(loadBalancer.network);
+  if (network.kind === "id") return { id: network.id };
+  return network.kind === "name" ? { name: network.name } : undefined;
 }
 
 interface Router {
@@ -38,7 +46,7 @@ const getFloatingIp = ({ loadBalancer }: ResolvedClusterConfig): string | undefi
 export const floatingIpCheck: CloudCheck = {
   name: "floating IP",
   isNeeded: ({ config }) => getFloatingIpPool(config) !== undefined || getFloatingIp(config) !== undefined,
-  run: async (context: CheckContext, cloud): Promise<CheckOutcome> => {
+  run: async (context, cloud) => {
     const address = getFloatingIp(context.config);
     return address === undefined
       ? checkRoute(context, cloud, parseNameOrId(getFloatingIpPool(context.config) ?? ""))
@@ -70,7 +78,7 @@ async function checkExistingIp(context: CheckContext, cloud: OpenStack, address:
 async function checkRoute(
   { config }: CheckContext,
   cloud: OpenStack,
-  from: Pick<NamedNetwork, "name" | "id">,
+  from: Partial<NamedNetwork>,
 ): Promise<CheckOutcome> {
   const existing = getBalancerNetwork(config);
   const networks = await listNetworks(cloud);
