@@ -41,7 +41,7 @@ function createPrivateDirectory(directory: string): void {
 
 /** Removes files of killed processes: names with this prefix, followed by the suffix of a process. */
 function removeStale(directory: string, prefix: string): void {
-  for (const name of existsSync(directory) ? readdirSync(directory) : []) {
+  for (const name of listDirectory(directory)) {
     if (!name.startsWith(prefix)) continue;
     const path = join(directory, name);
     const rest = name.slice(prefix.length);
@@ -142,3 +142,6 @@ export const getStacksDirectory = (): string => join(getOutputDirectory(), "stac
 /** Text of a file; undefined if it does not exist. */
 export const readIfExists = (path: string): string | undefined =>
   existsSync(path) ? readFileSync(path, "utf8") : undefined;
+
+/** Names in a directory; none if it does not exist. */
+export const listDirectory = (path: string): readonly string[] => (existsSync(path) ? readdirSync(path) : []);

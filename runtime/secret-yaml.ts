@@ -10,7 +10,7 @@ import {
 } from "yaml";
 import { Failure } from "./result";
 
-/** Changes a parsed document before it becomes data; `lineAt` gives the line of an offset. */
+/** Changes a parsed document before it becomes data; `getLine` gives the line of an offset. */
 type Prepare = (document: Document.Parsed, getLine: (offset?: number) => number) => void;
 
 /**

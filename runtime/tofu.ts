@@ -4,12 +4,12 @@ import { runningTofu } from "./supervisor";
 
 /** Runs OpenTofu: the one in PATH or, if that fails in a step, the one that runs the step. `reason` says why it has failed. */
 export async function runTofu(call: Omit<Command, "program">): Promise<ExecResult & { readonly reason?: string }> {
-  let ended = await programs.run({ ...call, program: "tofu" });
-  if (ended.status !== 0 && runningTofu.program !== "") {
+  let result = await programs.run({ ...call, program: "tofu" });
+  if (result.status !== 0 && runningTofu.program !== "") {
     const other = await programs.run({ ...call, program: runningTofu.program });
-    if (other.status !== "missing") ended = other;
+    if (other.status !== "missing") result = other;
   }
-  return ended.status === 0 ? ended : { ...ended, reason: explainFailure({ ...call, program: "tofu" }, ended) };
+  return result.status === 0 ? result : { ...result, reason: explainFailure({ ...call, program: "tofu" }, result) };
 }
 
 /** Reason of `isInState` while there is no state, or a local one is being written. */

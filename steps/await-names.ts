@@ -1,7 +1,7 @@
 import { lookup, Resolver } from "node:dns/promises";
 import { isIP } from "node:net";
 import { log } from "../runtime/log";
-import { err, OK, ok, type Result, type Status, unwrap } from "../runtime/result";
+import { checkAll, err, OK, type Status, unwrap } from "../runtime/result";
 import { clock, waitFor } from "../runtime/wait";
 
 export interface NamesInput {
@@ -32,16 +32,10 @@ export const dns = {
     const names = await ignoreFailure(new Resolver({ timeout: 3000, tries: 1 }).resolveNs(zone));
     const found = names.map(async (name) => {
       const [address] = [...(await dns.resolve(name, 4)), ...(await dns.resolve(name, 6))];
+      if (address === undefined) return [];
       // Some networks block DNS queries to outside name servers.
-      const answers =
-        address === undefined
-          ? []
-          : await ignoreFailure(
-              createResolver(address)
-                .resolveSoa(zone)
-                .then(() => [name]),
-            );
-      return answers.map((answering) => [answering, address ?? ""] as const);
+      const answer = createResolver(address).resolveSoa(zone);
+      return await ignoreFailure(answer.then(() => [[name, address] as const]));
     });
     return Object.fromEntries((await Promise.all(found)).flat());
   },
@@ -54,7 +48,7 @@ function createResolver(server: string): Resolver {
 }
 
 /** An empty list for a missing record, and for a server that does not answer. */
-const ignoreFailure = <T>(result: Promise<readonly T[]>): Promise<readonly T[]> => result.catch(() => []);
+const ignoreFailure = <T>(query: Promise<readonly T[]>): Promise<readonly T[]> => query.catch(() => []);
 
 /**
  * Waits until each name resolves to the addresses. The zone's own name servers are asked first, because a resolver that is asked
@@ -64,9 +58,9 @@ export async function awaitNames({ names, addresses, hint, timeoutSeconds }: Nam
   const desired = formatAddresses(addresses);
   // Records of the other address family may belong to another service.
   const families = ([4, 6] as const).filter((family) => addresses.some((address) => isIP(address) === family));
-  const compare = async (source: string, ask: (family: Family) => Promise<readonly string[]>): Promise<Status> => {
-    const result = formatAddresses((await Promise.all(families.map(ask))).flat());
-    return result === desired ? OK : err(`${source} returns ${result || "no address"}`);
+  const compare: Compare = async (source, ask) => {
+    const found = formatAddresses((await Promise.all(families.map(ask))).flat());
+    return found === desired ? OK : err(`${source} returns ${found || "no address"}`);
   };
   if (hint !== "") log.info(`${hint} ${desired}`);
   const end = clock.now() + timeoutSeconds;
@@ -97,18 +91,13 @@ async function waitForNameServers(name: string, seconds: number, desired: string
     log.info(`the name servers of ${name} cannot be reached from here; only this machine's resolver is checked`);
     return;
   }
-  const agreed = await waitFor(
-    Math.floor(seconds),
-    `the zone's name servers to give ${name} as ${desired}`,
-    async () => {
-      let result: Result<true> = ok(true);
-      for (const [server, address] of servers) {
-        result = await compare(`the zone's name server ${server}`, (family) => dns.query(address, name, family));
-        if (!result.ok) break;
-      }
-      return result;
-    },
+  const checks = servers.map(
+    ([server, address]) =>
+      () =>
+        compare(`the zone's name server ${server}`, (family) => dns.query(address, name, family)),
   );
+  const what = `the zone's name servers to give ${name} as ${desired}`;
+  const agreed = await waitFor(Math.floor(seconds), what, () => checkAll(...checks));
   if (!agreed.ok) log.info(`${agreed.reason}; from now on only this machine's resolver is checked`);
 }
 

@@ -37,21 +37,12 @@ export interface DnsRecordsInput {
 
 /** Creates a record, unless another owner has one of that name. */
 export const createRecord = ({ record, service }: DnsRecordInput): Promise<void> =>
-  service.program === "" ? createByUpdate(record, service) : createByProgram(record, service);
+  service.program === "" ? createByUpdate(record, service) : setByProgram("create", record, service);
 
 /** Replaces the addresses of records. */
 export async function updateRecords({ records, service }: DnsRecordsInput): Promise<void> {
-  if (service.program === "") {
-    await replaceAll(records, service);
-    return;
-  }
-  for (const record of records) {
-    unwrap(
-      await runProgram("update", record, service),
-      (reason) =>
-        `${service.program} did not update the ${record.type} record of ${record.name} to ${record.addresses.join(" ")}: ${reason}. Then apply again`,
-    );
-  }
+  if (service.program === "") await replaceAll(records, service);
+  else for (const record of records) await setByProgram("update", record, service);
 }
 
 /**
@@ -60,22 +51,18 @@ export async function updateRecords({ records, service }: DnsRecordsInput): Prom
  */
 export async function removeRecord({ record, service }: DnsRecordInput): Promise<void> {
   const { zone, server, program } = service;
-  if (program === "") {
-    // A missing nsupdate must not block a destroy either.
-    const removed = await update(service, buildDeletions(record)).catch((error: unknown) => err(getMessage(error)));
-    if (!removed.ok) {
-      log.info(
-        `warning: the ${record.type === "AAAA" ? "AAAA " : ""}record of ${record.name} is still in zone ${zone} on ${server}: ${removed.reason}; remove it by hand`,
-      );
-    }
-    return;
-  }
-  const removed = await runProgram("delete", record, service);
-  if (!removed.ok) {
-    log.info(
-      `warning: ${program} did not remove the ${record.type} record of ${record.name} in zone ${zone}: ${removed.reason}; remove it by hand`,
-    );
-  }
+  const { name, type } = record;
+  // A missing nsupdate must not block a destroy either.
+  const removed =
+    program === ""
+      ? await update(service, buildDeletions(record)).catch((error: unknown) => err(getMessage(error)))
+      : await runProgram("delete", record, service);
+  if (removed.ok) return;
+  const text =
+    program === ""
+      ? `the ${type === "AAAA" ? "AAAA " : ""}record of ${name} is still in zone ${zone} on ${server}`
+      : `${program} did not remove the ${type} record of ${name} in zone ${zone}`;
+  log.info(`warning: ${text}: ${removed.reason}; remove it by hand`);
 }
 
 const splitHostPort = (server: string): readonly [host: string, port: string] => {
@@ -86,14 +73,8 @@ const splitHostPort = (server: string): readonly [host: string, port: string] =>
 /** A single DNS message makes the update atomic: no moment without the record, and no race between two clusters. */
 function update({ zone, server, keyFile }: ServiceInput, lines: readonly string[]): Promise<Result<string>> {
   const input = [`server ${splitHostPort(server).join(" ")}`, `zone ${zone}`, ...lines, "send", ""].join("\n");
-  const key = keyFile === "" ? [] : ["-k", keyFile];
-  return exec({
-    program: "nsupdate",
-    args: ["-v", "-t", "20", ...key],
-    input,
-    timeoutSeconds: 60,
-    hasFullReason: true,
-  });
+  const args = ["-v", "-t", "20", ...(keyFile === "" ? [] : ["-k", keyFile])];
+  return exec({ program: "nsupdate", args, input, timeoutSeconds: 60, hasFullReason: true });
 }
 
 const buildAdditions = (record: RecordInput, { ttl }: ServiceInput): readonly string[] =>
@@ -132,12 +113,8 @@ async function describeExistingRecord({ name, type }: RecordInput, { server }: S
   const lookUp = async (queryName: string, kind: string): Promise<string> => {
     const args = ["+short", "+norecurse", "+time=3", "+tries=1", "-p", port, `@${host}`, queryName, kind];
     const { status, stdout } = await programs.run({ program: "dig", args, timeoutSeconds: 10 });
-    return status === 0
-      ? stdout
-          .split("\n")
-          .filter((line) => line !== "" && !line.startsWith(";"))
-          .join(" ")
-      : "";
+    const lines = status === 0 ? stdout.split("\n") : [];
+    return lines.filter((line) => line !== "" && !line.startsWith(";")).join(" ");
   };
   const record = await lookUp(name, type);
   const notes = `${await lookUp(name, "TXT")} ${await lookUp(`${type.toLowerCase()}-${name}`, "TXT")}`;
@@ -155,11 +132,11 @@ async function replaceAll(records: readonly RecordInput[], service: ServiceInput
   log.info(`${service.server} has the record of ${name}`);
 }
 
-async function createByProgram(record: RecordInput, service: ServiceInput): Promise<void> {
+async function setByProgram(action: "create" | "update", record: RecordInput, service: ServiceInput): Promise<void> {
   unwrap(
-    await runProgram("create", record, service),
+    await runProgram(action, record, service),
     (reason) =>
-      `${service.program} did not create the ${record.type} record of ${record.name} with ${record.addresses.join(" ")}: ${reason}. Then apply again`,
+      `${service.program} did not ${action} the ${record.type} record of ${record.name} ${action === "create" ? "with" : "to"} ${record.addresses.join(" ")}: ${reason}. Then apply again`,
   );
 }
 

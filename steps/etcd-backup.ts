@@ -53,16 +53,16 @@ export async function configureEtcdBackup(input: EtcdBackupInput): Promise<void>
   await backUp(cluster, timeoutSeconds);
 }
 
-interface CronJob extends KubernetesObject {
-  readonly spec: object;
-}
+/** Arguments of kubectl for the backup's object of a kind. */
+const select = (kind: string): readonly string[] => [kind, BACKUP, "--namespace", BACKUP];
+
+type CronJob = KubernetesObject & { readonly spec: object };
+type ServiceAccount = KubernetesObject & { readonly status?: { readonly failureReason?: string } };
 
 /** True if the namespace exists without the CronJob of an apply, which mounts the Secret with the keys. */
 async function isForeign({ kubernetes }: Cluster): Promise<boolean> {
   if ((await listOrFail("the namespaces", () => kubernetes.find(["namespace", BACKUP]))) === undefined) return false;
-  const job = await listOrFail("the CronJobs", () =>
-    kubernetes.find<CronJob>(["cronjob", BACKUP, "--namespace", BACKUP]),
-  );
+  const job = await listOrFail("the CronJobs", () => kubernetes.find<CronJob>(select("cronjob")));
   return !JSON.stringify(job?.spec ?? {}).includes(`"secretName":"${KEYS}"`);
 }
 
@@ -86,15 +86,10 @@ function buildSecret({ credentials, encryptionKey }: EtcdBackupInput): string {
 
 /** Check that Talos has made the pod's credentials, which a control plane's machine config must allow. */
 async function mayReadEtcd({ kubernetes }: Cluster): Promise<Status> {
-  const secret = await kubernetes.find(["secret", BACKUP, "--namespace", BACKUP]);
+  const secret = await kubernetes.find(select("secret"));
   if (!secret.ok) return secret;
   if (secret.value !== undefined) return OK;
-  const account = await kubernetes.find<KubernetesObject & { readonly status?: { readonly failureReason?: string } }>([
-    "serviceaccounts.talos.dev",
-    BACKUP,
-    "--namespace",
-    BACKUP,
-  ]);
+  const account = await kubernetes.find<ServiceAccount>(select("serviceaccounts.talos.dev"));
   if (!account.ok) return account;
   return err(account.value?.status?.failureReason ?? "Talos has not answered yet");
 }

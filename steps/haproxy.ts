@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { exec } from "../runtime/exec";
 import { ensureWorkDir } from "../runtime/files";
 import { log } from "../runtime/log";
-import { err, Failure, OK, ok, type Result, type Status, unwrap } from "../runtime/result";
+import { err, Failure, OK, type Result, type Status, unwrap } from "../runtime/result";
 import { clock, waitFor } from "../runtime/wait";
 
 export interface HaproxyInput {
@@ -42,8 +42,9 @@ interface ServiceConfig {
  */
 const quote = (arg: string): string =>
   arg.replace(/^$|[^\w@%+=:,./\u0080-\u{10ffff}-]/gu, (char) => (/^\n?$/.test(char) ? `'${char}'` : `\\${char}`));
-const command = (args: readonly string[]): string => args.map(quote).join(" ");
+const toCommand = (args: readonly string[]): string => args.map(quote).join(" ");
 
+const toOptions = (...settings: readonly string[]): readonly string[] => settings.flatMap((one) => ["-o", one]);
 const buildTimeoutArgs = (seconds: number): readonly string[] => ["-o", `ConnectTimeout=${seconds}`];
 
 /**
@@ -51,81 +52,51 @@ const buildTimeoutArgs = (seconds: number): readonly string[] => ["-o", `Connect
  * command, and a shell runs it: https://man.openbsd.org/ssh_config#ProxyCommand
  */
 function buildProxyArgs(host: string, options: readonly string[]): readonly string[] {
-  const escapeCommand = (...args: readonly string[]) => command(args).replaceAll("%", "%%");
+  const escapeCommand = (...args: readonly string[]) => toCommand(args).replaceAll("%", "%%");
   return ["-o", `ProxyCommand=${escapeCommand("ssh", ...options)} -W '[%h]:%p' -- ${escapeCommand(host)}`];
 }
 
-/** A server that is reached by SSH. */
-class Server {
-  readonly #directory: string;
-  readonly #args: readonly string[];
+/** Runs a command on a server. */
+type Ssh = (remote: string, input?: string, timeoutSeconds?: number) => Promise<Result<string>>;
 
-  public constructor({ host, server, user, keyFile, bastion, entrance, knownHosts }: HaproxyInput) {
-    // ssh splits file names at spaces and expands %, $ and ~ in them, and the quoting depends on its version. So it gets symbolic
-    // links with plain names in a private directory.
-    this.#directory = ensureWorkDir(join(knownHosts, "known_hosts"));
-    const link = (file: string, name: string) => {
-      symlinkSync(resolve(file), join(this.#directory, name));
-    };
-    link(join(knownHosts, "known_hosts"), "known_hosts");
-    if (keyFile !== "") {
-      for (const suffix of ["", ".pub", "-cert.pub"]) {
-        if (existsSync(keyFile + suffix)) link(keyFile + suffix, `key${suffix}`);
-      }
+function prepareSsh({ host, server, user, keyFile, bastion, entrance, knownHosts }: HaproxyInput): Ssh {
+  // ssh splits file names at spaces and expands %, $ and ~ in them, and the quoting depends on its version. So it gets symbolic
+  // links with plain names in a private directory.
+  const directory = ensureWorkDir(join(knownHosts, "known_hosts"));
+  const link = (file: string, name: string) => {
+    symlinkSync(resolve(file), join(directory, name));
+  };
+  link(join(knownHosts, "known_hosts"), "known_hosts");
+  if (keyFile !== "") {
+    for (const suffix of ["", ".pub", "-cert.pub"]) {
+      if (existsSync(keyFile + suffix)) link(keyFile + suffix, `key${suffix}`);
     }
-    const options = [
-      // Only the cluster file configures the connection. ~/.ssh/config could forward an agent or ports to an unknown machine, run
-      // commands, or share a connection.
-      "-F",
-      "/dev/null",
-      "-o",
-      "ForwardAgent=no",
-      "-o",
-      "ClearAllForwardings=yes",
-      "-o",
-      "ControlPath=none",
-      "-o",
-      "BatchMode=yes",
-      "-o",
-      "ServerAliveInterval=5",
-      "-o",
-      "ServerAliveCountMax=3",
-      "-o",
-      "LogLevel=ERROR",
-      // The first host key is stored; a different one is refused later.
-      "-o",
-      "StrictHostKeyChecking=accept-new",
-      "-o",
-      "UserKnownHostsFile=known_hosts",
-      ...(keyFile === "" ? [] : ["-o", "IdentitiesOnly=yes", "-i", "key"]),
-    ];
-    const jump = [...options, ...buildTimeoutArgs(10), "-p", bastion.port, "-l", bastion.user];
-    // ConnectTimeout includes the login at the jump host.
-    const direct = [
-      ...options,
-      ...(bastion.host === "" ? buildTimeoutArgs(5) : [...buildTimeoutArgs(30), ...buildProxyArgs(bastion.host, jump)]),
-    ];
-    // Any load balancer may hold the shared address, so its host key is not checked. It only forwards the connection; the host
-    // key of the target is checked. ssh uses the first value of a repeated option.
-    const anyHost = ["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null"];
-    const entranceArgs =
-      entrance === ""
-        ? []
-        : [...buildTimeoutArgs(60), ...buildProxyArgs(entrance, [...anyHost, ...direct, "-l", user])];
-    this.#args = [...entranceArgs, ...direct, "-o", `HostKeyAlias=${server}`, "-l", user, "--", host];
   }
-
-  public run(remote: string, { input = "", timeoutSeconds = 60 } = {}): Promise<Result<string>> {
-    const args = [...this.#args, remote];
-    return exec({
-      program: "ssh",
-      args,
-      directory: this.#directory,
-      input,
-      timeoutSeconds,
-      hasFullReason: true,
-    });
-  }
+  const options = [
+    // Only the cluster file configures the connection. ~/.ssh/config could forward an agent or ports to an unknown machine, run
+    // commands, or share a connection.
+    "-F",
+    "/dev/null",
+    ...toOptions("ForwardAgent=no", "ClearAllForwardings=yes", "ControlPath=none"),
+    ...toOptions("BatchMode=yes", "ServerAliveInterval=5", "ServerAliveCountMax=3", "LogLevel=ERROR"),
+    // The first host key is stored; a different one is refused later.
+    ...toOptions("StrictHostKeyChecking=accept-new", "UserKnownHostsFile=known_hosts"),
+    ...(keyFile === "" ? [] : ["-o", "IdentitiesOnly=yes", "-i", "key"]),
+  ];
+  const jump = [...options, ...buildTimeoutArgs(10), "-p", bastion.port, "-l", bastion.user];
+  // ConnectTimeout includes the login at the jump host.
+  const direct = [
+    ...options,
+    ...(bastion.host === "" ? buildTimeoutArgs(5) : [...buildTimeoutArgs(30), ...buildProxyArgs(bastion.host, jump)]),
+  ];
+  // Any load balancer may hold the shared address, so its host key is not checked. It only forwards the connection; the host
+  // key of the target is checked. ssh uses the first value of a repeated option.
+  const anyHost = toOptions("StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null");
+  const entranceArgs =
+    entrance === "" ? [] : [...buildTimeoutArgs(60), ...buildProxyArgs(entrance, [...anyHost, ...direct, "-l", user])];
+  const args = [...entranceArgs, ...direct, "-o", `HostKeyAlias=${server}`, "-l", user, "--", host];
+  return (remote, input = "", timeoutSeconds = 60) =>
+    exec({ program: "ssh", args: [...args, remote], directory, input, timeoutSeconds, hasFullReason: true });
 }
 
 const REFUSED = /Permission denied|Too many authentication failures/;
@@ -135,17 +106,17 @@ const KEY_INSTALL_TIMEOUT = 60;
 
 /** Sends a configuration to a load balancer, which checks it and reloads, or rolls back. */
 export async function configureHaproxy(input: HaproxyInput): Promise<void> {
-  const { host, resource, user, keyFile, knownHosts, timeoutSeconds, haproxy, keepalived } = input;
+  const { host, ipv6Address, resource, user, keyFile, knownHosts, timeoutSeconds, haproxy, keepalived } = input;
   if (keyFile !== "" && !isReadable(keyFile)) {
     throw new Failure(
       `the private key ${keyFile} cannot be read; loadBalancer.sshPrivateKeyFile names it. Put the key there, or remove that setting to use the SSH agent`,
     );
   }
-  const server = new Server(input);
+  const ssh = prepareSsh(input);
   const keyRefusedMessage = `the load balancer refuses the SSH key of ${user}: put the key of loadBalancer.keyPair into the SSH agent, or name its file in loadBalancer.sshPrivateKeyFile; if its image has another user, set loadBalancer.sshUser; then apply again`;
   let refusedSince: number | undefined;
   const isReachable = async (): Promise<Status> => {
-    const result = await server.run("true");
+    const result = await ssh("true");
     if (result.ok) return OK;
     if (REFUSED.test(result.reason)) {
       refusedSince ??= clock.now();
@@ -164,24 +135,23 @@ export async function configureHaproxy(input: HaproxyInput): Promise<void> {
       : `the load balancer ${host} cannot be reached by SSH after ${timeoutSeconds}s: ${reason}. Check access.ssh, ${isIPv6(host) ? "that this machine has IPv6," : "the floating IP"} and the server's console, then apply again; timeouts.loadBalancer sets the timeout`,
   );
   unwrap(
-    await waitFor(timeoutSeconds, "cloud-init of the load balancer", () => isInitialised(server)),
+    await waitFor(timeoutSeconds, "cloud-init of the load balancer", () => isInitialised(ssh)),
     (reason) =>
       `the load balancer has no haproxy after ${timeoutSeconds}s: ${reason}. See /var/log/cloud-init-output.log there. It is installed only at the first boot, so correct the cause, and apply again with -replace=${resource}`,
   );
-  await load(server, host, haproxy);
-  if (keepalived !== undefined) await load(server, host, keepalived, "keepalived", keepalived.address);
-  const { ipv6Address } = input;
+  await load(ssh, host, haproxy);
+  if (keepalived !== undefined) await load(ssh, host, keepalived, "keepalived", keepalived.address);
   if (ipv6Address === undefined) return;
   // HAProxy binds all addresses, so it starts without this one too.
   unwrap(
-    await waitFor(timeoutSeconds, `the load balancer to have ${ipv6Address}`, () => hasAddress(server, ipv6Address)),
+    await waitFor(timeoutSeconds, `the load balancer to have ${ipv6Address}`, () => hasAddress(ssh, ipv6Address)),
     (reason) =>
       `the load balancer ${host} does not serve ${ipv6Address} after ${timeoutSeconds}s: ${reason}. A server that is older than the address learns it from router advertisements only. Configure it there, or apply again with -replace=${resource}`,
   );
 }
 
-async function hasAddress(server: Server, address: string): Promise<Status> {
-  const result = await server.run(command(["ip", "-o", "-6", "address", "show", "to", address]));
+async function hasAddress(ssh: Ssh, address: string): Promise<Status> {
+  const result = await ssh(toCommand(["ip", "-o", "-6", "address", "show", "to", address]));
   if (!result.ok) return result;
   return result.value.includes(address) ? OK : err("none of its interfaces has the address");
 }
@@ -196,27 +166,19 @@ function isReadable(path: string): boolean {
 }
 
 /** The exit status of cloud-init is ignored, since modules of the image may fail; haproxy must be installed. */
-async function isInitialised(server: Server): Promise<Status> {
+async function isInitialised(ssh: Ssh): Promise<Status> {
   const script = "cloud-init status 2>&1 | head -n 1; command -v haproxy || test -x /usr/sbin/haproxy";
-  const result = await server.run(script);
+  const result = await ssh(script);
   if (!result.ok) return result;
   // cloud-init before 24.1 prints "not run".
-  return /running|not run|not started/.test(result.value) ? err(result.value.trim()) : ok(true);
+  return /running|not run|not started/.test(result.value) ? err(result.value.trim()) : OK;
 }
 
-async function load(
-  server: Server,
-  host: string,
-  { configuration, script }: ServiceConfig,
-  ...args: string[]
-): Promise<void> {
-  const remote = `sudo timeout 120 bash -c ${command([script, ...args])} 2>&1`;
-  const output = await server.run(remote, { input: configuration, timeoutSeconds: 180 });
-  log.info(
-    unwrap(
-      output,
-      (reason) =>
-        `the load balancer did not take its configuration: ${reason}. Correct that on ${host}, then apply again`,
-    ),
+async function load(ssh: Ssh, host: string, { configuration, script }: ServiceConfig, ...args: string[]) {
+  const output = unwrap(
+    await ssh(`sudo timeout 120 bash -c ${toCommand([script, ...args])} 2>&1`, configuration, 180),
+    (reason) =>
+      `the load balancer did not take its configuration: ${reason}. Correct that on ${host}, then apply again`,
   );
+  log.info(output);
 }

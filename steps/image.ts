@@ -1,6 +1,6 @@
-import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
+import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { hashFile } from "../runtime/files";
+import { hashFile, listDirectory } from "../runtime/files";
 import { log } from "../runtime/log";
 import { Failure } from "../runtime/result";
 
@@ -56,11 +56,9 @@ export async function checkImage({ image, format, file, cache, source, sha256 }:
 }
 
 const listImages = (directory: string): readonly string[] =>
-  existsSync(directory)
-    ? readdirSync(directory)
-        .filter((name) => name.endsWith(".img"))
-        .map((name) => join(directory, name))
-    : [];
+  listDirectory(directory)
+    .filter((name) => name.endsWith(".img"))
+    .map((name) => join(directory, name));
 
 /**
  * A raw disk begins with a partition table, whose first sector ends with 55 AA; a qcow2 file begins with "QFI". This finds error

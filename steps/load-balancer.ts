@@ -20,12 +20,8 @@ const TALOS_API = 50000;
  * Waits until a load balancer forwards the Talos API, which runs as soon as a control plane has booted. The bootstrap step waits
  * for the Kubernetes API.
  */
-export async function awaitLoadBalancer({
-  addresses,
-  backends,
-  hint,
-  timeoutSeconds,
-}: LoadBalancerInput): Promise<void> {
+export async function awaitLoadBalancer(input: LoadBalancerInput): Promise<void> {
+  const { addresses, backends, hint, timeoutSeconds } = input;
   if (backends.length > 0) {
     log.info(
       `the load balancer at ${addresses.join(" ")} is not managed by this cluster; it must forward these ports by TCP:`,
@@ -67,9 +63,9 @@ export const routes = {
 };
 
 /** A TLS handshake shows that a control plane answers; more would need a client certificate. */
-const probeTls = (host: string, port = TALOS_API): Promise<Status> =>
+const probeTls = (host: string): Promise<Status> =>
   new Promise((resolve) => {
-    const socket = connect({ host, port, rejectUnauthorized: false, timeout: 5000 });
+    const socket = connect({ host, port: TALOS_API, rejectUnauthorized: false, timeout: 5000 });
     const end = (result: Status) => {
       socket.destroy();
       resolve(result);
@@ -79,7 +75,7 @@ const probeTls = (host: string, port = TALOS_API): Promise<Status> =>
     });
     for (const event of ["error", "timeout", "close"]) {
       socket.once(event, () => {
-        end(err(`no TLS on ${formatHostPort(host, port)}`));
+        end(err(`no TLS on ${formatHostPort(host, TALOS_API)}`));
       });
     }
   });

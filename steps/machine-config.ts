@@ -12,17 +12,11 @@ export interface RenderInput extends MachineConfigInput {
   readonly output: string;
 }
 
-/** Writes a node's machine config, which becomes its user data. */
+/** Writes a node's machine config, which becomes its user data. Fails for one that Talos refuses or that is too large. */
 export async function renderMachineConfig(input: RenderInput): Promise<void> {
-  await requireSecrets({ cluster: input.cluster, file: input.secrets });
+  const { cluster, node, secrets, secretPatches, maxBytes } = input;
+  await requireSecrets({ cluster, file: secrets });
   const config = await render(input);
-  await checkMachineConfig(input, config);
-  writePrivate(input.output, config);
-}
-
-/** Fails for a config that Talos refuses or that is too large for user data. */
-async function checkMachineConfig(input: MachineConfigInput, config: string): Promise<void> {
-  const { node, secrets, secretPatches, maxBytes } = input;
   unwrap(await exec(buildValidateCall(config, ensureWorkDir(secrets))), (reason) => {
     if (reason.includes("VolumeConfig/ETCD: only")) {
       return "talosctl does not support a separate etcd volume: it is older than 1.14; install the version in talos.version";
@@ -39,4 +33,5 @@ async function checkMachineConfig(input: MachineConfigInput, config: string): Pr
     );
   }
   log.info(`rendered the machine config of ${node}: ${bytes} bytes of user data`);
+  writePrivate(input.output, config);
 }

@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
   adviseRestoreSecrets,
@@ -7,7 +7,7 @@ import {
   type Secrets,
 } from "../runtime/cluster/secrets";
 import { exec } from "../runtime/exec";
-import { ensureWorkDir, warnIfExposed, writePrivate } from "../runtime/files";
+import { ensureWorkDir, listDirectory, readIfExists, warnIfExposed, writePrivate } from "../runtime/files";
 import { log } from "../runtime/log";
 import { Failure, unwrap } from "../runtime/result";
 import { parseSecretYaml } from "../runtime/secret-yaml";
@@ -29,7 +29,7 @@ export async function createSecrets({ contract, ...secrets }: MakeSecretsInput):
     return;
   }
   const nodes = join(dirname(file), "nodes");
-  if (existsSync(nodes) && readdirSync(nodes).some((name) => name.endsWith(".yaml"))) {
+  if (listDirectory(nodes).some((name) => name.endsWith(".yaml"))) {
     throw new Failure(
       `${file} is missing, but ${nodes} has machine configs made from it: ${adviseRestoreSecrets(secrets, `${nodes}/CONTROL_PLANE.yaml`)}. For a new cluster, remove ${nodes}`,
     );
@@ -53,8 +53,8 @@ export async function createSecrets({ contract, ...secrets }: MakeSecretsInput):
 /** The talosconfig that an apply writes beside the file has the name of its cluster. */
 function refuseSharing({ cluster, file }: Secrets): void {
   const talosconfig = join(dirname(file), "talosconfig");
-  if (!existsSync(talosconfig)) return;
-  const text = readFileSync(talosconfig, "utf8");
+  const text = readIfExists(talosconfig);
+  if (text === undefined) return;
   let content: unknown;
   try {
     content = parseSecretYaml(text, talosconfig);

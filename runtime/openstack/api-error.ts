@@ -5,7 +5,7 @@ import { Failure } from "../result";
 export class OpenStackApiError extends Failure {
   public readonly status: number;
 
-  public constructor(what: string, response: Pick<HttpResponse, "status" | "text"> & Partial<HttpResponse>) {
+  public constructor(what: string, response: HttpResponse) {
     const { status, text } = response;
     const meaning = MEANINGS[status];
     const redirectAdvice = `${describeRedirect(response) ?? ""}; write the service's address, with its version, into openstack.provider.endpoints`;
@@ -15,44 +15,37 @@ export class OpenStackApiError extends Failure {
   }
 }
 
-/** True if a service does not allow a request with these credentials, so that asking again is useless. */
-export const isDenied = (error: unknown): error is OpenStackApiError =>
-  error instanceof OpenStackApiError && [401, 403].includes(error.status);
+/** True if a service has refused a request with one of these HTTP statuses. */
+export const hasStatus = (error: unknown, ...statuses: readonly number[]): error is OpenStackApiError =>
+  error instanceof OpenStackApiError && statuses.includes(error.status);
 
-/** A list; empty if these credentials may not read it. */
-export const ignoreDenied = <T>(list: Promise<readonly T[]>): Promise<readonly T[]> =>
-  list.catch((error: unknown) => {
-    if (isDenied(error)) return [];
+/** Result of a request; undefined if it is refused with one of these HTTP statuses. */
+export const ignoreStatus = <T>(request: Promise<T>, ...statuses: readonly number[]): Promise<T | undefined> =>
+  request.catch((error: unknown) => {
+    if (hasStatus(error, ...statuses)) return undefined;
     throw error;
   });
 
-/** Explanations of some HTTP statuses. */
+const DENIED = [401, 403];
+
+/** True if a service does not allow a request with these credentials, so that asking again is useless. */
+export const isDenied = (error: unknown): error is OpenStackApiError => hasStatus(error, ...DENIED);
+
+/** A list; empty if these credentials may not read it. */
+export const ignoreDenied = async <T>(list: Promise<readonly T[]>): Promise<readonly T[]> =>
+  (await ignoreStatus(list, ...DENIED)) ?? [];
+
 const MEANINGS: Readonly<Record<number, string>> = {
   401: "the login has expired, or this service does not accept it",
   403: "the cloud does not allow this with these credentials",
   429: "the cloud limits requests; try again later",
 };
 
-/**
- * Returns the text of a response; undefined if, and only if, the requested object does not exist.
- *
- * @param isOne - true for a request of a single object; a missing list says nothing about its entries
- * @throws {Refusal} if the response does not tell
- */
-export function readResponseText(what: string, response: HttpResponse, isSingleObject: boolean): string | undefined {
-  if (response.status < 300) return response.text;
-  if (response.status === 404 && isSingleObject) return undefined;
-  throw new OpenStackApiError(what, response);
-}
-
 /** Meaning of a response that points elsewhere; undefined for all others. */
-export function describeRedirect({
-  status,
-  headers,
-}: Pick<HttpResponse, "status"> & Partial<HttpResponse>): string | undefined {
+export function describeRedirect({ status, headers }: HttpResponse): string | undefined {
   if (status < 300 || status >= 400) return undefined;
   if (status === 300) return "Multiple Choices, a list of the service's versions";
-  return `a redirect to ${redactUrl(headers?.location ?? "no address")}`;
+  return `a redirect to ${redactUrl(headers.location ?? "no address")}`;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { OpenStackApiError } from "./api-error";
+import { ignoreStatus } from "./api-error";
 import type { OpenStack } from "./client";
 
 /** Program in a cluster that logs in to the cloud. */
@@ -54,17 +54,10 @@ export async function listApplicationCredentials(
   cluster: string,
   consumers: readonly Consumer[] = ["cloud-controller", "cinder-csi"],
 ): Promise<readonly ApplicationCredential[]> {
-  const all = await cloud
-    .list<ApplicationCredential & { readonly project_id: string }>(
-      "identity",
-      getCredentialsPath(cloud),
-      "application_credentials",
-    )
-    .catch((error: unknown) => {
-      // A Keystone without application credentials has none.
-      if (error instanceof OpenStackApiError && error.status === 404) return [];
-      throw error;
-    });
+  type Listed = ApplicationCredential & { readonly project_id: string };
+  const listing = cloud.list<Listed>("identity", getCredentialsPath(cloud), "application_credentials");
+  // A Keystone without application credentials has none.
+  const all = (await ignoreStatus(listing, 404)) ?? [];
   const prefixes = consumers.map((consumer) => getNamePrefix(cloud, cluster, consumer));
   return all
     .filter(({ project_id: project }) => project === cloud.project.id)
@@ -86,7 +79,7 @@ export async function createApplicationCredential(
     description: `Made by the apply of the Kubernetes cluster ${cluster}, and deleted with it`,
     unrestricted: false,
     roles: roles.map((id) => ({ id })),
-    ...(rules === undefined ? {} : { access_rules: rules }),
+    access_rules: rules,
   };
   const body = JSON.stringify({ application_credential: desired });
   const response = await cloud.request("POST", "identity", getCredentialsPath(cloud), { body });
@@ -98,9 +91,5 @@ export async function createApplicationCredential(
 
 /** Deletes an application credential; one that is gone counts as deleted. */
 export async function deleteApplicationCredential(cloud: OpenStack, id: string): Promise<void> {
-  try {
-    await cloud.request("DELETE", "identity", `${getCredentialsPath(cloud)}/${id}`);
-  } catch (error) {
-    if (!(error instanceof OpenStackApiError && error.status === 404)) throw error;
-  }
+  await ignoreStatus(cloud.request("DELETE", "identity", `${getCredentialsPath(cloud)}/${id}`), 404);
 }

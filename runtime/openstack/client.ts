@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type HttpResponse, send } from "../http";
 import { Failure } from "../result";
-import { getRetryDelay, parseJsonResponse, readResponseText } from "./api-error";
-import type { Credentials, Interface } from "./clouds";
+import { getRetryDelay, ignoreStatus, OpenStackApiError, parseJsonResponse } from "./api-error";
+import type { Credentials } from "./clouds";
 import { adviseLogin, requestToken, type SendRequest } from "./keystone";
 import { LoginError } from "./login";
 
@@ -20,58 +20,8 @@ interface Endpoint {
 }
 
 /** Types of a service in catalogues, in order of preference. */
-const TYPES: Readonly<Record<string, readonly string[]>> = {
-  volumev3: ["volumev3", "block-storage", "block-store", "volume", "volumev2"],
-};
-
-/**
- * URL of a service, without a trailing slash; undefined if the catalogue has none.
- *
- * The provider uses the first match, and appends a version to it. Only the URLs of Octavia and Keystone may already contain one:
- * https://github.com/terraform-provider-openstack/utils/blob/6ca14d74255d/auth/config.go (v3EndpointURL)
- * https://github.com/gophercloud/gophercloud/blob/v2.8.0/openstack/client.go (NewLoadBalancerV2, NewIdentityV3)
- */
-export function findEndpoint(
-  catalogue: readonly Service[],
-  service: string,
-  endpointInterface: Interface,
-  region: string | undefined,
-): string | undefined {
-  const found = (TYPES[service] ?? [service])
-    .flatMap((type) => catalogue.filter((one) => one.type === type))
-    .flatMap(({ endpoints }) => endpoints)
-    .find(
-      (one) =>
-        one.interface === endpointInterface && (region === undefined || [one.region, one.region_id].includes(region)),
-    );
-  const url = found?.url.replace(/\/$/, "");
-  return ["load-balancer", "identity"].includes(service) ? url?.replace(/\/v(2\.0|3)$/, "") : url;
-}
-
-/** URL of a path below an endpoint in the cluster file, which already contains the version. */
-export const resolveOverrideUrl = (address: string, path: string): string =>
-  `${address.replace(/\/$/, "")}${path.replace(/^\/v\d[^/]*(?=\/)/, "")}`;
-
-/** Types of a service that a catalogue has. */
-export const listServiceTypes = (catalogue: readonly Service[], service: string): readonly string[] => {
-  const types = TYPES[service] ?? [service];
-  return [...new Set(catalogue.map(({ type }) => type).filter((type) => types.includes(type)))];
-};
-
-/** Regions with a service. */
-export const listRegions = (
-  catalogue: readonly Service[],
-  service: string,
-  endpointInterface: Interface,
-): readonly string[] => [
-  ...new Set(
-    catalogue
-      .filter(({ type }) => (TYPES[service] ?? [service]).includes(type))
-      .flatMap(({ endpoints }) =>
-        endpoints.filter((one) => one.interface === endpointInterface).map(({ region_id: id }) => id),
-      ),
-  ),
-];
+const getTypes = (service: string): readonly string[] =>
+  service === "volumev3" ? ["volumev3", "block-storage", "block-store", "volume", "volumev2"] : [service];
 
 /** Body and headers of a request. */
 export interface RequestOptions {
@@ -144,7 +94,7 @@ export class OpenStack {
     this.sendRequest = sendRequest;
   }
 
-  /** Logs in like OpenTofu; `seconds` is the time limit of every request. */
+  /** Logs in like OpenTofu; `timeoutSeconds` is the time limit of every request. */
   public static async login(credentials: Credentials, timeoutSeconds = REQUEST_TIMEOUT): Promise<OpenStack> {
     const sendRequest: SendRequest = (method, url, headers, body) =>
       followRedirects(url, headers === undefined, (to) =>
@@ -169,12 +119,13 @@ export class OpenStack {
 
   /** Regions with a service. */
   public listRegions(service: string): readonly string[] {
-    return listRegions(this.catalogue, service, this.credentials.interface);
+    const services = this.catalogue.filter(({ type }) => getTypes(service).includes(type));
+    return [...new Set(this.listEndpoints(services).map(({ region_id: id }) => id))];
   }
 
   /** Types that the catalogue has for a service, which may have several. */
   public listServiceTypes(service: string): readonly string[] {
-    return listServiceTypes(this.catalogue, service);
+    return [...new Set(this.catalogue.map(({ type }) => type).filter((type) => getTypes(service).includes(type)))];
   }
 
   /** True if the catalogue has a service of this type. */
@@ -184,18 +135,31 @@ export class OpenStack {
 
   /** URL of a service's path; undefined if the catalogue lacks the service. */
   public resolveUrl(service: string, path: string, region = this.region): string | undefined {
-    const { endpoints, interface: endpointInterface } = this.credentials;
-    const own = endpoints[service];
-    if (own !== undefined) return resolveOverrideUrl(own, path);
-    const endpoint = findEndpoint(this.catalogue, service, endpointInterface, region);
-    return endpoint === undefined ? undefined : `${endpoint}${path}`;
+    const own = this.credentials.endpoints[service];
+    if (own === undefined) return this.findInCatalogue(service, path, region);
+    // An endpoint in the cluster file already contains the version.
+    return `${own.replace(/\/$/, "")}${path.replace(/^\/v\d[^/]*(?=\/)/, "")}`;
   }
 
   /** Text of a response. */
-  public async request(method: string, service: string, path: string, options?: RequestOptions): Promise<string> {
-    return (
-      readResponseText(`${method} ${service}${path}`, await this.send(method, service, path, options), false) ?? ""
-    );
+  public async request(method: string, service: string, path: string, options: RequestOptions = {}): Promise<string> {
+    // Catalogues may list Keystone in another region than the other services.
+    const address =
+      this.resolveUrl(service, path) ?? (service === "identity" ? this.findInCatalogue(service, path) : undefined);
+    if (address === undefined) {
+      const where = this.region === undefined ? "" : ` of region ${this.region}`;
+      throw new Error(`the cloud has no ${service} service in its catalogue${where}`);
+    }
+    const { body } = options;
+    const headers = {
+      "x-auth-token": this.token,
+      "content-type": "application/json",
+      ...(body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) }),
+      ...options.headers,
+    };
+    const response = await this.sendRequest(method, address, headers, body);
+    if (response.status < 300) return response.text;
+    throw new OpenStackApiError(`${method} ${service}${path}`, response);
   }
 
   /** Parsed JSON of a path. */
@@ -204,9 +168,8 @@ export class OpenStack {
   }
 
   /** Parsed JSON of a path; undefined for HTTP 404. */
-  public async find<T>(service: string, path: string): Promise<T | undefined> {
-    const text = readResponseText(`GET ${service}${path}`, await this.send("GET", service, path), true);
-    return text === undefined ? undefined : (parseJsonResponse(`GET ${service}${path}`, text) as T);
+  public find<T>(service: string, path: string): Promise<T | undefined> {
+    return ignoreStatus(this.get<T>(service, path), 404);
   }
 
   /** All entries of a list, from all pages; `key` is its name in the response. */
@@ -226,31 +189,21 @@ export class OpenStack {
     return items;
   }
 
-  /** URL of Keystone, which catalogues may list in another region than the other services. */
-  private resolveKeystoneUrl(path: string): string | undefined {
-    const endpoint = findEndpoint(this.catalogue, "identity", this.credentials.interface, undefined);
-    return endpoint === undefined ? undefined : `${endpoint}${path}`;
+  /**
+   * The provider uses the first match, and appends a version to it. Only the URLs of Octavia and Keystone may already contain one:
+   * https://github.com/terraform-provider-openstack/utils/blob/6ca14d74255d/auth/config.go (v3EndpointURL)
+   * https://github.com/gophercloud/gophercloud/blob/v2.8.0/openstack/client.go (NewLoadBalancerV2, NewIdentityV3)
+   */
+  private findInCatalogue(service: string, path: string, region?: string): string | undefined {
+    const services = getTypes(service).flatMap((type) => this.catalogue.filter((one) => one.type === type));
+    const isInRegion = (one: Endpoint) => region === undefined || [one.region, one.region_id].includes(region);
+    const url = this.listEndpoints(services).find(isInRegion)?.url.replace(/\/$/, "");
+    if (url === undefined) return undefined;
+    return `${["load-balancer", "identity"].includes(service) ? url.replace(/\/v(2\.0|3)$/, "") : url}${path}`;
   }
 
-  private send(
-    method: string,
-    service: string,
-    path: string,
-    { body, headers }: RequestOptions = {},
-  ): Promise<HttpResponse> {
-    const address =
-      this.resolveUrl(service, path) ?? (service === "identity" ? this.resolveKeystoneUrl(path) : undefined);
-    if (address === undefined) {
-      const where = this.region === undefined ? "" : ` of region ${this.region}`;
-      return Promise.reject(new Error(`the cloud has no ${service} service in its catalogue${where}`));
-    }
-    const all = {
-      "x-auth-token": this.token,
-      "content-type": "application/json",
-      ...(body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) }),
-      ...headers,
-    };
-    return this.sendRequest(method, address, all, body);
+  private listEndpoints(services: readonly Service[]): readonly Endpoint[] {
+    return services.flatMap(({ endpoints }) => endpoints).filter((one) => one.interface === this.credentials.interface);
   }
 }
 

@@ -2,9 +2,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { isAbsolute, join, resolve } from "node:path";
 import { readSystemCaCertificates } from "../ca-certificates";
+import { formatSuggestion } from "../common/nearest";
 import { getStacksDirectory } from "../files";
 import type { TlsSettings } from "../http";
-import { adviseQuotes, type Entry, readCloudEntries, resolveEntry, UnknownProfileError } from "./entry";
+import { Failure } from "../result";
+import { adviseQuotes, type Entry, mergeEntries, readCloudEntries } from "./entry";
 import { buildLogin, findOverridingVariables, type Login, LoginError, readEnvAuth, refuseOtherTypes } from "./login";
 
 /** Cloud settings of a stack; all others come from the environment. */
@@ -20,7 +22,7 @@ export interface CloudChoice {
 const STACK = join(getStacksDirectory(), "any");
 
 /** Interface of a catalogue's endpoints. */
-export type Interface = "public" | "internal" | "admin";
+type Interface = "public" | "internal" | "admin";
 
 /** URL, login and trusted CAs, as OpenTofu uses them. */
 export interface Credentials extends TlsSettings {
@@ -87,15 +89,15 @@ function loadCredentials(choice: CloudChoice, variables: NodeJS.ProcessEnv, stac
     );
   }
   refuseOtherTypes(entry, variables);
-  const conflicting = findOverridingVariables(entry, variables, name === undefined);
+  const overruling = findOverridingVariables(entry, variables, name === undefined);
   return {
     url,
-    login: resolveLogin(entry, variables, conflicting),
+    login: resolveLogin(entry, variables, overruling),
     region: region ?? entry.region_name,
     interface: parseInterface(readConfigured("ENDPOINT_TYPE")),
     endpoints: choice.endpoints ?? {},
     ...(name === undefined ? {} : { entry: { ...entry, name } }),
-    overruling: conflicting,
+    overruling,
     getCaCertificates: () => readSystemCaCertificates(variables),
     cacert: readPem("cacert", readConfigured("CACERT") ?? entry.cacert, variables, stack),
     cert: readPem("cert", readConfigured("CERT") ?? entry.cert, variables, stack),
@@ -105,14 +107,14 @@ function loadCredentials(choice: CloudChoice, variables: NodeJS.ProcessEnv, stac
 }
 
 /** Login of an entry. The remedy of a failure names conflicting variables, or a secure.yaml that OpenTofu does not find. */
-function resolveLogin(entry: Entry, variables: NodeJS.ProcessEnv, conflicting: readonly string[]): Login {
+function resolveLogin(entry: Entry, variables: NodeJS.ProcessEnv, overruling: readonly string[]): Login {
   try {
     return buildLogin(entry, variables);
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
     const quoteAdvice = adviseQuotes(entry);
     if (quoteAdvice !== undefined) throw new LoginError(error.text, quoteAdvice);
-    if (conflicting.length > 0) throw new LoginError(error.text, `unset ${conflicting.join(" ")}`);
+    if (overruling.length > 0) throw new LoginError(error.text, `unset ${overruling.join(" ")}`);
     const secure = findYamlFile(["."], "secure");
     if (secure === undefined || entry.auth?.password !== undefined) throw error;
     throw new LoginError(error.text, `${adviseMoveFile(secure)}, or export OS_PASSWORD`);
@@ -128,27 +130,48 @@ function parseInterface(type = "public"): Interface {
   return found as Interface;
 }
 
+/**
+ * Merges an entry of clouds.yaml like the provider: with its profile, secure.yaml, and the values of its region.
+ *
+ * The steps and their order are those of GetCloudFromYAML:
+ * https://github.com/gophercloud/utils/blob/8f6f0255f600/openstack/clientconfig/requests.go
+ */
 function loadNamedEntry(name: string, region: string | undefined, variables: NodeJS.ProcessEnv, stack: string): Entry {
-  const clouds = findCloudsFile(variables, stack);
-  if (clouds === undefined) {
+  const file = findCloudsFile(variables, stack);
+  if (file === undefined) {
     throw new LoginError(
       `there is no clouds.yaml in ${[".", ...listSearchDirectories(variables)].join(", ")}`,
       "put it there, or export OS_CLIENT_CONFIG_FILE",
     );
   }
+  const clouds = readCloudEntries(file);
+  let entry = clouds.get(name);
+  if (entry === undefined)
+    throw new Failure(`${file} has no cloud ${name}${formatSuggestion(name, [...clouds.keys()])}`);
   const searchPath = [stack, ...listSearchDirectories(variables)];
-  const files = {
-    clouds,
-    public: findYamlFile(searchPath, "clouds-public"),
-    secure: findYamlFile(searchPath, "secure"),
-  };
-  try {
-    return resolveEntry(name, region, files);
-  } catch (error) {
-    if (!(error instanceof UnknownProfileError)) throw error;
-    const here = files.public === undefined ? findYamlFile(["."], "clouds-public") : undefined;
-    throw new LoginError(error.message, here === undefined ? error.remedy : adviseMoveFile(here));
-  }
+  entry = mergeProfile(name, entry, findYamlFile(searchPath, "clouds-public"));
+  const secureFile = findYamlFile(searchPath, "secure");
+  const secure = secureFile === undefined ? undefined : readCloudEntries(secureFile).get(name);
+  if (secure !== undefined) entry = mergeEntries(secure, entry);
+  // Before the region is merged, so a region cannot turn this off.
+  entry = { ...entry, verify: entry.verify ?? true };
+  const regionEntry = region === undefined ? undefined : entry.regions?.find((one) => one.name === region);
+  return regionEntry === undefined ? entry : mergeEntries(regionEntry.values ?? {}, entry);
+}
+
+function mergeProfile(name: string, entry: Entry, publicFile: string | undefined): Entry {
+  const profile = entry.profile ?? entry.cloud;
+  if (profile === undefined) return entry;
+  const found = publicFile === undefined ? undefined : readCloudEntries(publicFile, "public-clouds").get(profile);
+  if (found !== undefined) return mergeEntries(entry, found);
+  const where = publicFile === undefined ? "there is no clouds-public.yaml" : `${publicFile} does not have it`;
+  const key = entry.profile === undefined ? "cloud" : "profile";
+  const url =
+    entry.auth?.auth_url === undefined ? ", and write the auth_url that 'openstack configuration show' prints" : "";
+  const remedy = `the openstack command has profiles built in, and OpenTofu does not; remove the key ${key} from the entry${url}`;
+  const here = publicFile === undefined ? findYamlFile(["."], "clouds-public") : undefined;
+  const text = `cloud ${name} has the profile ${profile}, and ${where}`;
+  throw new LoginError(text, here === undefined ? remedy : adviseMoveFile(here));
 }
 
 /** Remedy for a file whose path cannot be set by a variable. */

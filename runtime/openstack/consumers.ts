@@ -29,7 +29,6 @@ interface Requirements {
   readonly getNodeResource: (port: NodePort) => readonly [service: string, kind: string, id: string | undefined];
 }
 
-/** Port of a node. */
 type NodePort = Partial<Pick<Port, "id" | "device_id">>;
 
 /** The credential that is tested has to see what the operator's login sees of this node. */
@@ -128,14 +127,14 @@ export function adviseRoles({ roles, project }: OpenStack, consumer: Consumer): 
   // A user who gets member gets reader with it.
   const isImplied = (role: string) => role === "reader" && !hasRole(roles, "member");
   const missing = getRequiredRoles(consumer).filter((role) => !hasRole(roles, role) && !isImplied(role));
-  const desired = missing.length === 0 ? "a role that may do this" : `the role ${missing.join(" and the role ")}`;
-  return `ask the cloud's operator for ${desired} in project ${project.name}`;
+  const needed = missing.length === 0 ? "a role that may do this" : `the role ${missing.join(" and the role ")}`;
+  return `ask the cloud's operator for ${needed} in project ${project.name}`;
 }
 
 /**
  * Roles of the login that a program may get.
  *
- * @throws {UnfitCredential} if they are of no use to it
+ * @throws {UnusableCredentialError} if they are of no use to it
  */
 export function getGrantableRoles(cloud: OpenStack, consumer: Consumer): OpenStack["roles"] {
   const roles = cloud.roles.filter((role) => !isAdmin(role));
@@ -173,7 +172,7 @@ export async function findDeniedRequest(
  * type in the catalogue. https://docs.openstack.org/keystone/latest/user/application_credentials.html#access-rules
  *
  * @param port - port of a node, with which the credential is tested
- * @throws {UnfitCredential} if only an administrator could use the services
+ * @throws {UnusableCredentialError} if only an administrator could use the services
  */
 export async function createMinimalCredential(
   cloud: OpenStack,
@@ -188,14 +187,14 @@ export async function createMinimalCredential(
   const isMember = hasRole(usual, "member") || hasRole(usual, "_member_");
   for (const roles of isMember && usual.length < all.length ? [usual, all] : [all]) {
     const roleDenial = denial;
-    for (const rules of [{ rules: buildAccessRules(cloud, consumer) }, {}]) {
-      const rights = { roles: roles.map(({ id }) => id), ...rules };
+    for (const rules of [buildAccessRules(cloud, consumer), undefined]) {
+      const rights = { roles: roles.map(({ id }) => id), rules };
       const created = await createApplicationCredential(cloud, cluster, consumer, rights);
       const denied = await testNewCredential({ cloud, port }, consumer, created);
       if (denied === undefined) {
         if (roles.length > usual.length)
           log.info(`warning: ${created.name} has the roles ${formatRoles(roles)}: ${roleDenial}`);
-        if (!("rules" in rules))
+        if (rules === undefined)
           log.info(`${formatNoRulesWarning(created.name)}. With them, it was refused: ${denial}`);
         return created;
       }

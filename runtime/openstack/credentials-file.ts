@@ -14,22 +14,16 @@ import {
 } from "./consumers";
 import { adviseQuotes, readCloudEntries } from "./entry";
 
-/** The operator's own credential for a program, logged in. */
-export interface ProvidedCredential {
-  readonly key: CredentialKey;
-  readonly login: OpenStack;
-}
-
 /**
  * Reads a `credentialsFile`, and tries its credential like one that an apply makes.
  *
- * @throws {UnfitCredential} if it must not go into the cluster; any other error says nothing about it
+ * @throws {UnusableCredentialError} if it must not go into the cluster; any other error says nothing about it
  */
 export async function tryCredentialsFile(
   probeTarget: ProbeTarget,
   consumer: Consumer,
   file: string,
-): Promise<ProvidedCredential> {
+): Promise<{ readonly key: CredentialKey; readonly login: OpenStack }> {
   const { cloud } = probeTarget;
   const key = readCredentialKey(file);
   const roles = getRequiredRoles(consumer).map((role) => `--role ${role}`);

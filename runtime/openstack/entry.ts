@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { formatSuggestion } from "../common/nearest";
 import { Failure, getMessage } from "../result";
 import {
   findLostAt,
@@ -63,23 +62,6 @@ export interface Entry extends Readonly<Partial<Record<(typeof TEXT_KEYS)[number
   readonly regions?: readonly { readonly name?: string; readonly values?: Entry }[];
 }
 
-/** Files that are merged into an entry; the last two are optional. */
-export interface CloudFiles {
-  readonly clouds: string;
-  readonly public?: string | undefined;
-  readonly secure?: string | undefined;
-}
-
-/** A profile that no file describes. */
-export class UnknownProfileError extends Failure {
-  public readonly remedy: string;
-
-  public constructor(text: string, remedy: string) {
-    super(text);
-    this.remedy = remedy;
-  }
-}
-
 /** Remedy for an entry with a value that is empty for lack of quotes. */
 export const adviseQuotes = ({ unquoted }: Entry): string | undefined =>
   unquoted && `put the value of ${unquoted} in quotes, since YAML takes its first character for syntax`;
@@ -130,44 +112,8 @@ function parseRegion(region: unknown, keyPath: string, file: string) {
   };
 }
 
-/**
- * Merges an entry of clouds.yaml like the provider: with its profile, secure.yaml, and the values of its region.
- *
- * The steps and their order are those of GetCloudFromYAML:
- * https://github.com/gophercloud/utils/blob/8f6f0255f600/openstack/clientconfig/requests.go
- */
-export function resolveEntry(name: string, region: string | undefined, files: CloudFiles): Entry {
-  const clouds = readCloudEntries(files.clouds);
-  let entry = clouds.get(name);
-  if (entry === undefined) {
-    throw new Failure(`${files.clouds} has no cloud ${name}${formatSuggestion(name, [...clouds.keys()])}`);
-  }
-  const profile = entry.profile ?? entry.cloud;
-  if (profile !== undefined) {
-    const profiles = files.public === undefined ? undefined : readCloudEntries(files.public, "public-clouds");
-    const found = profiles?.get(profile);
-    if (found === undefined) {
-      const where = files.public === undefined ? "there is no clouds-public.yaml" : `${files.public} does not have it`;
-      const key = entry.profile === undefined ? "cloud" : "profile";
-      const url =
-        entry.auth?.auth_url === undefined ? ", and write the auth_url that 'openstack configuration show' prints" : "";
-      throw new UnknownProfileError(
-        `cloud ${name} has the profile ${profile}, and ${where}`,
-        `the openstack command has profiles built in, and OpenTofu does not; remove the key ${key} from the entry${url}`,
-      );
-    }
-    entry = mergeEntries(entry, found);
-  }
-  const secure = files.secure === undefined ? undefined : readCloudEntries(files.secure).get(name);
-  if (secure !== undefined) entry = mergeEntries(secure, entry);
-  // Before the region is merged, so a region cannot turn this off.
-  entry = { ...entry, verify: entry.verify ?? true };
-  const regionEntry = region === undefined ? undefined : entry.regions?.find((one) => one.name === region);
-  return regionEntry === undefined ? entry : mergeEntries(regionEntry.values ?? {}, entry);
-}
-
 /** Merges two entries. Values of the first take precedence, except for missing ones and `false`. */
-function mergeEntries(override: Entry, base: Entry): Entry {
+export function mergeEntries(override: Entry, base: Entry): Entry {
   return {
     ...base,
     ...override,

@@ -26,13 +26,13 @@ export type Mapping = Readonly<Record<string, unknown>>;
  * @throws for invalid YAML, without quoting the line, which may contain a password
  */
 export const readYaml = (bytes: Buffer, file: string): unknown =>
-  parseSecretYaml(decode(bytes), file, { schema: "failsafe", merge: true }, (document, lineAt) => {
+  parseSecretYaml(decode(bytes), file, { schema: "failsafe", merge: true }, (document, getLine) => {
     visit(document, {
       Scalar: (key, node) => {
         if (key === "key" || node.type !== "PLAIN") return;
         const { source = "", tag, anchor, comment, range } = node;
         const isLost = source === "" && ((tag ?? anchor) !== undefined || /^\S/.test(comment ?? ""));
-        node.value = new Plain(source, isLost ? lineAt(range?.[0]) : undefined);
+        node.value = new Plain(source, isLost ? getLine(range?.[0]) : undefined);
       },
     });
   });

@@ -31,27 +31,23 @@ const VARIABLES: Readonly<Record<AuthKey, readonly string[]>> = {
   project_name: ["OS_TENANT_NAME", "OS_PROJECT_NAME"],
 };
 
+/** Login in the environment. If several variables of a key are set, `index` selects one of them. */
+function readVariables(variables: NodeJS.ProcessEnv, index: 0 | -1): Auth {
+  const listValues = (key: AuthKey) => VARIABLES[key].map((name) => variables[name]).filter(Boolean);
+  return omitUndefined(Object.fromEntries(AUTH_KEYS.map((key) => [key, listValues(key).at(index)])));
+}
+
 /** Login of the environment alone; of two variables, the provider uses the first. */
 export const readEnvAuth = (variables: NodeJS.ProcessEnv): Auth => ({
   default_domain: "default",
-  ...buildAuth((names) => names.map((name) => variables[name]).find(Boolean)),
+  ...readVariables(variables, 0),
 });
 
 /** Login of an entry, completed from the environment; of two variables, the provider uses the last. */
-const completeAuth = (auth: Auth, variables: NodeJS.ProcessEnv): Auth => ({
-  ...buildAuth((names) =>
-    names
-      .map((name) => variables[name])
-      .filter(Boolean)
-      .at(-1),
-  ),
+const completeAuth = ({ auth }: Entry, variables: NodeJS.ProcessEnv): Auth => ({
+  ...readVariables(variables, -1),
   ...auth,
 });
-
-const buildAuth = (pickValue: (names: readonly string[]) => string | undefined): Auth =>
-  Object.fromEntries(
-    AUTH_KEYS.map((key) => [key, pickValue(VARIABLES[key])] as const).filter(([, value]) => value !== undefined),
-  );
 
 /**
  * Determines how the provider gets its token, from an entry of clouds.yaml and the environment.
@@ -64,7 +60,7 @@ const buildAuth = (pickValue: (names: readonly string[]) => string | undefined):
  */
 export function buildLogin(entry: Entry, variables: NodeJS.ProcessEnv): Login {
   refuseOtherVersions(entry, variables);
-  const auth = completeAuth(entry.auth ?? {}, variables);
+  const auth = completeAuth(entry, variables);
   const isCredential = [auth.application_credential_id, auth.application_credential_name]
     .concat(auth.application_credential_secret)
     .some(Boolean);
@@ -93,7 +89,7 @@ const OTHER_TYPE = /^\w*(oidc|openid|saml|adfs|sso|kerb|oauth|totp|multifactor|t
  * @throws {LoginError} unless there is a token or an application credential, which the provider would use
  */
 export function refuseOtherTypes(entry: Entry, variables: NodeJS.ProcessEnv): void {
-  const { password, token, application_credential_secret: secret } = completeAuth(entry.auth ?? {}, variables);
+  const { password, token, application_credential_secret: secret } = completeAuth(entry, variables);
   if (token !== undefined || (password === undefined && secret !== undefined)) return;
   // The variable says nothing about a password in clouds.yaml, and without an identity provider it is left from another login.
   const isFederated = Boolean(variables["OS_IDENTITY_PROVIDER"] || variables["OS_PROTOCOL"]);
@@ -259,7 +255,7 @@ const CONFLICTING_VARIABLES: readonly (readonly string[])[] = [
 /**
  * Variables that override other settings: without them, the login would be complete, but different.
  *
- * @param isAlone - true without an entry, so that variables can only conflict with each other
+ * @param isEnvOnly - true without an entry, so that variables can only conflict with each other
  */
 export function findOverridingVariables(
   entry: Entry,

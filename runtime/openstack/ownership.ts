@@ -106,7 +106,7 @@ export interface ExaminedBalancer extends LoadBalancer {
   readonly isInForeignUse: boolean;
 }
 
-/** Load balancers that `isMeant` selects by their names, each with the evidence of whose it is. */
+/** Load balancers that `isCandidate` selects by their names, each with the evidence of whose it is. */
 export async function examineBalancers(
   cloud: OpenStack,
   footprint: Footprint,
@@ -126,22 +126,15 @@ export async function examineBalancers(
   }));
 }
 
-interface Facts {
-  readonly one: LoadBalancer;
-  /** ID of a server among its members that is no node of this cluster. */
-  readonly server: string | undefined;
-  readonly hasMembers: boolean;
-  readonly hasAddressHere: boolean;
-  /** True if its address or a member is in the cluster's network. */
-  readonly isHere: boolean;
-}
+type Facts = Awaited<ReturnType<typeof collectFacts>>;
 
+/** `server` is the ID of a server among the members that is no node of this cluster. */
 async function collectFacts(
   cloud: OpenStack,
   one: LoadBalancer,
   { networks, subnets }: Footprint,
   others: readonly Port[],
-): Promise<Facts> {
+) {
   const members = await listPoolMembers(cloud, one);
   const served = others.find(({ fixed_ips: addresses = [] }) =>
     addresses.some(({ ip_address: address, subnet_id: subnet }) =>

@@ -80,7 +80,7 @@ async function refuseUnusableClasses(
  * of nodes. The topology stays on while volumes ask for nodes with the driver's label of their zone.
  *
  * @param isPaired - true if the classes say which nodes can attach their volumes
- * @param ofPools - zones that pools name; an empty text stands for Nova's choice
+ * @param poolZones - zones that pools name; an empty text stands for Nova's choice
  */
 export async function resolveVolumeTopology(
   cloud: OpenStack,

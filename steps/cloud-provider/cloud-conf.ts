@@ -1,6 +1,7 @@
 import { ignoreDenied } from "../../runtime/openstack/api-error";
 import type { OpenStack } from "../../runtime/openstack/client";
 import type { CredentialKey } from "../../runtime/openstack/consumers";
+import type { Port } from "../../runtime/openstack/made-by-kubernetes";
 import { findMissingOffers } from "../../runtime/openstack/octavia";
 import { Failure } from "../../runtime/result";
 
@@ -30,12 +31,12 @@ export function renderCloudConf(
   name: string,
   settings: Settings,
 ): string {
-  const { url, interface: endpointInterface, verify } = cloud.credentials;
+  const { credentials } = cloud;
   const global = {
-    "auth-url": url,
+    "auth-url": credentials.url,
     region: cloud.region,
-    "os-endpoint-type": endpointInterface,
-    "tls-insecure": verify === false ? true : undefined,
+    "os-endpoint-type": credentials.interface,
+    "tls-insecure": credentials.verify === false ? true : undefined,
     "application-credential-id": id,
     "application-credential-secret": secret,
   };
@@ -61,10 +62,6 @@ export interface BalancerInput {
   readonly zone: string;
 }
 
-interface Port {
-  readonly fixed_ips: readonly { readonly subnet_id: string; readonly ip_address: string }[];
-}
-
 /** Refuses names with which the controller would start, and every Service stay pending. */
 export async function refuseMissingOffers(cloud: OpenStack, desired: BalancerInput): Promise<void> {
   // The test of the credential tells more about a login that Octavia refuses.
@@ -78,7 +75,7 @@ export async function buildBalancerSettings(
   port: string,
   { floatingIpPool: pool, floatingSubnet, provider, flavor, zone }: BalancerInput,
 ): Promise<Settings> {
-  const { port: found } = await cloud.get<{ readonly port: Port }>("network", `/v2.0/ports/${port}`);
+  const { port: found } = await cloud.get<{ readonly port: Required<Port> }>("network", `/v2.0/ports/${port}`);
   const network = pool === "" ? undefined : await resolveId(cloud, "networks", pool, "&router:external=True");
   return {
     // Neutron may list an IPv6 address first.

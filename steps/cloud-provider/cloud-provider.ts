@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { applyObjects } from "../../runtime/cluster/apply";
 import { Cluster, type ClusterInput } from "../../runtime/cluster/cluster";
 import { refuseOverwriting, type TypedObject } from "../../runtime/cluster/foreign-objects";
@@ -18,8 +17,9 @@ import {
 } from "../../runtime/cluster/storage-classes";
 import { areRolledOut } from "../../runtime/cluster/workloads";
 import type { Json } from "../../runtime/common/json";
+import { fingerprint } from "../../runtime/common/text";
 import { log } from "../../runtime/log";
-import { isDenied, OpenStackApiError } from "../../runtime/openstack/api-error";
+import { hasStatus, isDenied, OpenStackApiError } from "../../runtime/openstack/api-error";
 import {
   type Consumer,
   deleteApplicationCredential,
@@ -111,10 +111,7 @@ export async function installCloudProvider(input: CloudProviderInput): Promise<v
   for (const installation of installations) await installation?.();
 }
 
-async function prepareLoadBalancers(
-  context: InstallContext,
-  program: NonNullable<CloudProviderInput["loadBalancers"]>,
-) {
+async function prepareLoadBalancers(context: InstallContext, program: Program & BalancerInput) {
   const { input, cluster, cloud } = context;
   const { isInstalled, provided } = await inspect(context, "cloud-controller", program);
   if (!isInstalled) {
@@ -130,21 +127,14 @@ async function prepareLoadBalancers(
 async function prepareVolumes(context: InstallContext, program: NonNullable<CloudProviderInput["volumes"]>) {
   const { input, cluster, cloud } = context;
   const { provided } = await inspect(context, "cinder-csi", program);
-  await refuseSecondSnapshotter(cluster, parseObjects(program));
+  await refuseSecondSnapshotter(cluster, getObjects(program));
   const classes = program.classes as unknown as readonly StorageClass[];
   await refuseForeignClasses(cluster, classes);
   await refuseSecondDefault(cluster, classes);
-  const { isPaired } = program;
-  const { topology, ignoresVolumeZone } = await resolveVolumeTopology(
-    cloud,
-    cluster,
-    classes,
-    isPaired,
-    input.poolZones,
-  );
-  const conf = ["BlockStorage", ignoresVolumeZone ? { "ignore-volume-az": true } : {}] as const;
+  const zones = await resolveVolumeTopology(cloud, cluster, classes, program.isPaired, input.poolZones);
+  const conf = ["BlockStorage", zones.ignoresVolumeZone ? { "ignore-volume-az": true } : {}] as const;
   return async () => {
-    await install(context, "cinder-csi", program, provided?.key, conf, { TOPOLOGY: String(topology) });
+    await install(context, "cinder-csi", program, provided?.key, conf, { TOPOLOGY: String(zones.topology) });
     await applyClasses(cluster, classes);
   };
 }
@@ -152,14 +142,14 @@ async function prepareVolumes(context: InstallContext, program: NonNullable<Clou
 /** Refuses a program that would fight with or overwrite what others have installed, or whose `credentialsFile` is of no use. */
 async function inspect(context: InstallContext, consumer: Consumer, program: Program) {
   const { cluster } = context;
-  const isInstalled = await refuseSecondController(cluster, consumer, parseObjects(program));
+  const isInstalled = await refuseSecondController(cluster, consumer, getObjects(program));
   const secret = isInstalled ? undefined : await findSecret(cluster, consumer);
   if (secret !== undefined && secret.metadata.annotations?.[CREATED_FOR] === undefined) {
     throw new Failure(
       `the cluster already has another Secret cloud, which cloudProvider would overwrite: if nothing needs it, run 'kubectl delete secret cloud --namespace ${consumer}'; then apply again`,
     );
   }
-  if (!isInstalled && secret === undefined) await refuseOverwriting(cluster, parseObjects(program));
+  if (!isInstalled && secret === undefined) await refuseOverwriting(cluster, getObjects(program));
   const { credentialsFile: file } = program;
   return { isInstalled, provided: file === "" ? undefined : await tryCredentialsFile(context, consumer, file) };
 }
@@ -177,12 +167,11 @@ async function refuseNamesake({ input: { cluster, port }, cloud }: InstallContex
   );
 }
 
-/** ConfigMap or Secret. */
-interface WithData extends KubernetesObject {
+interface Secret extends KubernetesObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-const parseObjects = ({ objects }: Program) => objects as unknown as readonly TypedObject[];
+const getObjects = ({ objects }: Program) => objects as unknown as readonly TypedObject[];
 
 interface InstallContext extends ProbeTarget {
   readonly input: CloudProviderInput;
@@ -202,25 +191,16 @@ async function install(
   settings: Readonly<Record<string, string>>,
 ): Promise<void> {
   const { input, cluster, cloud } = context;
-  const metadata = { name: "cloud", namespace: consumer };
   await applyObjects(cluster, `the namespace ${consumer}`, objects.slice(0, 1));
-  const desired = provided === undefined ? `${input.rights}.${input.renewal}` : "file";
+  const createdFor = provided === undefined ? `${input.rights}.${input.renewal}` : "file";
   const secret = await findSecret(cluster, consumer);
   const used = provided ?? (await ensureCredential(context, consumer, secret));
   const data = {
-    "cloud.conf": renderCloudConf(cloud, used, ...conf),
-    "ca.pem": [input.trustedCAs, cloud.credentials.cacert ?? ""].filter((text) => text !== "").join("\n"),
+    "cloud.conf": toBase64(renderCloudConf(cloud, used, ...conf)),
+    "ca.pem": toBase64([input.trustedCAs, cloud.credentials.cacert ?? ""].filter((text) => text !== "").join("\n")),
   };
-  await applyObjects(cluster, `the credential of ${consumer}`, [
-    {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: { ...metadata, annotations: { [CREATED_FOR]: desired } },
-      data: Object.fromEntries(
-        Object.entries(data).map(([name, text]) => [name, Buffer.from(text).toString("base64")]),
-      ),
-    },
-  ]);
+  const metadata = { name: "cloud", namespace: consumer, annotations: { [CREATED_FOR]: createdFor } };
+  await applyObjects(cluster, `the credential of ${consumer}`, [{ apiVersion: "v1", kind: "Secret", metadata, data }]);
   const configMap = { CLUSTER: input.cluster, ...settings };
   const version = (await findSecret(cluster, consumer))?.metadata.resourceVersion ?? "";
   await applyObjects(cluster, `the objects of ${consumer}`, [
@@ -235,22 +215,24 @@ async function install(
   await deleteOthers(context, consumer, used, readStoredCredential(secret));
 }
 
-const findSecret = async ({ kubernetes }: Cluster, consumer: Consumer): Promise<WithData | undefined> =>
+const toBase64 = (text: string): string => Buffer.from(text).toString("base64");
+
+const findSecret = async ({ kubernetes }: Cluster, consumer: Consumer): Promise<Secret | undefined> =>
   unwrap(
     await waitFor(60, `the Secret of ${consumer}`, () =>
-      kubernetes.find<WithData>(["secret", "cloud", "--namespace", consumer]),
+      kubernetes.find<Secret>(["secret", "cloud", "--namespace", consumer]),
     ),
     (reason) => `the Secret of ${consumer} cannot be read: ${reason}. Apply again`,
   );
 
-const readStoredCredential = (secret: WithData | undefined): CredentialKey | undefined =>
+const readStoredCredential = (secret: Secret | undefined): CredentialKey | undefined =>
   parseCredentialKey(Buffer.from(secret?.data?.["cloud.conf"] ?? "", "base64").toString());
 
 /** The credential in the Secret if it is up to date, passes the tests and is not an administrator's, otherwise a new one. */
 async function ensureCredential(
   context: InstallContext,
   consumer: Consumer,
-  secret: WithData | undefined,
+  secret: Secret | undefined,
 ): Promise<CredentialKey> {
   const { input, cloud, port } = context;
   const stored = readStoredCredential(secret);
@@ -292,7 +274,7 @@ async function deleteOthers(
 ): Promise<void> {
   const all = await listApplicationCredentials(cloud, input.cluster, [consumer]).catch((error: unknown) => {
     // If listing them is forbidden, no apply has created one.
-    if (error instanceof OpenStackApiError && error.status === 403) return [];
+    if (hasStatus(error, 403)) return [];
     throw new Failure(
       `application credentials that ${consumer} no longer uses may still be valid, since they cannot be listed: ${getMessage(error)}. Apply again`,
     );
@@ -328,8 +310,8 @@ interface Workload {
 function addRestartAnnotations(documents: readonly Json[], secret: string, settings: string): readonly Json[] {
   const files = documents.filter((one) => (one as unknown as Workload).kind === "ConfigMap");
   const hashes: Readonly<Record<string, string>> = {
-    Deployment: hashText(`${secret} ${settings}`),
-    DaemonSet: hashText(`${JSON.stringify(files)} ${settings}`),
+    Deployment: fingerprint(`${secret} ${settings}`),
+    DaemonSet: fingerprint(`${JSON.stringify(files)} ${settings}`),
   };
   return documents.map((document) => {
     const { kind, spec, ...rest } = document as unknown as Workload;
@@ -339,5 +321,3 @@ function addRestartAnnotations(documents: readonly Json[], secret: string, setti
     return { ...rest, kind, spec: { ...spec, template: { ...spec.template, metadata } } };
   });
 }
-
-const hashText = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 16);

@@ -1,5 +1,5 @@
 import { log } from "../../runtime/log";
-import { isDenied, OpenStackApiError } from "../../runtime/openstack/api-error";
+import { hasStatus, isDenied } from "../../runtime/openstack/api-error";
 import type { OpenStack } from "../../runtime/openstack/client";
 import { type Check, err, getMessage, no, OK } from "../../runtime/result";
 import { waitFor } from "../../runtime/wait";
@@ -7,14 +7,14 @@ import { waitFor } from "../../runtime/wait";
 /**
  * Asks a service to delete something, and describes what becomes of it. It may be gone already, or not be deletable yet.
  *
- * @throws {Refusal} if the service refuses for another reason
+ * @throws {OpenStackApiError} if the service refuses for another reason
  */
 export async function remove(cloud: OpenStack, what: string, service: string, path: string): Promise<string> {
   try {
     await cloud.request("DELETE", service, path);
     log.info(`deleting ${what}`);
   } catch (error) {
-    if (!(error instanceof OpenStackApiError) || ![400, 404, 409].includes(error.status)) throw error;
+    if (!hasStatus(error, 400, 404, 409)) throw error;
     if (error.status !== 404) return `${what}: ${error.message}`;
   }
   return `${what} is being deleted`;

@@ -78,7 +78,7 @@ export async function removeMadeByKubernetes(input: MadeByKubernetesInput): Prom
     ),
     formatListFailure,
   );
-  const others = network === "" ? OK : await awaitOthers(cloud, input);
+  const others = network === "" ? OK : await awaitOthers(cloud, cluster, network);
   if (!others.ok && !isNo(others)) throw new Failure(formatListFailure(others.reason));
   const isNamed = cluster !== DEFAULT_NAME;
   // Alone in its own network, all load balancers there are the cluster's, also if its cloud controller has another name for it.
@@ -101,7 +101,7 @@ export async function removeMadeByKubernetes(input: MadeByKubernetesInput): Prom
     const what = unanswered.map(([name]) => name).join(" and ");
     throw new Failure(`${what} of cluster ${cluster} may be left, since the cloud fails. Run tofu destroy again`);
   }
-  if (network !== "") await awaitUnused(cloud, input, others.ok ? DEFAULT_TIMEOUT : 0);
+  if (network !== "") await awaitUnused(cloud, cluster, network, others.ok ? DEFAULT_TIMEOUT : 0);
 }
 
 const formatListFailure = (reason: string): string =>
@@ -129,7 +129,7 @@ const warn = (what: string, reason: string): void => {
 };
 
 /** Waits for servers and ports of a composed stack, which OpenTofu may be deleting. */
-const awaitOthers = (cloud: OpenStack, { cluster, network }: MadeByKubernetesInput): Promise<Check> =>
+const awaitOthers = (cloud: OpenStack, cluster: string, network: string): Promise<Check> =>
   retryUntilGone(DEFAULT_TIMEOUT, `other servers and ports in the network of ${cluster}`, async () =>
     (await listNetworkUsers(cloud, network)).flatMap(({ isLoadBalancer, text }) => (isLoadBalancer ? [] : text)),
   );
@@ -176,8 +176,7 @@ async function removeLoadBalancer(
     const what = `floating IP ${address.floating_ip_address} of ${name}`;
     return remove(cloud, what, "network", `/v2.0/floatingips/${address.id}`);
   }
-  const path = `/v2.0/lbaas/loadbalancers/${id}?cascade=true`;
-  return remove(cloud, `load balancer ${name}`, "load-balancer", path);
+  return remove(cloud, `load balancer ${name}`, "load-balancer", `/v2.0/lbaas/loadbalancers/${id}?cascade=true`);
 }
 
 /** A cloud controller puts its groups on the ports of its nodes, and those of this cluster are gone. */
@@ -221,11 +220,7 @@ const removeCredentials = (cloud: OpenStack, cluster: string): Promise<Check> =>
  *
  * @throws {Failure} if something uses the network after the time limit, or if that is unknown
  */
-async function awaitUnused(
-  cloud: OpenStack,
-  { cluster, network }: MadeByKubernetesInput,
-  seconds: number,
-): Promise<void> {
+async function awaitUnused(cloud: OpenStack, cluster: string, network: string, seconds: number): Promise<void> {
   const unused = await retryUntilGone(seconds, `ports in the network of ${cluster}`, async () => {
     const users = await listNetworkUsers(cloud, network);
     return users.length === 0 ? [] : [users.map(({ text }) => text).join(", ")];

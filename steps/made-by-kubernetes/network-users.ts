@@ -1,11 +1,7 @@
 import type { OpenStack } from "../../runtime/openstack/client";
+import type { Port } from "../../runtime/openstack/made-by-kubernetes";
 
-interface Port {
-  readonly id: string;
-  readonly name: string;
-  readonly device_id: string;
-  readonly device_owner: string;
-}
+type NamedPort = Required<Port> & { readonly name: string };
 
 /** Name of the port with a load balancer's address, which contains the load balancer's ID. */
 const BALANCER = /^(?:octavia-lb|ovn-lb-vip)-([0-9a-f]{8}-[0-9a-f-]{27})$/;
@@ -23,7 +19,7 @@ export interface NetworkUser {
  * owner of a network sees the ports of all projects, such as Octavia's.
  */
 export async function listNetworkUsers(cloud: OpenStack, network: string): Promise<readonly NetworkUser[]> {
-  const ports = await cloud.list<Port>("network", `/v2.0/ports?network_id=${network}`, "ports");
+  const ports = await cloud.list<NamedPort>("network", `/v2.0/ports?network_id=${network}`, "ports");
   const hasBalancer = ports.some(({ name }) => BALANCER.test(name));
   return ports
     .filter(({ device_owner: owner }) => !owner.startsWith("network:"))
@@ -34,7 +30,8 @@ export async function listNetworkUsers(cloud: OpenStack, network: string): Promi
  * Octavia names its ports, and so does its driver for OVN; the port of an amphora belongs to Nova once it is attached:
  * https://github.com/openstack/octavia/blob/000b577f3e9c/octavia/network/drivers/neutron/allowed_address_pairs.py
  */
-function toNetworkUser({ id, name, device_id: device, device_owner: owner }: Port, hasBalancer: boolean): NetworkUser {
+function toNetworkUser(port: NamedPort, hasBalancer: boolean): NetworkUser {
+  const { id, name, device_id: device, device_owner: owner } = port;
   const balancer = BALANCER.exec(name)?.[1];
   if (balancer !== undefined) {
     const removal = `openstack loadbalancer delete --cascade ${balancer}`;
