@@ -38,21 +38,19 @@ export class ClusterStack extends TerraformStack {
       description: "Hash of the cluster file, which npm run review compares",
     });
     this.addProviders(settings);
+    const { talosconfig, kubeconfigs } = config.directories;
     this.cluster = new TalosCluster(this, "cluster", {
       config,
       talosconfigDir: this.addDirectory(
         "talosconfig_dir",
-        config.directories.talosconfig,
+        talosconfig,
         "Directory of secrets.yaml, talosconfig and the machine configs",
       ),
-      kubeconfigsDir: this.addDirectory(
-        "kubeconfigs_dir",
-        config.directories.kubeconfigs,
-        "Directory of the kubeconfigs",
-      ),
+      kubeconfigsDir: this.addDirectory("kubeconfigs_dir", kubeconfigs, "Directory of the kubeconfigs"),
       protect: this.addProtect(config),
     });
-    this.nameKnownResources();
+    // Short names in the state. In your own stack, resources keep the names made from their paths.
+    for (const [name, resource] of Object.entries(this.cluster.known)) resource.overrideLogicalId(name);
     this.addLocalsAndOutputs();
     for (const warning of [...remarks, ...stackWarnings(settings)]) Annotations.of(this).addWarning(warning);
   }
@@ -64,26 +62,23 @@ export class ClusterStack extends TerraformStack {
       new LocalBackend(this, { path: toStackPath(this, state.path) });
       return;
     }
-    const hasCustomEndpoint = state.endpoint !== undefined;
     new S3Backend(this, {
       bucket: state.bucket,
       key: state.key,
       region: state.region,
-      ...(state.endpoint === undefined ? {} : { endpoints: { s3: state.endpoint } }),
       usePathStyle: state.pathStyle,
       ...(state.encrypt ? { encrypt: true } : {}),
       ...(state.kmsKeyId === undefined ? {} : { kmsKeyId: state.kmsKeyId }),
       ...(state.acl === undefined ? {} : { acl: state.acl }),
-      // Other S3 stores have neither the regions and accounts of AWS nor its newer checksums.
-      ...(hasCustomEndpoint
-        ? {
-            skipRegionValidation: true,
-            skipCredentialsValidation: true,
-            skipRequestingAccountId: true,
-            skipMetadataApiCheck: true,
-            skipS3Checksum: true,
-          }
-        : {}),
+      ...(state.endpoint !== undefined && {
+        endpoints: { s3: state.endpoint },
+        // Other S3 stores have neither the regions and accounts of AWS nor its newer checksums.
+        skipRegionValidation: true,
+        skipCredentialsValidation: true,
+        skipRequestingAccountId: true,
+        skipMetadataApiCheck: true,
+        skipS3Checksum: true,
+      }),
     });
     // cdktf 0.21 has no property for it.
     if (state.lockFile) this.addOverride("terraform.backend.s3.use_lockfile", true);
@@ -92,8 +87,8 @@ export class ClusterStack extends TerraformStack {
   private addProviders({ cloud, region, maxRetries, endpoints, providers }: StackSettings): void {
     // Credentials come from the environment of the apply, never from here.
     new OpenstackProvider(this, "openstack", {
-      ...(cloud === undefined ? {} : { cloud }),
-      ...(region === undefined ? {} : { region }),
+      cloud,
+      region,
       maxRetries,
       ...(Object.keys(endpoints).length === 0 ? {} : { endpointOverrides: { ...endpoints } }),
     });
@@ -104,12 +99,8 @@ export class ClusterStack extends TerraformStack {
   }
 
   private addDirectory(name: string, path: string, description: string): string {
-    const directory = new TerraformVariable(this, name, {
-      type: "string",
-      default: toStackPath(this, path),
-      description,
-    });
-    return directory.stringValue;
+    return new TerraformVariable(this, name, { type: "string", default: toStackPath(this, path), description })
+      .stringValue;
   }
 
   private addProtect({ protect, protectIfSeveral }: ResolvedFile["config"]): IResolvable {
@@ -122,11 +113,6 @@ export class ClusterStack extends TerraformStack {
     // cdktf takes no null as default.
     if (protectIfSeveral) variable.addOverride("default", null);
     return variable.booleanValue;
-  }
-
-  /** Sets short names in the state. In your own stack, resources keep the names made from their paths. */
-  private nameKnownResources(): void {
-    for (const [name, resource] of Object.entries(this.cluster.known)) resource.overrideLogicalId(name);
   }
 
   private addLocalsAndOutputs(): void {
@@ -143,11 +129,8 @@ export class ClusterStack extends TerraformStack {
     addOutput("load_balancer_address", address.asString, "Address of the load balancer");
     const { ipv6Addresses } = cluster.endpoint;
     if (ipv6Addresses) addOutput("load_balancer_ipv6_addresses", ipv6Addresses, "IPv6 addresses of the load balancer");
-    addOutput(
-      "nodes",
-      Object.fromEntries(cluster.nodes.map((n) => [n.name, n.address])),
-      "Addresses of the nodes by name",
-    );
+    const nodes = Object.fromEntries(cluster.nodes.map((node) => [node.name, node.address]));
+    addOutput("nodes", nodes, "Addresses of the nodes by name");
     addOutput("talosconfig", cluster.talosconfigPath, "Path of the talosconfig");
     addOutput("kubeconfig", cluster.kubeconfigPath, "Path of the kubeconfig");
     if (cluster.serviceAddresses !== undefined) {

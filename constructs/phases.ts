@@ -29,7 +29,7 @@ import { Members } from "./talos/lifecycle/members";
 import { Rollout } from "./talos/lifecycle/rollout";
 import { MachineConfigs } from "./talos/machine-configs";
 import { NodesReady } from "./talos/nodes-ready";
-import { PatchCheck } from "./talos/patch-check";
+import { addPatchCheck } from "./talos/patch-check";
 import { hashServerIds, StateCheckpoint } from "./talos/state-checkpoint";
 import { TalosBootstrap } from "./talos/talos-bootstrap";
 import { TalosSecrets } from "./talos/talos-secrets";
@@ -54,14 +54,12 @@ export interface Context {
 }
 
 /** Network and security groups. What Kubernetes has created in them is removed before they are. */
-export function addNetwork({ scope, config, extraGroupIds, clusterMarker }: Context, given: INodeNetwork | undefined) {
+export function addNetwork(context: Context, existingNetwork: INodeNetwork | undefined) {
+  const { scope, config, extraGroupIds, clusterMarker } = context;
   const { name } = config;
   const cloud = new Cloud(scope, "cloud", config.openstack);
-  const own = resolveNodeNetwork(scope, "network", config.network, {
-    name,
-    fixedAddresses: listFixedAddresses(config),
-    existingNetwork: given,
-  });
+  const fixedAddresses = listFixedAddresses(config);
+  const own = resolveNodeNetwork(scope, "network", config.network, { name, fixedAddresses, existingNetwork });
   const cleanup = new MadeByKubernetes(scope, "made-by-kubernetes", {
     cluster: name,
     cloud,
@@ -103,8 +101,8 @@ export function addEndpoint({ scope, config, talosconfigDir }: Context, { networ
   return { balancer, dns };
 }
 
-/** Secrets and machine configs; `nodes` returns the nodes, which are created later. */
-export function addMachineConfigs(context: Context, { balancer, dns }: Endpoint, nodes: () => readonly INode[]) {
+/** Secrets and machine configs; `listNodes` returns the nodes, which are created later. */
+export function addMachineConfigs(context: Context, { balancer, dns }: Endpoint, listNodes: () => readonly INode[]) {
   const { scope, config, talosconfigDir: directory } = context;
   const { contract } = config.talos;
   const secrets = new TalosSecrets(scope, "secrets", { cluster: config.name, directory, contract });
@@ -115,7 +113,7 @@ export function addMachineConfigs(context: Context, { balancer, dns }: Endpoint,
     endpointAddresses: dns.nodeAddresses,
     certificateNames: dns.certificateNames,
     sharedAddress: balancer.sharedAddress,
-    listNodes: nodes,
+    listNodes,
     directory,
   });
   return { secrets, configs };
@@ -129,10 +127,10 @@ export function addNodes(context: Context, { network, groups, balancer, configs 
     talosVersion: config.talos.version,
     timeoutSeconds: config.timeouts.image,
   });
-  const desired = config.cloudProvider.serviceAddresses;
+  const section = config.cloudProvider.serviceAddresses;
   const serviceAddresses =
-    desired &&
-    new ServiceAddresses(scope, "service-addresses", { ...desired, network, securityGroupIds: groups.worker }).all;
+    section &&
+    new ServiceAddresses(scope, "service-addresses", { ...section, network, securityGroupIds: groups.worker }).all;
   const pools = createNodePools(scope, "pools", listPools(config), {
     cluster: config.name,
     image,
@@ -145,7 +143,10 @@ export function addNodes(context: Context, { network, groups, balancer, configs 
     detachPorts: config.openstack.detachPorts,
     sharedAddress: balancer.sharedAddress,
     serviceAddresses: serviceAddresses?.map(({ address }) => address),
-    userData: (node) => configs.getUserData(node),
+    userData: (node) => {
+      const { userData, done, replacedBy } = configs.getConfig(node);
+      return { userData, dependsOn: [done], replacedBy };
+    },
   });
   const [nodes, servers] = [pools.flatMap((pool) => pool.nodes), pools.flatMap((pool) => pool.servers)];
   const controlPlanes = nodes.filter(({ machineType }) => machineType === "controlplane");
@@ -249,7 +250,7 @@ export function addSafeguards(
     leaving: [members.controlPlanes],
   });
   new UnmountFirst(scope, "unmount", { config, api, configs, clusterMarker, carrier: guard.counted });
-  PatchCheck.addTo(scope, "patches", config, parts.secrets);
+  addPatchCheck(scope, "patches", config, parts.secrets);
   const workers = Object.fromEntries(members.workers.map((block, number) => [`members_${number}`, block]));
   return { members, known: { ...guard.known, members: members.controlPlanes, ...workers } };
 }

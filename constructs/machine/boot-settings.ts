@@ -1,4 +1,4 @@
-import { isMapping, type Json } from "../../runtime/common/json";
+import { getValueAt, isMapping, type Json } from "../../runtime/common/json";
 import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedPool } from "../config/nodes";
 import { isNewerThan } from "../config/releases";
@@ -32,20 +32,17 @@ function extractBootSettings(patch: Json): readonly unknown[] {
   if (kind !== undefined) {
     return KINDS.includes(kind) || (kind === "KernelModuleConfig" && parameters !== undefined) ? [patch] : [];
   }
-  const machine = isMapping(patch["machine"]) ? patch["machine"] : {};
-  const cluster = isMapping(patch["cluster"]) ? patch["cluster"] : {};
   const found = {
-    env: machine["env"],
-    files: machine["files"],
-    modules: findModulesWithParameters(machine["kernel"]),
-    etcd: cluster["etcd"],
+    env: getValueAt(patch, ["machine", "env"]),
+    files: getValueAt(patch, ["machine", "files"]),
+    modules: findModulesWithParameters(getValueAt(patch, ["machine", "kernel", "modules"])),
+    etcd: getValueAt(patch, ["cluster", "etcd"]),
   };
   return Object.values(found).some((value) => value !== undefined) ? [found] : [];
 }
 
 /** Kernel modules with parameters, which need a reboot; others are loaded immediately. */
-function findModulesWithParameters(kernel: Json | undefined): readonly Json[] | undefined {
-  const modules = isMapping(kernel) && Array.isArray(kernel["modules"]) ? kernel["modules"] : [];
-  const found = modules.filter((module) => isMapping(module) && module["parameters"] !== undefined);
+function findModulesWithParameters(modules: unknown): readonly unknown[] | undefined {
+  const found = Array.isArray(modules) ? modules.filter((one) => getValueAt(one, ["parameters"]) !== undefined) : [];
   return found.length === 0 ? undefined : found;
 }

@@ -5,14 +5,18 @@ import { countNodes } from "../config/nodes";
 import { findLastSetter, getMergedValue, listDocumentsByNode } from "../config/rules/patch-order";
 import { KUBE_PRISM } from "../config/rules/patch-values";
 import { readShippedDocuments } from "./shipped";
-import { buildProxyVariables, type SystemSections } from "./system-patches";
+import { buildProxyVariables, SYSTEM_SECTIONS } from "./system-patches";
 
 /** Sections that determine how Cilium is installed. */
-export type CiliumSections = Pick<
-  ResolvedClusterConfig,
-  "cni" | "controlPlane" | "workers" | "cloudProvider" | "patches"
-> &
-  SystemSections;
+export const CILIUM_SECTIONS = [
+  ...SYSTEM_SECTIONS,
+  "controlPlane",
+  "workers",
+  "cni",
+  "cloudProvider",
+  "patches",
+] as const;
+type CiliumSections = Pick<ResolvedClusterConfig, (typeof CILIUM_SECTIONS)[number]>;
 
 interface InstallJob {
   kind: string;

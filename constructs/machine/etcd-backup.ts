@@ -28,14 +28,6 @@ export const BACKUP_TALOS_ACCESS: Json = {
   },
 };
 
-/** Environment variables that describe the store to `store.sh`. */
-const buildStoreEnvironment = ({ s3 }: NonNullable<ResolvedClusterConfig["backup"]["etcd"]>) => ({
-  S3_ENDPOINT: s3.endpoint ?? "",
-  S3_REGION: s3.region,
-  S3_BUCKET: s3.bucket,
-  S3_PREFIX: s3.prefix,
-});
-
 /**
  * Kubernetes objects for snapshots of etcd, except the Secret with the store's credentials, which the apply creates.
  *
@@ -83,7 +75,10 @@ export function buildEtcdBackup(config: Pick<ResolvedClusterConfig, "backup" | "
             ttlSecondsAfterFinished: 604800,
             template: {
               spec: buildPodSpec(version, trustedCAs.length > 0, {
-                ...buildStoreEnvironment(etcd),
+                S3_ENDPOINT: etcd.s3.endpoint ?? "",
+                S3_REGION: etcd.s3.region,
+                S3_BUCKET: etcd.s3.bucket,
+                S3_PREFIX: etcd.s3.prefix,
                 S3_CREDENTIALS: "/store/credentials",
                 ENCRYPTION_KEY: etcd.encryptionKeyFile === undefined ? "" : "/store/key",
                 KEEP: String(etcd.keep),
@@ -160,7 +155,6 @@ function buildPodSpec(talosVersion: string, hasOwnCAs: boolean, store: Readonly<
   };
 }
 
-/** The script of the pod. */
 const readStoreScript = (): string =>
   ["store", "store-snapshot"]
     .map((name) => readFileSync(getAssetPath(`constructs/talos/in-cluster/${name}.sh`), "utf8"))

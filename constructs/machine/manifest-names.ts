@@ -4,6 +4,7 @@ import { deletes, listDocumentsByNode } from "../config/rules/patch-order";
 import { listInlineManifests } from "../config/rules/patch-results";
 import { createViolation } from "../config/rules/patches";
 import { rule } from "../config/rules/rule";
+import { CILIUM_SECTIONS } from "./cilium";
 import { buildInlineManifests } from "./manifests";
 
 /** Keys of the cluster file that remove a shipped manifest, so that its name is free. */
@@ -16,20 +17,7 @@ const OPT_OUT_KEYS: Readonly<Record<string, string>> = {
 /** A patch cannot use the name of a shipped manifest, unless a patch deletes that. */
 export const manifestNames = rule({
   id: "patch-manifest-name",
-  needs: [
-    "name",
-    "domain",
-    "talos",
-    "kubernetes",
-    "network",
-    "controlPlane",
-    "workers",
-    "cni",
-    "registries",
-    "manifests",
-    "cloudProvider",
-    "patches",
-  ],
+  needs: [...CILIUM_SECTIONS, "manifests"],
   *check(config) {
     const shipped = buildInlineManifests(config).map((manifest) => getValueAt(manifest, ["name"]));
     for (const documents of listDocumentsByNode(config, "controlplane")) {

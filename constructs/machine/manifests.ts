@@ -2,25 +2,25 @@ import { stringify } from "yaml";
 import type { Json } from "../../runtime/common/json";
 import { getHostAndPath, sha256 } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { buildCiliumInstall, type CiliumSections } from "./cilium";
+import { buildCiliumInstall, CILIUM_SECTIONS } from "./cilium";
 import { readShippedDocuments } from "./shipped";
 
-/** Manifests that the control planes apply, as Talos expects them; without comments, to save user data. */
-export function buildInlineManifests(config: CiliumSections & Pick<ResolvedClusterConfig, "manifests">): Json[] {
+type ManifestSections = Pick<ResolvedClusterConfig, (typeof CILIUM_SECTIONS)[number] | "manifests">;
+
+/** The shipped manifests that the cluster file installs, by name. */
+function selectManifests(config: ManifestSections): readonly (readonly [name: string, documents: readonly Json[]])[] {
   const { cni, manifests } = config;
+  const read = (name: string) => [name, readShippedDocuments(`manifests/${name}.yaml`)] as const;
   return [
-    ...(manifests.kubeletServingCertApprover ? [buildShippedManifest("kubelet-serving-cert-approver")] : []),
-    ...(manifests.metricsServer ? [buildShippedManifest("metrics-server")] : []),
-    ...(cni.kind === "cilium" && cni.cilium.install
-      ? [{ name: "cilium-install", contents: renderYaml(buildCiliumInstall(config)) }]
-      : []),
+    ...(manifests.kubeletServingCertApprover ? [read("kubelet-serving-cert-approver")] : []),
+    ...(manifests.metricsServer ? [read("metrics-server")] : []),
+    ...(cni.kind === "cilium" && cni.cilium.install ? [["cilium-install", buildCiliumInstall(config)] as const] : []),
   ];
 }
 
-const buildShippedManifest = (name: string): Json => ({
-  name,
-  contents: renderYaml(readShippedDocuments(`manifests/${name}.yaml`)),
-});
+/** Manifests that the control planes apply, as Talos expects them; without comments, to save user data. */
+export const buildInlineManifests = (config: ManifestSections): Json[] =>
+  selectManifests(config).map(([name, documents]) => ({ name, contents: renderYaml(documents) }));
 
 /** Texts by their data: a check and a synth need the same ones several times, and YAML is slow to write. */
 const texts = new Map<string, string>();
@@ -36,14 +36,13 @@ function renderYaml(documents: readonly Json[]): string {
  * What the cluster file installs in Kubernetes, with version and a short hash, by name. Nothing here is derived from secrets: a hash of a
  * short one could be guessed.
  */
-export function getManifestVersions(
-  config: CiliumSections & Pick<ResolvedClusterConfig, "manifests">,
-): Readonly<Record<string, string>> {
+export function getManifestVersions(config: ManifestSections): Readonly<Record<string, string>> {
   const { cni, manifests } = config;
-  const found: (readonly [name: string, version: string])[] = [
-    ...(manifests.kubeletServingCertApprover ? [describeShippedManifest("kubelet-serving-cert-approver")] : []),
-    ...(manifests.metricsServer ? [describeShippedManifest("metrics-server")] : []),
-    ...(cni.kind === "cilium" && cni.cilium.install ? [["cilium", describeCiliumVersion(config)] as const] : []),
+  const found = [
+    ...selectManifests(config).map(([name, documents]) => {
+      const text = JSON.stringify(documents);
+      return name === "cilium-install" ? describeCilium(cni.cilium.version, text) : describeShippedManifest(name, text);
+    }),
     ...manifests.extra.map((url) => describeUrlManifest(url)),
     ...manifests.pinned.map((pinned) => describeUrlManifest(pinned.url, `sha256 ${pinned.sha256.slice(0, 8)}`)),
   ];
@@ -52,18 +51,16 @@ export function getManifestVersions(
   return Object.fromEntries(versions);
 }
 
-function describeShippedManifest(name: string): readonly [string, string] {
-  const text = JSON.stringify(readShippedDocuments(`manifests/${name}.yaml`));
+function describeShippedManifest(name: string, text: string): readonly [string, string] {
   // Image: registry.k8s.io/metrics-server/metrics-server:v0.9.1
   const version = /"image":"[^"]*:([^":@]+)(@[^"]*)?"/.exec(text)?.[1] ?? "";
   return [name, `${version}, manifest ${sha256(text).slice(0, 8)}`];
 }
 
 /** The Job's name has a hash of everything that it installs. */
-function describeCiliumVersion(config: CiliumSections): string {
-  const [job = ""] = /cilium-install-[0-9a-f]{8}/.exec(JSON.stringify(buildCiliumInstall(config))) ?? [];
-  const { version } = config.cni.cilium;
-  return [...(version === undefined ? [] : [version]), `Job ${job}`].join(", ");
+function describeCilium(version: string | undefined, text: string): readonly [string, string] {
+  const [job = ""] = /cilium-install-[0-9a-f]{8}/.exec(text) ?? [];
+  return ["cilium", version === undefined ? `Job ${job}` : `${version}, Job ${job}`];
 }
 
 const VERSION = /v?\d+(\.\d+)+(-(alpha|beta|rc)\.?\d+)?/;

@@ -35,14 +35,14 @@ export const PLAIN: Encoding = { patch: (patch) => JSON.stringify(patch), path: 
 /**
  * Everything from which a node's machine config is rendered.
  *
- * @param ofRole - the encoded patches of the role, if the caller has them already
+ * @param rolePatches - the encoded patches of the role, if the caller has them already
  */
 export function buildNodeInput(
   config: ResolvedClusterConfig,
   [pool, node]: readonly [ResolvedPool, ResolvedNode],
   values: NodeValues,
   encoding = PLAIN,
-  ofRole: readonly string[] = buildRolePatches(config, pool.machineType).map(encoding.patch),
+  rolePatches: readonly string[] = buildRolePatches(config, pool.machineType).map(encoding.patch),
 ): MachineConfigInput {
   const { machineType } = pool;
   const { talos } = config;
@@ -57,7 +57,7 @@ export function buildNodeInput(
     secrets: values.secrets,
     kubernetesVersion: config.kubernetes.version,
     contract: talos.contract,
-    rolePatches: ofRole,
+    rolePatches,
     nodePatches: patches.map(encoding.patch),
     secretPatches: config.patches.secret.map(encoding.path),
     // Only control planes apply manifests.
@@ -88,9 +88,9 @@ export const buildRunningSettings = (config: ResolvedClusterConfig, pool: Resolv
 });
 
 /** Ports that need settings; none on most nodes. */
-export const listInterfaces = (
-  { networks, machineType }: Pick<ResolvedPool, "networks" | "machineType">,
-  { address, macAddress, getMacAddress, sharedAddress }: Omit<NodeValues, keyof MachineConfigInput | "getVolumeId">,
+const listInterfaces = (
+  { networks, machineType }: ResolvedPool,
+  { address, macAddress, getMacAddress, sharedAddress }: NodeValues,
 ): readonly NodeInterface[] => [
   ...(networks.length > 0 ? [{ kind: "address", address } as const] : []),
   ...networks.map(({ name }) => ({ kind: "further", macAddress: getMacAddress(name) }) as const),

@@ -1,4 +1,4 @@
-import { getValueAt, isMapping, type KeyPath } from "../../runtime/common/json";
+import { getValueAt, type KeyPath } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { listPools } from "../config/nodes";
 
@@ -14,11 +14,7 @@ export interface NodeService {
   readonly ports?: readonly [number, number];
 }
 
-/** Sections that determine the traffic between nodes, in addition to that of every cluster. */
-export type NodeServiceSections = Pick<
-  ResolvedClusterConfig,
-  "access" | "cni" | "controlPlane" | "workers" | "patches"
->;
+type NodeServiceSections = Pick<ResolvedClusterConfig, "access" | "cni" | "controlPlane" | "workers" | "patches">;
 
 /**
  * Ports between nodes for Cilium's values, KubeSpan in a patch, and `access.nodes`.
@@ -71,22 +67,17 @@ export function listCiliumServices(values: unknown): readonly NodeService[] {
         : { name: "cilium-ipsec", protocol: "esp" },
     );
   }
-  if (isTrue("authentication", "mutual", "spire", "enabled")) {
-    services.push(createPortService("cilium-authentication", "tcp", getPort(4250, "authentication", "mutual", "port")));
-  }
+  const addTcpPort = (name: string, fallback: number, ...section: KeyPath) =>
+    services.push(createPortService(name, "tcp", getPort(fallback, ...section, "port")));
+  if (isTrue("authentication", "mutual", "spire", "enabled"))
+    addTcpPort("cilium-authentication", 4250, "authentication", "mutual");
   // Requests of a Prometheus in a pod have the address of its node.
-  if (isTrue("prometheus", "enabled"))
-    services.push(createPortService("cilium-metrics", "tcp", getPort(9962, "prometheus", "port")));
-  if (isTrue("operator", "prometheus", "enabled")) {
-    services.push(createPortService("cilium-operator-metrics", "tcp", getPort(9963, "operator", "prometheus", "port")));
-  }
-  if (isTrue("envoy", "prometheus", "enabled")) {
-    services.push(createPortService("cilium-envoy-metrics", "tcp", getPort(9964, "envoy", "prometheus", "port")));
-  }
+  if (isTrue("prometheus", "enabled")) addTcpPort("cilium-metrics", 9962, "prometheus");
+  if (isTrue("operator", "prometheus", "enabled"))
+    addTcpPort("cilium-operator-metrics", 9963, "operator", "prometheus");
+  if (isTrue("envoy", "prometheus", "enabled")) addTcpPort("cilium-envoy-metrics", 9964, "envoy", "prometheus");
   const metrics = getValue("hubble", "metrics", "enabled");
-  if (Array.isArray(metrics) && metrics.length > 0) {
-    services.push(createPortService("hubble-metrics", "tcp", getPort(9965, "hubble", "metrics", "port")));
-  }
+  if (Array.isArray(metrics) && metrics.length > 0) addTcpPort("hubble-metrics", 9965, "hubble", "metrics");
   return services;
 }
 
@@ -101,7 +92,7 @@ function usesKubeSpan(config: NodeServiceSections): boolean {
     documents.some(
       (document) =>
         getValueAt(document, ["machine", "network", "kubespan", "enabled"]) === true ||
-        (isMapping(document) && document["kind"] === "KubeSpanConfig" && document["enabled"] === true),
+        (getValueAt(document, ["kind"]) === "KubeSpanConfig" && getValueAt(document, ["enabled"]) === true),
     ),
   );
 }

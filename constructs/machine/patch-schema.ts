@@ -23,11 +23,8 @@ export const patchSchema = definePatchRule(
       }
     } else if (typeof kind !== "string" || !listTalosKinds().includes(kind)) {
       const suggestion = typeof kind === "string" ? formatSuggestion(kind, listTalosKinds()) : "";
-      yield createViolation(
-        document,
-        ["kind"],
-        `Talos has no documents of this kind${suggestion || "; see its configuration reference"}`,
-      );
+      const message = `Talos has no documents of this kind${suggestion || "; see its configuration reference"}`;
+      yield createViolation(document, ["kind"], message);
     } else if (apiVersion !== undefined && apiVersion !== "v1alpha1") {
       yield createViolation(document, ["apiVersion"], "must be v1alpha1, the only version of this kind in Talos");
     } else {
@@ -38,9 +35,7 @@ export const patchSchema = definePatchRule(
   ["talos"],
 );
 
-/** Meaning of unquoted values in the parts of a file that are written for Talos or Helm. */
-
-/** Meaning in a patch: Talos keeps 1.10 as it is where it expects text, and reads 0644 as octal elsewhere. */
+/** Meaning of an unquoted value in a patch: Talos keeps 1.10 as it is where it expects text, and reads 0644 as octal elsewhere. */
 export const resolvePatchLiteral: LiteralResolver = (literal, document, path) => {
   if (YAML_1_1_BOOLEAN.test(literal.text)) return literal.value;
   const kind = getValueAt(document, ["kind"]);
@@ -53,7 +48,7 @@ const PATCH_LISTS = ["patches.*", "patches.nodes.*", "controlPlane.patches", "wo
 const isBelow = (place: string, path: KeyPath): boolean =>
   place.split(".").every((key, i) => typeof path[i] === "string" && (key === "*" || key === path[i]));
 
-/** Meaning in a cluster file; `remark` gets the values for Helm that were probably meant otherwise. */
+/** Meaning of an unquoted value in a cluster file; `remark` gets the values for Helm that were probably meant otherwise. */
 export const createClusterLiteralResolver =
   (remark: (finding: Finding) => unknown): LiteralResolver =>
   (literal, file, path) => {

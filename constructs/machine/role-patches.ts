@@ -2,19 +2,19 @@ import type { Json } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { buildDiscoveryDocuments } from "../config/rules/patch-fitting";
 import type { MachineType } from "../config/sections/pool";
+import { CILIUM_SECTIONS } from "./cilium";
 import { BACKUP_TALOS_ACCESS } from "./etcd-backup";
 import { buildInlineManifests } from "./manifests";
 import { METRICS_FOR_NODES } from "./metrics";
 import { flattenPatches } from "./node-patches";
 import { readShippedPatches } from "./shipped";
-import { buildSystemPatches, type SystemSections } from "./system-patches";
+import { buildSystemPatches } from "./system-patches";
 
 /** Sections that determine the patches of a role. */
-export type RoleSections = Pick<
-  ResolvedClusterConfig,
-  "access" | "controlPlane" | "workers" | "cni" | "manifests" | "cloudProvider" | "backup" | "patches"
-> &
-  SystemSections;
+export const ROLE_SECTIONS = [...CILIUM_SECTIONS, "manifests", "access", "backup"] as const;
+
+/** A config with `ROLE_SECTIONS`. */
+export type RoleSections = Pick<ResolvedClusterConfig, (typeof ROLE_SECTIONS)[number]>;
 
 const cache = new WeakMap<RoleSections, Map<MachineType, readonly Json[]>>();
 
@@ -32,37 +32,27 @@ export function buildRolePatches(config: RoleSections, machineType: MachineType)
 }
 
 function assemble(config: RoleSections, machineType: MachineType): readonly Json[] {
-  const common = [
+  const { kubernetes, patches } = config;
+  const isControlPlane = machineType === "controlplane";
+  return [
     ...readShippedPatches("cluster"),
-    buildNetworkPatch(config),
+    // Talos replaces these lists instead of appending to them.
+    { cluster: { network: { podSubnets: [kubernetes.podCidr], serviceSubnets: [kubernetes.serviceCidr] } } },
     ...buildSystemPatches(config),
     ...buildDiscoveryDocuments(config),
+    ...readShippedPatches(machineType),
+    ...(isControlPlane ? buildControlPlanePatches(config) : []),
+    ...flattenPatches(patches.global),
+    ...flattenPatches(isControlPlane ? patches.controlPlane : patches.worker),
   ];
-  return machineType === "controlplane"
-    ? [
-        ...common,
-        ...readShippedPatches("controlplane"),
-        ...buildControlPlanePatches(config),
-        ...flattenPatches(config.patches.global),
-        ...flattenPatches(config.patches.controlPlane),
-      ]
-    : [
-        ...common,
-        ...readShippedPatches("worker"),
-        ...flattenPatches(config.patches.global),
-        ...flattenPatches(config.patches.worker),
-      ];
 }
-
-/** Talos replaces these lists instead of appending to them. */
-const buildNetworkPatch = ({ kubernetes }: RoleSections): Json => ({
-  cluster: { network: { podSubnets: [kubernetes.podCidr], serviceSubnets: [kubernetes.serviceCidr] } },
-});
 
 function buildControlPlanePatches(config: RoleSections): Json[] {
   const manifests = buildInlineManifests(config);
   return [
-    ...buildPodNetworkPatches(config),
+    // Flannel is Talos' default.
+    ...(config.cni.kind === "cilium" ? readShippedPatches("cilium") : []),
+    ...(config.cni.kind === "none" ? [{ cluster: { network: { cni: { name: "none" } } } }] : []),
     ...(config.controlPlane.schedulable ? [{ cluster: { allowSchedulingOnControlPlanes: true } }] : []),
     ...(manifests.length > 0 ? [{ cluster: { inlineManifests: manifests } }] : []),
     ...(config.manifests.extra.length > 0 ? [{ cluster: { extraManifests: [...config.manifests.extra] } }] : []),
@@ -72,15 +62,4 @@ function buildControlPlanePatches(config: RoleSections): Json[] {
       ? []
       : [{ cluster: { apiServer: { extraArgs: { ...config.kubernetes.oidcFlags } } } }]),
   ];
-}
-
-function buildPodNetworkPatches({ cni }: RoleSections): readonly Json[] {
-  switch (cni.kind) {
-    case "cilium":
-      return readShippedPatches("cilium");
-    case "flannel":
-      return []; // Talos' default
-    case "none":
-      return [{ cluster: { network: { cni: { name: "none" } } } }];
-  }
 }

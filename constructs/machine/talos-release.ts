@@ -15,25 +15,12 @@ export function resolveTalosRelease(
   { talos }: Pick<ResolvedClusterConfig, "talos">,
   image: ResolvedImage,
 ): TalosRelease {
-  const version = talos.upgradeTo ?? "";
-  if (image.kind !== "factory") {
-    const installer = talos.installer ?? "";
-    const targetVersion = installer === "" ? "" : version;
-    return {
-      version: targetVersion,
-      oldestKubernetes: getOldestKubernetes(targetVersion),
-      schematic: "",
-      installer,
-      imageSchematic: "",
-    };
-  }
-  const imageSchematic = schematicId(image.schematic);
-  return {
-    version,
-    oldestKubernetes: getOldestKubernetes(version),
-    schematic: image.saysSchematic ? imageSchematic : "",
-    // Since Talos 1.10 a factory has an installer for each platform: https://github.com/siderolabs/image-factory
-    installer: talos.installer ?? `${image.url.replace(/^https?:\/\//i, "")}/openstack-installer`,
-    imageSchematic,
-  };
+  const factory = image.kind === "factory" ? image : undefined;
+  // Since Talos 1.10 a factory has an installer for each platform: https://github.com/siderolabs/image-factory
+  const installer =
+    talos.installer ?? (factory ? `${factory.url.replace(/^https?:\/\//i, "")}/openstack-installer` : "");
+  const version = factory || installer !== "" ? (talos.upgradeTo ?? "") : "";
+  const imageSchematic = factory ? schematicId(factory.schematic) : "";
+  const schematic = factory?.saysSchematic ? imageSchematic : "";
+  return { version, oldestKubernetes: getOldestKubernetes(version), schematic, installer, imageSchematic };
 }

@@ -1,11 +1,9 @@
 import { gzipSync } from "node:zlib";
-import type { Json } from "../../runtime/common/json";
-import type { ResolvedClusterConfig } from "../config/cluster";
 import { getPoolPath, listPools, type ResolvedPool } from "../config/nodes";
 import { BARE_CONFIG_BYTES } from "../config/releases";
 import { rule } from "../config/rules/rule";
 import { buildNodePatches } from "./node-patches";
-import { buildRolePatches, type RoleSections } from "./role-patches";
+import { buildRolePatches, ROLE_SECTIONS, type RoleSections } from "./role-patches";
 
 /**
  * Nova allows 65535 characters of user data, but many metadata services only 16384, which is the limit without a config
@@ -16,22 +14,7 @@ export const getMaxUserDataBytes = (configDrive: boolean): number => (configDriv
 /** The machine configs of each pool must fit into the user data of its servers. */
 export const userDataSize = rule({
   id: "user-data-size",
-  needs: [
-    "name",
-    "domain",
-    "talos",
-    "kubernetes",
-    "network",
-    "access",
-    "controlPlane",
-    "workers",
-    "cni",
-    "registries",
-    "manifests",
-    "cloudProvider",
-    "backup",
-    "patches",
-  ],
+  needs: ROLE_SECTIONS,
   *check(config) {
     for (const pool of listPools(config)) {
       const message = pool.nodes.length === 0 ? undefined : checkUserDataSize(config, pool);
@@ -40,9 +23,7 @@ export const userDataSize = rule({
   },
 });
 
-type MachineSections = RoleSections & Pick<ResolvedClusterConfig, "talos">;
-
-function checkUserDataSize(config: MachineSections, pool: ResolvedPool): string | undefined {
+function checkUserDataSize(config: RoleSections, pool: ResolvedPool): string | undefined {
   const { configDrive } = config.talos;
   const [bytes, limit] = [estimateUserDataBytes(config, pool), getMaxUserDataBytes(configDrive)];
   if (bytes <= limit) return undefined;
@@ -55,18 +36,14 @@ function checkUserDataSize(config: MachineSections, pool: ResolvedPool): string 
 }
 
 /** Estimated size, since the secrets of a config do not exist yet. */
-function estimateUserDataBytes(config: MachineSections, pool: ResolvedPool): number {
+function estimateUserDataBytes(config: RoleSections, pool: ResolvedPool): number {
   const role = buildRolePatches(config, pool.machineType);
-  const sizes = listDistinctNodes(pool).map((node) =>
-    measureCompressed(toJsonLines([...role, ...buildNodePatches(config, pool, node)])),
-  );
+  // Only nodes with their own patches differ in size from the first one.
+  const distinct = pool.nodes.filter((node, i) => i === 0 || node.patches.length > 0);
+  const sizes = distinct.map((node) => {
+    const lines = [...role, ...buildNodePatches(config, pool, node)].map((patch) => JSON.stringify(patch));
+    // Base64 needs four bytes for every three.
+    return Math.ceil(gzipSync(lines.join("\n"), { level: 9 }).length / 3) * 4;
+  });
   return BARE_CONFIG_BYTES[pool.machineType] + Math.max(...sizes);
 }
-
-/** Nodes of a pool whose configs differ in size: the first one, and those with their own patches. */
-const listDistinctNodes = ({ nodes }: ResolvedPool) => nodes.filter((node, i) => i === 0 || node.patches.length > 0);
-
-const toJsonLines = (patches: readonly Json[]): string => patches.map((patch) => JSON.stringify(patch)).join("\n");
-
-/** Size of a text in bytes, compressed and in base64, which needs four bytes for every three. */
-const measureCompressed = (text: string): number => Math.ceil(gzipSync(text, { level: 9 }).length / 3) * 4;

@@ -1,6 +1,6 @@
 import { formatLoadBalancerName } from "../config/names";
 import type { GroupName } from "../openstack/firewall/rules";
-import { type PlannedChange, toText } from "./changes";
+import { getText, listReferences, type PlannedChange, toText } from "./changes";
 import type { Plan, Values } from "./plan";
 
 /** Clients of a port before and after an apply. */
@@ -38,9 +38,9 @@ export function collectPortAccess(
   changes: readonly PlannedChange[],
   cluster: string,
 ): readonly PortAccess[] {
-  const groups = new Groups(plan, changes, cluster);
+  const groups = mapGroupLabels(changes, cluster);
   const openings = changes.flatMap((change) => [
-    ...listRuleOpenings(change, groups),
+    ...listRuleOpenings(plan, change, groups),
     ...listListenerOpenings(change, cluster),
   ]);
   const ports = new Map<string, PortAccess>();
@@ -55,32 +55,31 @@ export function collectPortAccess(
 /** True if an apply changes the clients of a port. */
 export const differs = ({ before, after }: PortAccess): boolean => before.join() !== after.join();
 
-const listSides = ({ before, after }: PlannedChange) =>
-  (
-    [
-      ["before", before],
-      ["after", after],
-    ] as const
-  ).filter(([, values]) => Object.keys(values).length > 0);
+const listSides = (change: PlannedChange) =>
+  (["before", "after"] as const).filter((side) => Object.keys(change[side]).length > 0);
 
-function listRuleOpenings(change: PlannedChange, groups: Groups): Opening[] {
+function listRuleOpenings(plan: Plan, change: PlannedChange, groups: ReadonlyMap<string, string>): Opening[] {
   if (change.type !== "openstack_networking_secgroup_rule_v2") return [];
-  return listSides(change)
-    .filter(([, values]) => values["direction"] === "ingress")
-    .map(([side, values]) => {
+  return listSides(change).flatMap((side) => {
+    const values = change[side];
+    if (values["direction"] !== "ingress") return [];
+    const findGroup = (attribute: string) => {
+      const id = toText(values[attribute]);
+      if (id !== "") return groups.get(id) ?? `group ${id}`;
       // A plan has the configuration after the apply only.
-      const findGroupName = (attribute: string) =>
-        groups.findGroupName(side === "after" ? change.address : "", attribute, values);
-      return {
-        side,
-        of: findGroupName("security_group_id") ?? "a new group",
-        service: toText(values["description"]) || "a rule without a description",
-        port: formatPort(values),
-        to:
-          toText(values["remote_ip_prefix"]) ||
-          (findGroupName("remote_group_id") ?? ANY_ADDRESS[toText(values["ethertype"])] ?? "anybody"),
-      };
-    });
+      const addresses = side === "after" ? listReferences(plan, change, attribute) : [];
+      return addresses.map((address) => groups.get(address)).find((label) => label !== undefined);
+    };
+    return {
+      side,
+      of: findGroup("security_group_id") ?? "a new group",
+      service: toText(values["description"]) || "a rule without a description",
+      port: formatPort(values),
+      to:
+        toText(values["remote_ip_prefix"]) ||
+        (findGroup("remote_group_id") ?? ANY_ADDRESS[toText(values["ethertype"])] ?? "anybody"),
+    };
+  });
 }
 
 /**
@@ -91,7 +90,8 @@ function listListenerOpenings(change: PlannedChange, cluster: string): Opening[]
   const getCidrs = (values: Values) => (values["allowed_cidrs"] ?? []) as readonly string[];
   if (change.type !== "openstack_lb_listener_v2" || ![change.before, change.after].some((v) => getCidrs(v).length > 0))
     return [];
-  return listSides(change).flatMap(([side, values]) => {
+  return listSides(change).flatMap((side) => {
+    const values = change[side];
     const cidrs = getCidrs(values);
     return (cidrs.length > 0 ? cidrs : [ANY_ADDRESS["IPv4"] ?? ""]).map((to) => ({
       side,
@@ -110,30 +110,14 @@ function formatPort(values: Values): string {
   return `${protocol} ${first}${first === last ? "" : `-${last}`}`;
 }
 
-/** Security groups of a plan. Rules refer to them by ID, which new groups do not have yet. */
-class Groups {
-  private readonly byId = new Map<string, string>();
-  private readonly byAddress = new Map<string, string>();
-  private readonly references: Plan["configuration"];
-
-  public constructor(plan: Plan, changes: readonly PlannedChange[], cluster: string) {
-    this.references = plan.configuration;
-    const labels = new Map<string, string>(Object.entries(GROUPS).map(([name, text]) => [`${cluster}-${name}`, text]));
-    for (const { type, address, before, after } of changes) {
-      if (type !== "openstack_networking_secgroup_v2") continue;
-      const name = toText(after["name"]) || toText(before["name"]);
-      const label = labels.get(name) ?? `group ${name}`;
-      this.byAddress.set(address, label);
-      for (const values of [before, after]) this.byId.set(toText(values["id"]), label);
-    }
+/** Labels of security groups by ID, and by address in the state, since new groups have no ID yet. */
+function mapGroupLabels(changes: readonly PlannedChange[], cluster: string): ReadonlyMap<string, string> {
+  const own = new Map<string, string>(Object.entries(GROUPS).map(([name, text]) => [`${cluster}-${name}`, text]));
+  const labels = new Map<string, string>();
+  for (const group of changes.filter(({ type }) => type === "openstack_networking_secgroup_v2")) {
+    const name = getText(group, "name");
+    const label = own.get(name) ?? `group ${name}`;
+    for (const key of [group.address, group.before["id"], group.after["id"]]) labels.set(toText(key), label);
   }
-
-  /** Name of the group in an attribute of a rule; undefined if there is none. */
-  public findGroupName(rule: string, attribute: string, values: Values): string | undefined {
-    const id = toText(values[attribute]);
-    if (id !== "") return this.byId.get(id) ?? `group ${id}`;
-    const block = this.references?.root_module?.resources?.find(({ address }) => address === rule);
-    const named = block?.expressions?.[attribute]?.references ?? [];
-    return named.map((address) => this.byAddress.get(address)).find((found) => found !== undefined);
-  }
+  return labels;
 }

@@ -1,3 +1,4 @@
+import { isMapping } from "../../runtime/common/json";
 import type { Plan, ResourceChange, Values } from "./plan";
 
 /** Planned action for a resource; `forget` removes it from the state, but not from the cloud. */
@@ -41,8 +42,24 @@ export const hasUnknown = (unknown: unknown): boolean =>
 export const toText = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /** Value if it is a mapping, otherwise empty. */
-export const toMapping = (value: unknown): Values =>
-  typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Values) : {};
+export const toMapping = (value: unknown): Values => (isMapping(value) ? value : {});
+
+/** Text of an attribute after the apply, or else before it. */
+export const getText = ({ before, after }: PlannedChange, key: string): string =>
+  toText(after[key]) || toText(before[key]);
+
+/** Triggers of a `null_resource`. */
+export const getTriggers = ({ before, after, unknown }: PlannedChange) => ({
+  before: toMapping(before["triggers"]),
+  after: toMapping(after["triggers"]),
+  unknown: toMapping(unknown["triggers"]),
+});
+
+/** Addresses that an attribute refers to. They identify new resources, which have no ID yet. */
+export function listReferences({ configuration }: Plan, change: PlannedChange, attribute: string): readonly string[] {
+  const block = configuration?.root_module?.resources?.find(({ address }) => address === change.address);
+  return block?.expressions?.[attribute]?.references ?? [];
+}
 
 function toPlannedChange(resource: ResourceChange): PlannedChange {
   const { address, type, change, action_reason: reason = "" } = resource;

@@ -1,28 +1,20 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { listNodeNames, listPools } from "../config/nodes";
-import { type PlannedChange, toMapping, toText } from "./changes";
+import { toMapping, toText } from "./changes";
 import type { Plan } from "./plan";
+import type { ReviewedPlan } from "./policy";
 import {
+  type ChangeDescription,
   describeKubernetesRollout,
   describeNodeRollout,
   findRollout,
   listRolloutNotes,
-  type PlannedRollout,
 } from "./rollout";
 import { compareSettings, describeSettingDifferences } from "./server-settings";
-import {
-  formatNodeId,
-  isControlPlane,
-  isNodeConfigAddress,
-  LOST,
-  type PlannedServer,
-  type ServerFate,
-} from "./servers";
+import { findNodeConfig, isControlPlane, LOST, type PlannedServer, type ServerFate } from "./servers";
 
 /** Changes of what is installed in Kubernetes, from the output `manifests`. Releases up to 60e8eaa had none. */
-export function listManifestChanges({
-  output_changes = {},
-}: Plan): readonly { readonly what: string; readonly why: string }[] {
+function listManifestChanges({ output_changes = {} }: Plan): readonly ChangeDescription[] {
   const { before, after } = output_changes["manifests"] ?? {};
   if (before === undefined || before === null) return [];
   const [was, is] = [toMapping(before), toMapping(after)];
@@ -63,37 +55,31 @@ const FATE_DESCRIPTIONS: Readonly<Record<ServerFate, string>> = {
 };
 
 /** Changes of all nodes, in the order of the apply, and notes about their new versions. */
-export function listNodeChanges(
-  plan: Plan,
-  changes: readonly PlannedChange[],
-  servers: readonly PlannedServer[],
-  config: ResolvedClusterConfig,
-): { readonly nodes: readonly NodeChange[]; readonly notes: readonly string[] } {
+export function listNodeChanges(reviewed: ReviewedPlan): { nodes: readonly NodeChange[]; notes: readonly string[] } {
+  const { plan, changes, servers, config } = reviewed;
   const nodes = servers.filter(({ pool }) => pool !== undefined);
   const order = listNodeNames(config);
   // Removed nodes come last, since they are not in the file.
   const getPosition = ({ name }: PlannedServer) => (order.includes(name) ? order.indexOf(name) : order.length);
-  const rollout = findRollout(plan, changes, order);
+  const rollout = findRollout(reviewed, order);
   const rows = [...nodes]
     .sort((a, b) => getPosition(a) - getPosition(b))
     .flatMap((server) => {
-      const found = [
-        ...describeServerChange(server),
-        // A new server boots with its config, and a removed one does not need one.
-        ...(isNewOrLost(server) ? [] : describeConfigChange(server, changes, rollout)),
-        ...(isNewOrLost(server) ? [] : describeKeptServer(server, config)),
-      ];
-      return found.length > 0 ? found : [{ node: server.name, step: null, what: FATE_DESCRIPTIONS.stays, why: "" }];
+      const { name: node, pool = "", fate, why } = server;
+      const found: NodeChange[] = fate === "stays" ? [] : [{ node, step: 1, what: FATE_DESCRIPTIONS[fate], why }];
+      // A new server boots with its config, and a removed one does not need one.
+      if (fate === "new" || LOST.includes(fate)) return found;
+      const update = rollout && describeNodeRollout(rollout, node, findNodeConfig(changes, pool, node));
+      if (update !== undefined) found.push({ node, step: isControlPlane(server) ? 2 : 3, ...update });
+      const kept = describeKeptSettings(server, config);
+      if (kept.length > 0) found.push({ node, step: null, what: "server does not change", why: kept.join("; ") });
+      return found.length > 0 ? found : [{ node, step: null, what: FATE_DESCRIPTIONS.stays, why: "" }];
     });
   // In a first apply, nodes boot with their version.
   const upgraded = nodes.some(({ existed }) => existed) ? rollout : undefined;
   const upgrade = upgraded && describeKubernetesRollout(upgraded);
   const last = [...(upgrade === undefined ? [] : [upgrade]), ...listManifestChanges(plan)].map(
-    (description): NodeChange => ({
-      node: null,
-      step: 4,
-      ...description,
-    }),
+    (description): NodeChange => ({ node: null, step: 4, ...description }),
   );
   return {
     nodes: [...rows, ...last].sort((a, b) => (a.step ?? 5) - (b.step ?? 5)),
@@ -101,28 +87,9 @@ export function listNodeChanges(
   };
 }
 
-const isNewOrLost = ({ fate }: PlannedServer): boolean => fate === "new" || LOST.includes(fate);
-
-const describeServerChange = ({ name: node, fate, why }: PlannedServer): readonly NodeChange[] =>
-  fate === "stays" ? [] : [{ node, step: 1, what: FATE_DESCRIPTIONS[fate], why }];
-
-function describeConfigChange(
-  server: PlannedServer,
-  changes: readonly PlannedChange[],
-  rollout: PlannedRollout | undefined,
-): readonly NodeChange[] {
-  const { name: node, pool = "" } = server;
-  const config = changes.find(({ address }) => isNodeConfigAddress(address, formatNodeId(pool, node)));
-  const description = rollout && describeNodeRollout(rollout, node, config);
-  return description === undefined ? [] : [{ node, step: isControlPlane(server) ? 2 : 3, ...description }];
-}
-
 /** Settings such as the flavor apply to new servers only, so a plan does not show that they changed. */
-function describeKeptServer(server: PlannedServer, config: ResolvedClusterConfig): readonly NodeChange[] {
+function describeKeptSettings(server: PlannedServer, config: ResolvedClusterConfig): readonly string[] {
   const pool = listPools(config).find(({ name }) => name === server.pool);
   const node = pool?.nodes.find(({ name }) => name === server.name);
-  const kept = pool && node ? describeSettingDifferences(compareSettings(server, pool, node)) : [];
-  return kept.length === 0
-    ? []
-    : [{ node: server.name, step: null, what: "server does not change", why: kept.join("; ") }];
+  return pool && node ? describeSettingDifferences(compareSettings(server, pool, node)) : [];
 }

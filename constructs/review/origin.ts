@@ -1,6 +1,5 @@
 import { sha256 } from "../../runtime/common/text";
 import type { ResolvedFile } from "../config/cluster";
-import type { Plan } from "./plan";
 
 /** Name of the variable whose default is the hash of the cluster file: plans contain it, states do not. */
 export const FILE_VARIABLE = "cluster_file_sha256";
@@ -8,9 +7,3 @@ export const FILE_VARIABLE = "cluster_file_sha256";
 /** Hash of a resolved cluster file, including defaults and patches, without the settings of the review. */
 export const hashClusterFile = ({ config, settings }: ResolvedFile): string =>
   sha256(JSON.stringify({ config: { ...config, review: undefined }, settings }));
-
-/**
- * Hash of the cluster file of a plan; undefined if the plan has none. It is the default, since -var can set any value.
- */
-export const getPlanFileHash = ({ configuration }: Plan): unknown =>
-  configuration?.root_module?.variables?.[FILE_VARIABLE]?.default;

@@ -2,7 +2,7 @@ import { isWithin } from "../config/ip";
 import { findPatchSecrets } from "../config/rules/patch-secrets";
 import type { PortAccess } from "./access";
 import { type PlannedChange, toMapping, toText } from "./changes";
-import { getPlanFileHash, hashClusterFile } from "./origin";
+import { FILE_VARIABLE, hashClusterFile } from "./origin";
 import type { Policy } from "./policy";
 import { findSecrets, findSensitiveValues } from "./secrets";
 import { isControlPlane, LOST } from "./servers";
@@ -117,12 +117,8 @@ const secrets: Policy = {
     "move it to a file in patches.secret, and create a new secret, since everybody with the plan can read this one",
   *check({ plan, stack, config }) {
     const patches = Array.from(findPatchSecrets(config), ([about, place]) => ({ about, place }));
-    for (const { about, place } of [
-      ...patches,
-      ...findSensitiveValues(plan),
-      ...findSecrets(plan),
-      ...findSecrets(stack),
-    ]) {
+    const found = [...patches, ...findSensitiveValues(plan), ...findSecrets(plan), ...findSecrets(stack)];
+    for (const { about, place } of found) {
       yield { about, text: `contains text that looks like a secret, at ${place}` };
     }
   },
@@ -133,9 +129,11 @@ const file: Policy = {
   id: "file",
   remedy: "run npm run synth and plan again; this cannot be allowed",
   *check({ plan, file, config }) {
-    if (file === undefined || getPlanFileHash(plan) === hashClusterFile(file)) return;
+    // The default, since -var can set any value.
+    const hash = plan.configuration?.root_module?.variables?.[FILE_VARIABLE]?.default;
+    if (file === undefined || hash === hashClusterFile(file)) return;
     const text =
-      getPlanFileHash(plan) === undefined
+      hash === undefined
         ? "the plan does not contain the hash of its cluster file"
         : "the plan was made from another cluster file";
     yield { about: config.name, text };

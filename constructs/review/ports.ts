@@ -1,8 +1,9 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { formatPortName } from "../config/names";
 import { listPools } from "../config/nodes";
-import { hasUnknown, type PlannedChange, toMapping, toText } from "./changes";
+import { getText, hasUnknown, listReferences, type PlannedChange, toMapping, toText } from "./changes";
 import type { Plan } from "./plan";
+import type { ReviewedPlan } from "./policy";
 
 /** What a port gets or loses, besides rules of the cluster's own security groups. */
 export interface PortChange {
@@ -17,18 +18,14 @@ const ADDED_GROUPS = "openstack_networking_port_secgroup_associate_v2";
 const GROUP = "openstack_networking_secgroup_v2";
 
 /** Changes of the security groups and of the addresses that ports may use. A plan does not have the rules of other groups. */
-export function listPortChanges(
-  plan: Plan,
-  changes: readonly PlannedChange[],
-  config: ResolvedClusterConfig,
-): readonly PortChange[] {
+export function listPortChanges({ plan, changes, config }: ReviewedPlan): readonly PortChange[] {
   const own = new Set(changes.filter(({ type }) => type === GROUP).flatMap(listIds));
   const groups = mapGroupNames(plan);
   const findGroupId = (group: string) => [...groups].find(([, name]) => name === group)?.[0] ?? group;
   const found = changes.flatMap((change) => {
     const port = findPort(plan, changes, change);
     if (port === undefined || port.action === "destroy") return [];
-    const name = toText(port.after["name"]) || toText(port.before["name"]);
+    const name = getText(port, "name");
     const added = diffList(change, "security_group_ids", toTexts);
     const pairs = diffList(change, "allowed_address_pairs", (value) =>
       toList(value).map((pair) => toText(toMapping(pair)["ip_address"])),
@@ -75,13 +72,11 @@ const toTexts = (value: unknown): readonly string[] => toList(value).filter((one
 const listIds = ({ before, after }: PlannedChange): readonly string[] =>
   [before, after].map(({ id }) => toText(id)).filter((id) => id !== "");
 
-/** The port that a change is about. New ones have no ID yet, but the configuration has their address. */
 function findPort(plan: Plan, changes: readonly PlannedChange[], change: PlannedChange): PlannedChange | undefined {
   if (change.type === PORT) return change;
   if (change.type !== ADDED_GROUPS) return undefined;
-  const id = toText(change.after["port_id"]) || toText(change.before["port_id"]);
-  const block = plan.configuration?.root_module?.resources?.find(({ address }) => address === change.address);
-  const named = block?.expressions?.["port_id"]?.references ?? [];
+  const id = getText(change, "port_id");
+  const named = listReferences(plan, change, "port_id");
   return changes.find((port) => port.type === PORT && (listIds(port).includes(id) || named.includes(port.address)));
 }
 

@@ -80,7 +80,8 @@ export function reviewPlan(
   const servers = listPlannedServers(validPlan, changes, config);
   const access = collectPortAccess(validPlan, changes, config.name);
   const file = "settings" in reviewed ? reviewed : undefined;
-  const objections = collectRefusals(policies, { plan: validPlan, config, file, stack, changes, servers, access });
+  const facts: ReviewedPlan = { plan: validPlan, config, file, stack, changes, servers, access };
+  const objections = collectRefusals(policies, facts);
   const allowEntries = Object.entries(config.review.allow).flatMap(([policy, names]) =>
     names.map((name) => `${policy}: ${name}`),
   );
@@ -91,10 +92,10 @@ export function reviewPlan(
     cluster: config.name,
     status: refused.length > 0 ? "attention" : "well",
     changes: countChanges(validPlan),
-    ...listNodeChanges(validPlan, changes, servers, config),
+    ...listNodeChanges(facts),
     cloudProvider: describeCloudProviderChanges(changes),
     access: access.filter(differs),
-    ports: listPortChanges(validPlan, changes, config),
+    ports: listPortChanges(facts),
     lost: changes
       .filter((change) => isLost(change) && !servers.some(({ name }) => name === change.before["name"]))
       .map(({ address, action, isKept }) => ({ address, action: isKept ? "forget" : action })),
@@ -110,8 +111,8 @@ function collectRefusals(policies: readonly Policy[], reviewed: ReviewedPlan): r
   return policies.flatMap(({ id, remedy, check }) => {
     const found = [...check(reviewed)];
     const first = found.filter(({ about }, i) => found.findIndex((other) => other.about === about) === i);
-    const formatAllowEntry = (about: string) => (Object.hasOwn(allow, id) ? formatAllowLine(id, [about]) : null);
-    return first.map(({ about, text }) => ({ policy: id, about, text, remedy, word: formatAllowEntry(about) }));
+    const findAllowLine = (about: string) => (Object.hasOwn(allow, id) ? formatAllowLine(id, [about]) : null);
+    return first.map(({ about, text }) => ({ policy: id, about, text, remedy, word: findAllowLine(about) }));
   });
 }
 

@@ -1,9 +1,10 @@
 import { DEFAULT_VERSIONS, listUpgradeNotes } from "../config/releases";
-import { hasUnknown, listChangedKeys, type PlannedChange, toMapping, toText } from "./changes";
-import type { Plan, Values } from "./plan";
+import { getTriggers, hasUnknown, listChangedKeys, type PlannedChange, toMapping, toText } from "./changes";
+import type { Values } from "./plan";
+import type { ReviewedPlan } from "./policy";
 
 /** Change as text. */
-interface ChangeDescription {
+export interface ChangeDescription {
   readonly what: string;
   readonly why: string;
 }
@@ -27,11 +28,7 @@ export interface PlannedRollout {
 const ROLLOUT = /^null_resource\.(?:rollout|.+_rollout_[0-9A-F]{8})$/;
 
 /** The rollout of the cluster that has these nodes; undefined if the apply does not run it. */
-export function findRollout(
-  { resource_changes = [], output_changes = {} }: Plan,
-  changes: readonly PlannedChange[],
-  nodes: readonly string[],
-): PlannedRollout | undefined {
+export function findRollout({ plan, changes }: ReviewedPlan, nodes: readonly string[]): PlannedRollout | undefined {
   const found = changes.find(
     (change) =>
       ROLLOUT.test(change.address) &&
@@ -39,9 +36,9 @@ export function findRollout(
   );
   if (found?.action !== "replace" && found?.action !== "create") return undefined;
   const triggers = getTriggers(found);
-  const { before, after } = output_changes["rollout"] ?? {};
+  const { before, after } = plan.output_changes?.["rollout"] ?? {};
   const summary = [toMapping(before), toMapping(after)] as const;
-  const reason = resource_changes.find(({ address }) => address === found.address)?.action_reason;
+  const reason = plan.resource_changes?.find(({ address }) => address === found.address)?.action_reason;
   const why = found.action === "create" ? "no rollout has checked it yet" : found.why;
   // Older releases had a separate resource for Kubernetes.
   const previous =
@@ -98,10 +95,7 @@ const UPGRADED = "upgraded, with a reboot";
 const CONFIGURED = "gets its machine config";
 
 /** Notes about the versions that the rollout brings. */
-export function listRolloutNotes({
-  kubernetes: [from, to],
-  summary: [before, after],
-}: PlannedRollout): readonly string[] {
+export function listRolloutNotes({ kubernetes: [from, to], summary: [before, after] }: PlannedRollout): string[] {
   const { talos, kubernetes } = DEFAULT_VERSIONS;
   const talosNotes = Object.keys(after).flatMap((node) => {
     const desired = parseNodeSummary(after[node]).get("Talos");
@@ -114,12 +108,6 @@ export function listRolloutNotes({
 
 /** Triggers of a machine config that do not affect running nodes. */
 const NEW_SERVER_TRIGGERS = /^(kubernetes$|replace_)/;
-
-const getTriggers = ({ before, after, unknown }: PlannedChange) => ({
-  before: toMapping(before["triggers"]),
-  after: toMapping(after["triggers"]),
-  unknown: toMapping(unknown["triggers"]),
-});
 
 type Parts = ReadonlyMap<string, string>;
 

@@ -1,6 +1,6 @@
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { CONTROL_PLANE } from "../config/names";
-import { listChangedKeys, type PlannedChange, toMapping, toText } from "./changes";
+import { getTriggers, listChangedKeys, type PlannedChange, toMapping, toText } from "./changes";
 import type { Plan } from "./plan";
 import { type MadeServer, readServerSettings } from "./server-settings";
 
@@ -47,7 +47,8 @@ export function listPlannedServers(
       const metadata = toMapping(now["metadata"]);
       const name = toText(now["name"]);
       const pool = metadata["cluster"] === cluster ? toText(metadata["pool"]) || undefined : undefined;
-      const number = pool === undefined ? undefined : describeNewGeneration(changes, formatNodeId(pool, name));
+      const config = pool === undefined ? undefined : findNodeConfig(changes, pool, name);
+      const number = config && describeNewGeneration(config);
       const isGone = gone.has(change.address);
       const [fate, why] = classifyChange(change, number, isGone);
       return {
@@ -91,20 +92,17 @@ function classifyChange(
 }
 
 /** New number of a node in the file's `replace`: it is among the triggers of the machine config. */
-function describeNewGeneration(changes: readonly PlannedChange[], node: string): string | undefined {
-  const config = changes.find(({ address }) => isNodeConfigAddress(address, node));
-  const [before, after] = [toMapping(config?.before["triggers"]), toMapping(config?.after["triggers"])];
+function describeNewGeneration(config: PlannedChange): string | undefined {
+  const { before, after } = getTriggers(config);
   const key = Object.keys(after).find((key) => key.startsWith("replace_") && after[key] !== before[key]);
   return key === undefined
     ? undefined
     : `replace in the file: ${toText(before[key]) || "none"} -> ${toText(after[key])}`;
 }
 
-/** Name of a node in addresses: `<pool>_<index>`. */
-export const formatNodeId = (pool: string, name: string): string => `${pool}_${name.split("-").pop() ?? ""}`;
-
-/** Machine configs. Addresses are a contract: `__tests__/addresses.test.ts`. */
+/** Machine configs, by `<pool>_<index>`. Addresses are a contract: `__tests__/addresses.test.ts`. */
 const CONFIG = /^null_resource\.(?:.*_)?configs_([a-z0-9-]+_\d+)_[0-9A-F]{8}$/;
 
-/** Whether an address is that of a node's machine config; `node` as `idOf` has it. */
-export const isNodeConfigAddress = (address: string, node: string): boolean => CONFIG.exec(address)?.[1] === node;
+/** The change of a node's machine config, if the plan has it. */
+export const findNodeConfig = (changes: readonly PlannedChange[], pool: string, node: string) =>
+  changes.find(({ address }) => CONFIG.exec(address)?.[1] === `${pool}_${node.split("-").pop() ?? ""}`);

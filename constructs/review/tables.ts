@@ -70,13 +70,8 @@ function groupBy<T>(all: readonly T[], getKey: (one: T) => readonly unknown[]): 
 }
 
 /** Finding in the review's output. */
-interface ReviewFinding {
+interface ReviewFinding extends Omit<Refusal, "policy"> {
   readonly outcome: string;
-  readonly about: string;
-  readonly text: string;
-  /** Remedy, in addition to the line of the file that allows it. */
-  readonly remedy: string;
-  readonly word: string | null;
 }
 
 const groupFindings = (outcome: string, refusals: readonly Refusal[]): readonly ReviewFinding[] =>

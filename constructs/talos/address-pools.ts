@@ -28,10 +28,7 @@ export class AddressPools extends Construct {
     const { api, addresses } = props;
     this.done = new Resource(this, "Resource", {
       triggers: Object.fromEntries(
-        addresses.map(({ name, address, floatingIp }) => [
-          name,
-          [address, ...(floatingIp ? [floatingIp] : [])].join(" "),
-        ]),
+        addresses.map(({ name, address, floatingIp }) => [name, floatingIp ? `${address} ${floatingIp}` : address]),
       ),
       lifecycle: { replaceTriggeredBy: [getStateAddress("null_resource", props.bootstrap)] },
       provisioners: [

@@ -1,7 +1,6 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
-import type { Json } from "../../runtime/common/json";
 import { fingerprint } from "../../runtime/common/text";
 import type { StepInput } from "../../steps";
 import type { ResolvedClusterConfig } from "../config/cluster";
@@ -45,7 +44,6 @@ export class CloudProvider extends Construct {
     const { config, cloud, provider } = props;
     const { loadBalancers, volumes, renewal } = config.cloudProvider;
     const toEscapedPath = (file = "") => (file === "" ? "" : escapeTemplate(toStackPath(this, file)));
-    const renderList = (items: readonly Json[]) => items.map(escapeJson);
     type DesiredKeys = "loadBalancers" | "volumes" | "rights" | "renewal" | "trustedCAs";
     const desired: Pick<StepInput<"cloud-provider">, DesiredKeys> = {
       rights: RIGHTS_VERSION,
@@ -53,7 +51,7 @@ export class CloudProvider extends Construct {
       trustedCAs: escapeTemplate(bundleCertificates(config.talos.trustedCAs)),
       ...(loadBalancers && {
         loadBalancers: {
-          objects: renderList(buildCloudController(config)),
+          objects: buildCloudController(config).map(escapeJson),
           credentialsFile: toEscapedPath(loadBalancers.credentialsFile),
           floatingIpPool: loadBalancers.floatingIpPool ?? "",
           floatingSubnet: loadBalancers.floatingSubnet ?? "",
@@ -64,9 +62,9 @@ export class CloudProvider extends Construct {
       }),
       ...(volumes && {
         volumes: {
-          objects: renderList(buildCinderCsi(config)),
+          objects: buildCinderCsi(config).map(escapeJson),
           credentialsFile: toEscapedPath(volumes.credentialsFile),
-          classes: renderList(buildVolumeClasses(config)),
+          classes: buildVolumeClasses(config).map(escapeJson),
           isPaired: volumes.classes.some(({ nodeZones }) => nodeZones !== undefined),
         },
       }),

@@ -36,17 +36,18 @@ export class EtcdBackup extends Construct {
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
     const toEscapedPath = (file: string | undefined) =>
       file === undefined ? "" : escapeTemplate(toStackPath(this, file));
-    const [credentials, key] = [toEscapedPath(etcd?.s3.credentialsFile), toEscapedPath(etcd?.encryptionKeyFile)];
+    const credentials = toEscapedPath(etcd?.s3.credentialsFile);
+    const encryptionKey = toEscapedPath(etcd?.encryptionKeyFile);
     this.done = new Resource(this, "Resource", {
       // Only the names of the files: a password could be found by its hash, and not every machine has the files.
-      triggers: { wanted: objects.length === 0 ? "none" : fingerprint([list, credentials, key].join("\n")) },
+      triggers: { wanted: objects.length === 0 ? "none" : fingerprint([list, credentials, encryptionKey].join("\n")) },
       lifecycle: { replaceTriggeredBy: [getStateAddress("null_resource", props.bootstrap)] },
       provisioners: [
         step(this, "etcd-backup", {
           ...getClusterInput(props.api),
           objects,
           credentials,
-          encryptionKey: key,
+          encryptionKey,
           timeoutSeconds: props.config.timeouts.nodesReady,
         }),
       ],

@@ -141,14 +141,10 @@ export class MachineConfig extends Construct implements IMachineConfig {
       METADATA_SERVICE: props.metadataService,
       ...props.followed,
     };
-    const { directory, portId, generation } = props;
     const config = addNodeConfig(this, {
+      ...props,
       input: parseEnvironment(this.environment),
       texts: { ...props, sans: props.additionalSans.join(","), nodePatches, images: kubernetesImages },
-      directory,
-      portId,
-      generation,
-      secretsDone: props.secrets.done,
     });
     this.inputs = config.inputs;
     this.done = config.done;

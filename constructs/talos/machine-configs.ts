@@ -1,4 +1,4 @@
-import { type ITerraformDependable, Lazy, TerraformLocal, Token } from "cdktf";
+import { Lazy, TerraformLocal, Token } from "cdktf";
 import { Construct } from "constructs";
 import { fingerprint } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
@@ -37,11 +37,6 @@ export interface MachineConfigsProps {
   readonly sharedAddress?: string | undefined;
   /** Directory of the machine configs, relative to the stack or absolute; may be a token. */
   readonly directory: string;
-}
-
-/** User data of a server, with its dependencies. */
-interface FirstBoot extends Pick<NodeConfig, "userData" | "replacedBy"> {
-  readonly dependsOn: readonly ITerraformDependable[];
 }
 
 /** Settings of a node that only the apply knows. */
@@ -103,7 +98,7 @@ export class MachineConfigs extends Construct {
           directory: props.directory,
           portId: deferValue(({ portId }) => portId),
           generation: node.generation,
-          secretsDone: props.secrets.done,
+          secrets: props.secrets,
         });
         this.byNode.set(node.name, nodeConfig);
       }
@@ -119,12 +114,6 @@ export class MachineConfigs extends Construct {
     const found = this.byNode.get(node);
     if (found === undefined) throw new Error(`the cluster has no node ${node}`);
     return found;
-  }
-
-  /** User data of a node's server, for its first boot. */
-  public getUserData(node: string): FirstBoot {
-    const { userData, done, replacedBy } = this.getConfig(node);
-    return { userData, dependsOn: [done], replacedBy };
   }
 
   /** An expression that all nodes use, which OpenTofu parses and evaluates only once. No pool has an underscore in its name. */

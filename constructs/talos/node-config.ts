@@ -1,4 +1,4 @@
-import { type ITerraformDependable, Token } from "cdktf";
+import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { fingerprint } from "../../runtime/common/text";
@@ -6,6 +6,7 @@ import type { MachineConfigInput } from "../../runtime/node/spec";
 import type { ResolvedNode } from "../config/sections/pool";
 import { getStateAddress, readFileAtApply, stripBraces } from "../core/expression";
 import { step } from "../core/step";
+import type { ITalosSecrets } from "./talos-secrets";
 
 /** The parts of a node's input that its triggers have as text; see tables.ts. */
 export type TriggerTexts = Readonly<
@@ -18,9 +19,10 @@ interface NodeConfigInputs {
   readonly input: MachineConfigInput;
   readonly texts: TriggerTexts;
   readonly directory: string;
-  readonly portId: string | undefined;
+  /** @default - the config does not depend on a port */
+  readonly portId?: string;
   readonly generation: ResolvedNode["generation"];
-  readonly secretsDone: ITerraformDependable;
+  readonly secrets: ITalosSecrets;
 }
 
 /** A node's machine config, in a local file that only the apply writes and reads; see `IMachineConfig`. */
@@ -50,7 +52,7 @@ export function addNodeConfig(scope: Construct, props: NodeConfigInputs): NodeCo
     // The address is no trigger, since nodes of existing clusters do not have it in theirs. A port keeps its address.
     ...(portId === undefined ? {} : { lifecycle: { replaceTriggeredBy: [stripBraces(portId)] } }),
     provisioners: [step(scope, "render-machine-config", { ...input, output: `${directory}/${file}` })],
-    dependsOn: [props.secretsDone],
+    dependsOn: [props.secrets.done],
   });
   const replacedBy = generation.map(([key]) => `${getStateAddress("null_resource", done)}.triggers["${key}"]`);
   return { scope, input, inputs, done, replacedBy, userData: readFileAtApply(directory, file, RESTORE) };
@@ -64,16 +66,9 @@ function buildTriggers(input: MachineConfigInput, texts: TriggerTexts): Readonly
   // Only the names of the files: a password could be found by its hash, and not every machine has the files.
   const { metadataService, secretPatches, pinnedManifests, registryCredentials, images, volumes, interfaces } = texts;
   const optional = [metadataService, ...secretPatches, pinnedManifests, registryCredentials, images].filter(Boolean);
-  const hashed = [
-    input.cluster,
-    host,
-    input.contract,
-    texts.rolePatchesHash,
-    texts.nodePatches.join("\n"),
-    ...optional,
-  ];
+  const required = [input.cluster, host, input.contract, texts.rolePatchesHash, texts.nodePatches.join("\n")];
   return {
-    inputs: fingerprint(hashed.join("\n")),
+    inputs: fingerprint([...required, ...optional].join("\n")),
     sans: texts.sans,
     ...(endpoint === "" ? {} : { endpoint }),
     ...(volumes === "" ? {} : { volumes }),

@@ -16,28 +16,21 @@ import type { TalosSecrets } from "./talos-secrets";
  * Nothing may wait for a check that runs again, even under a new address. OpenTofu would first destroy all that the same apply replaces,
  * so every old server would have to go before the first new one. Only the secrets, which are created once, block other resources.
  */
-export class PatchCheck extends Construct {
-  /** Adds the check to a cluster that has patches. */
-  public static addTo(cluster: Construct, id: string, config: ResolvedClusterConfig, secrets: TalosSecrets): void {
-    if (hasPatches(config)) new PatchCheck(cluster, id, config, secrets);
-  }
-
-  private constructor(cluster: Construct, id: string, config: ResolvedClusterConfig, { done }: TalosSecrets) {
-    super(cluster, id);
-    const samples = buildSamples(config, encodeFor(this));
-    const check = step(this, "check-patches", samples, { isLong: true });
-    const patches = hashSamples(config, samples);
-    // After the secrets, so that a first apply reports an error once.
-    new Resource(this, "Resource", { triggers: { patches }, provisioners: [check], dependsOn: [done] });
-    done.provisioners = [...(done.provisioners ?? []), check];
-    Aspects.of(cluster).add({
-      visit(node) {
-        if (!TerraformResource.isTerraformResource(node) || !node.terraformResourceType.startsWith("openstack_"))
-          return;
-        node.dependsOn = [...new Set([...(node.dependsOn ?? []), `null_resource.${done.friendlyUniqueId}`])];
-      },
-    });
-  }
+export function addPatchCheck(cluster: Construct, id: string, config: ResolvedClusterConfig, { done }: TalosSecrets) {
+  if (!hasPatches(config)) return;
+  const scope = new Construct(cluster, id);
+  const samples = buildSamples(config, encodeFor(scope));
+  const check = step(scope, "check-patches", samples, { isLong: true });
+  const patches = hashSamples(config, samples);
+  // After the secrets, so that a first apply reports an error once.
+  new Resource(scope, "Resource", { triggers: { patches }, provisioners: [check], dependsOn: [done] });
+  done.provisioners = [...(done.provisioners ?? []), check];
+  Aspects.of(cluster).add({
+    visit(node) {
+      if (!TerraformResource.isTerraformResource(node) || !node.terraformResourceType.startsWith("openstack_")) return;
+      node.dependsOn = [...new Set([...(node.dependsOn ?? []), `null_resource.${done.friendlyUniqueId}`])];
+    },
+  });
 }
 
 /** Trigger of the check, in the form that states have. It lacks the places: a patch that moves in its file is the same patch. */

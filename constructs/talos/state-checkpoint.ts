@@ -38,10 +38,7 @@ export class StateCheckpoint extends Construct {
  * one text.
  */
 export function hashServerIds(scope: Construct, id: string, nodes: readonly INode[]): string {
-  const ids = new TerraformLocal(
-    scope,
-    id,
-    nodes.map(({ serverId }) => serverId),
-  );
+  const serverIds = nodes.map(({ serverId }) => serverId);
+  const ids = new TerraformLocal(scope, id, serverIds);
   return Fn.sha256(Fn.join(" ", ids.asList));
 }

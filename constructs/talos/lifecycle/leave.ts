@@ -1,5 +1,6 @@
 import type { LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
+import type { StepInput } from "../../../steps";
 import type { NodeRange } from "../../../steps/leave";
 import type { INode } from "../../contracts";
 import { step } from "../../core/step";
@@ -34,43 +35,28 @@ export function buildMemberInput(api: IClusterApi, { address, machineType }: INo
   return { address, machine_type: machineType, endpoint, secrets };
 }
 
-/** Node to remove from the cluster. */
-export interface LeavingNode {
-  /** Name of the node, or `each.key` as an expression. */
-  readonly node: string;
-  /** True if a new server replaces it. */
-  readonly isReplaced: boolean;
-  /** Number of other nodes in its pool that may be missing or unhealthy at the same time. */
-  readonly maxOthersDown: number;
-  /** Names of the data volumes that its new server takes over. */
-  readonly volumes?: readonly string[];
-}
-
 /**
  * Provisioner that removes a node from the cluster when its resource is destroyed. The resource's input must be a
  * `buildMemberInput`.
  */
-export const leave = (
+export function createLeaveStep(
   scope: Construct,
   { api, timeouts, clusterMarker, nodes }: LeaveProps,
-  leaving: LeavingNode,
-): LocalExecProvisioner =>
-  step(
-    scope,
-    "leave-cluster",
-    {
-      ...leaving,
-      nodes,
-      clusterMarker,
-      cluster: api.cluster,
-      podNetwork: getClusterInput(api).podNetwork,
-      timeoutSeconds: timeouts.nodesReady,
-      kubernetesApiSeconds: timeouts.kubernetesApi,
-      drainSeconds: timeouts.drain,
-      address: "${self.input.address}",
-      machineType: "${self.input.machine_type}",
-      endpoint: "${self.input.endpoint}",
-      secrets: "${self.input.secrets}",
-    },
-    { when: "destroy" },
-  );
+  leaving: Pick<StepInput<"leave-cluster">, "node" | "isReplaced" | "maxOthersDown" | "volumes">,
+): LocalExecProvisioner {
+  const input: StepInput<"leave-cluster"> = {
+    ...leaving,
+    nodes,
+    clusterMarker,
+    cluster: api.cluster,
+    podNetwork: getClusterInput(api).podNetwork,
+    timeoutSeconds: timeouts.nodesReady,
+    kubernetesApiSeconds: timeouts.kubernetesApi,
+    drainSeconds: timeouts.drain,
+    address: "${self.input.address}",
+    machineType: "${self.input.machine_type}",
+    endpoint: "${self.input.endpoint}",
+    secrets: "${self.input.secrets}",
+  };
+  return step(scope, "leave-cluster", input, { when: "destroy" });
+}

@@ -5,7 +5,7 @@ import type { INode } from "../../contracts";
 import { Moved } from "../../core/refactoring";
 import { step } from "../../core/step";
 import { TerraformData } from "../../core/terraform-data";
-import { buildMemberInput, leave, type LeaveProps, toRanges } from "./leave";
+import { buildMemberInput, createLeaveStep, type LeaveProps, toRanges } from "./leave";
 
 export interface MembersProps extends Omit<LeaveProps, "clusterMarker" | "nodes"> {
   /** Maximum number of nodes that may be missing or unhealthy at the same time, by the name of the pool. */
@@ -57,7 +57,7 @@ export class Members extends Construct {
     const clusterMarker = Lazy.stringValue({ produce: () => this.clusterMarker.address });
     const props = { api, timeouts, clusterMarker, nodes: toRanges(api.nodes) };
     const namespace = new Construct(this, "servers");
-    const pools = new Map(api.nodes.map(({ pool }) => [pool, undefined])).keys();
+    const pools = new Set(api.nodes.map(({ pool }) => pool));
     const namespaces = new Map([...pools].map((name) => [name, new Construct(namespace, name)]));
     const servers = new Map<INode, TerraformData>();
     const isWorker = ({ machineType }: INode) => machineType === "worker";
@@ -77,7 +77,7 @@ export class Members extends Construct {
       const leaving = { node: node.name, isReplaced: true, maxOthersDown, volumes: Object.keys(node.volumeIds) };
       const server = new TerraformData(namespaces.get(node.pool) ?? namespace, String(node.index), {
         input: buildMemberInput(api, node),
-        provisioners: [leave(this, props, leaving)],
+        provisioners: [createLeaveStep(this, props, leaving)],
         dependsOn: [...node.attachments, ...listSuccessors(node).flatMap((next) => (next && servers.get(next)) ?? [])],
       });
       server.addOverride("triggers_replace", node.serverId);
@@ -102,22 +102,15 @@ export class Members extends Construct {
     });
   }
 
-  private addBlock(
-    id: string,
-    nodes: readonly INode[],
-    servers: readonly ITerraformDependable[],
-    props: LeaveProps,
-  ): TerraformData {
+  private addBlock(id: string, nodes: readonly INode[], dependsOn: TerraformData[], props: LeaveProps): TerraformData {
     const block = new TerraformData(this, id, {
-      provisioners: [leave(this, props, { node: "${each.key}", isReplaced: false, maxOthersDown: 0 })],
+      provisioners: [createLeaveStep(this, props, { node: "${each.key}", isReplaced: false, maxOthersDown: 0 })],
       // Without resources that are replaced when servers are added, such as the checkpoint before the bootstrap: see
       // the README.
-      dependsOn: [...servers],
+      dependsOn,
     });
-    block.addOverride(
-      "for_each",
-      Object.fromEntries(nodes.map((node) => [node.name, buildMemberInput(props.api, node)])),
-    );
+    const instances = Object.fromEntries(nodes.map((node) => [node.name, buildMemberInput(props.api, node)]));
+    block.addOverride("for_each", instances);
     block.addOverride("input", "${each.value}");
     return block;
   }

@@ -5,7 +5,6 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { RolloutInput } from "../../../steps/rollout/rollout";
 import type { ResolvedClusterConfig } from "../../config/cluster";
 import { listPools, type ResolvedPool } from "../../config/nodes";
-import type { ResolvedNode } from "../../config/sections/pool";
 import type { INode } from "../../contracts";
 import { stripBraces } from "../../core/expression";
 import { toNativeValue } from "../../core/native";
@@ -15,7 +14,6 @@ import { fingerprintBootSettings } from "../../machine/boot-settings";
 import { buildUpgradeImageArgs } from "../../machine/kubernetes-images";
 import { getManifestVersions } from "../../machine/manifests";
 import { buildRunningSettings } from "../../machine/node-input";
-import type { TalosRelease } from "../../machine/talos-release";
 import { getClusterInput, type IClusterApi } from "../cluster-api";
 import type { MachineConfigs } from "../machine-configs";
 import { StateCheckpoint } from "../state-checkpoint";
@@ -47,13 +45,15 @@ export class Rollout extends Construct {
     const { talos, kubernetes, timeouts } = config;
     const settings = new Map(listPools(config).map((pool) => [pool.name, buildRunningSettings(config, pool)]));
     const getRelease = (pool: string) => settings.get(pool) ?? buildRunningSettings(config, config.controlPlane);
-    this.summary = describeNodes(config, getRelease, configs);
+    this.summary = Object.fromEntries(listPools(config).flatMap((pool) => describeNodes(config, pool, configs)));
     this.manifests = getManifestVersions(config);
-    const states = new TerraformLocal(
-      this,
-      "states",
-      Object.fromEntries(api.nodes.map((node) => [node.name, listStateValues(node, getRelease(node.pool), configs)])),
-    );
+    // Values that change when a node must be updated, or has another server.
+    const listState = ({ name, pool, serverId }: INode) => {
+      const { version, schematic } = getRelease(pool);
+      return [version, schematic, ...Object.values(configs.getConfig(name).inputs), serverId];
+    };
+    const stateByNode = Object.fromEntries(api.nodes.map((node) => [node.name, listState(node)]));
+    const states = new TerraformLocal(this, "states", stateByNode);
     const each = `for name, state in ${stripBraces(states.expression)} : name => substr(sha256(join("\\n", state)), 0, 8)`;
     const marks = new TerraformLocal(this, "marks", `\${{${each}}}`);
     const changes = api.nodes.map((node): Change => {
@@ -100,13 +100,6 @@ export class Rollout extends Construct {
   }
 }
 
-/** Values that change when a node must be updated, or has another server. */
-const listStateValues = (
-  { name, serverId }: INode,
-  { version, schematic }: TalosRelease,
-  configs: MachineConfigs,
-): readonly string[] => [version, schematic, ...Object.values(configs.getConfig(name).inputs), serverId];
-
 /** Settings that all changes have in common, which the JSON contains only once. */
 const findCommonSettings = ([first, ...others]: readonly Change[]): Partial<Change> =>
   Object.fromEntries(
@@ -122,25 +115,18 @@ const omitCommon = (change: Change, common: Partial<Change>): Change => {
 };
 
 /** Without settings that the cluster file does not have, since each node keeps its own. */
-function describeNodes(
-  config: ResolvedClusterConfig,
-  getRelease: (pool: string) => TalosRelease,
-  configs: MachineConfigs,
-): Record<string, string> {
-  const summarize = (resolvedPool: ResolvedPool, node: ResolvedNode): string => {
-    const { name, pool, generation } = node;
-    const release = getRelease(pool);
-    const settings = fingerprintBootSettings(config, resolvedPool, node);
-    return [
-      ...(release.version === "" ? [] : [`Talos ${release.version}`]),
-      ...(release.schematic === "" ? [] : [`schematic ${release.schematic.slice(0, 8)}`]),
+function describeNodes(config: ResolvedClusterConfig, pool: ResolvedPool, configs: MachineConfigs) {
+  const { version, schematic } = buildRunningSettings(config, pool);
+  return pool.nodes.map((node) => {
+    const settings = fingerprintBootSettings(config, pool, node);
+    const parts = [
+      ...(version === "" ? [] : [`Talos ${version}`]),
+      ...(schematic === "" ? [] : [`schematic ${schematic.slice(0, 8)}`]),
       ...(config.kubernetes.upgradeTo === undefined ? [] : [`Kubernetes ${config.kubernetes.upgradeTo}`]),
-      `machine config ${(configs.getConfig(name).inputs["inputs"] ?? "").slice(0, 8)}`,
+      `machine config ${(configs.getConfig(node.name).inputs["inputs"] ?? "").slice(0, 8)}`,
       ...(settings === "" ? [] : [`boot settings ${settings}`]),
-      ...Object.values(generation).map((number) => `server ${number}`),
-    ].join(", ");
-  };
-  return Object.fromEntries(
-    listPools(config).flatMap((pool) => pool.nodes.map((node) => [node.name, summarize(pool, node)])),
-  );
+      ...Object.values(node.generation).map((number) => `server ${number}`),
+    ];
+    return [node.name, parts.join(", ")] as const;
+  });
 }
