@@ -27,7 +27,7 @@ export const toOperand = (text: string): string => (Token.isUnresolved(text) ? t
 /** Text with its tokens resolved; call it when every resource has its final name. */
 export const resolveText = (scope: IConstruct, text: string): string => String(resolveTokens(scope, text));
 
-/** Data with its tokens resolved, see `resolved`. */
+/** Data with its tokens resolved, see `resolveText`. */
 export const resolveTokens = (scope: IConstruct, value: unknown): unknown =>
   Tokenization.resolve(value, { scope, resolver: new DefaultTokenResolver(new StringConcat()), preparing: false });
 

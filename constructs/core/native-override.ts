@@ -1,5 +1,5 @@
-import { type TerraformElement, TerraformStack } from "cdktf";
-import { Construct } from "constructs";
+import type { TerraformElement } from "cdktf";
+import type { Construct } from "constructs";
 import { resolveText } from "./expression";
 import { StackFiles } from "./stack-files";
 
@@ -17,27 +17,8 @@ export function overrideNatively(
   resource: TerraformElement,
   lifecycle: Readonly<Record<string, string>>,
 ): void {
-  Overrides.of(scope).add(() => {
+  StackFiles.of(scope).append(FILE, HEAD, () => {
     const lines = Object.entries(lifecycle).map(([key, value]) => `    ${key} = ${resolveText(scope, value)}\n`);
     return `\nresource "${type}" "${resource.friendlyUniqueId}" {\n  lifecycle {\n${lines.join("")}  }\n}\n`;
   });
-}
-
-/** The overrides of a stack, in one file. */
-class Overrides extends Construct {
-  private readonly blocks: (() => string)[] = [];
-
-  private constructor(stack: TerraformStack) {
-    super(stack, "talos-overrides");
-    StackFiles.of(stack).set(FILE, () => HEAD + this.blocks.map((block) => block()).join(""));
-  }
-
-  public static of(scope: Construct): Overrides {
-    const stack = TerraformStack.of(scope);
-    return (stack.node.tryFindChild("talos-overrides") as Overrides | undefined) ?? new Overrides(stack);
-  }
-
-  public add(block: () => string): void {
-    this.blocks.push(block);
-  }
 }

@@ -29,6 +29,12 @@ export class StackFiles extends Construct {
     this.texts.set(name, text);
   }
 
+  /** Adds text to the end of a file, which begins with `head`. */
+  public append(name: string, head: string, text: () => string): void {
+    const before = this.texts.get(name) ?? (() => head);
+    this.set(name, () => before() + text());
+  }
+
   private write(stack: TerraformStack, { outdir, manifest }: ISynthesisSession): void {
     const directory = join(outdir, manifest.forStack(stack).workingDirectory);
     for (const [name, text] of this.texts) writeFileSync(join(directory, name), text());

@@ -20,13 +20,11 @@ export interface TerraformDataProps extends TerraformMetaArguments {
  * OpenTofu's `terraform_data`. cdktf's own class runs `tofu version` in each synth by the CLI, which needs no OpenTofu.
  */
 export class TerraformData extends TerraformResource {
-  private readonly input: TerraformDataProps["input"];
-  private readonly triggersReplace: TerraformDataProps["triggersReplace"];
+  private readonly attributes: Record<string, unknown>;
 
   public constructor(scope: Construct, id: string, { input, triggersReplace, ...meta }: TerraformDataProps = {}) {
     super(scope, id, { terraformResourceType: "terraform_data", ...meta });
-    this.input = input;
-    this.triggersReplace = triggersReplace;
+    this.attributes = { input, triggers_replace: triggersReplace };
   }
 
   /** Address in the state. A token, since a stack may still rename the resource. */
@@ -35,9 +33,6 @@ export class TerraformData extends TerraformResource {
   }
 
   protected override synthesizeAttributes(): Record<string, unknown> {
-    return {
-      ...(this.input === undefined ? {} : { input: this.input }),
-      ...(this.triggersReplace === undefined ? {} : { triggers_replace: this.triggersReplace }),
-    };
+    return this.attributes;
   }
 }

@@ -1,19 +1,21 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
+import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { Families, NameFamilies } from "../config/families";
 import { canonicalize, isIpv4, isIpv6 } from "../config/ip";
 import type { ResolvedDns } from "../config/sections/dns";
-import type { IApiEndpoint, KnownResources } from "../contracts";
+import type { IApiEndpoint, IDnsRecords, KnownResources } from "../contracts";
+import { step } from "../core/step";
 import { command } from "./command";
 import { designate } from "./designate";
-import { external } from "./external";
-import { createDnsGate } from "./gate";
-import { buildRecords, type DnsKind, type NameAddresses } from "./kind";
-import { none } from "./none";
+import { buildRecords, type ClusterAddresses, type DnsKind, type NameAddresses } from "./kind";
 import { rfc2136 } from "./rfc2136";
 
+/** With `external`, users create the records, which the gate prints; with `none`, clients use the address of the API. */
+const createNoRecords = (): IDnsRecords => ({ records: [] });
+
 /** Kinds of DNS; the compiler reports a kind of the cluster file that is missing here. */
-const KINDS = { designate, rfc2136, command, external, none } satisfies {
+const KINDS = { designate, rfc2136, command, external: createNoRecords, none: createNoRecords } satisfies {
   readonly [K in ResolvedDns["kind"]]: DnsKind<Extract<ResolvedDns, { kind: K }>>;
 };
 
@@ -52,7 +54,7 @@ export class ClusterDns extends Construct {
 
   public constructor(scope: Construct, id: string, props: ClusterDnsProps) {
     super(scope, id);
-    const { dns, name, endpoint, families, timeoutSeconds } = props;
+    const { dns, name, endpoint, families } = props;
     const { addresses } = endpoint;
     const clusterAddresses = {
       api: selectAddresses(endpoint, families?.api),
@@ -61,17 +63,15 @@ export class ClusterDns extends Construct {
     // The table has the settings type of each kind, but TypeScript loses it in a look-up.
     const createRecords = KINDS[dns.kind] as DnsKind<ResolvedDns>;
     const created = createRecords(this, dns, buildRecords(dns, clusterAddresses));
-    const waitResource = dns.hasName
-      ? createDnsGate(this, { ...created, dns, name, ...clusterAddresses, timeoutSeconds })
-      : undefined;
+    const gate = dns.hasName ? createGate(this, props, clusterAddresses, created) : undefined;
     this.host = dns.hasName ? name : (addresses[0] ?? "");
     const { nodeAddress, otherNodeAddresses = [] } = endpoint;
     this.nodeHost = dns.hasName ? name : nodeAddress;
     this.nodeAddresses = dns.hasName ? [nodeAddress, ...otherNodeAddresses] : [];
     this.certificateNames = [...new Set([...addresses, this.nodeHost, ...dns.names])];
     this.records = created.records;
-    this.done = waitResource === undefined ? [] : [waitResource];
-    this.known = waitResource === undefined ? {} : { a_records: waitResource };
+    this.done = gate === undefined ? [] : [gate];
+    this.known = gate === undefined ? {} : { a_records: gate };
   }
 }
 
@@ -83,3 +83,42 @@ const selectAddresses = (
   ipv4: ipv4 ? addresses.filter(isIpv4) : [],
   ipv6: ipv6 ? [...addresses.filter(isIpv6), ...ipv6Addresses.map(canonicalize)] : [],
 });
+
+/** The null_resource that waits until the names resolve to the addresses, and does nothing else. */
+function createGate(
+  scope: Construct,
+  { dns, name, timeoutSeconds }: ClusterDnsProps,
+  clusterAddresses: ClusterAddresses,
+  { records, triggers }: IDnsRecords,
+): Resource {
+  const apiAddresses = listAddresses(clusterAddresses.api);
+  const wildcardAddresses = listAddresses(clusterAddresses.wildcard);
+  const wildcard = dns.wildcardDomain === undefined ? [] : [`*.${dns.wildcardDomain}`];
+  const hasSeparateWildcard = wildcard.length > 0 && wildcardAddresses.join() !== apiAddresses.join();
+  const wait = (names: readonly string[], addresses: readonly string[]) => {
+    const awaited = dns.awaited.filter((one) => names.includes(one));
+    return step(scope, "await-names", {
+      names: names.map((one) => one.replace(/^\*/, "any")),
+      addresses,
+      hint: awaited.length === 0 ? "" : `create these DNS records yourself: ${awaited.join(" and ")} must resolve to`,
+      timeoutSeconds,
+    });
+  };
+  return new Resource(scope, "Resource", {
+    triggers: {
+      kind: dns.kind,
+      name,
+      address: apiAddresses.join(" "),
+      ...triggers,
+      ...(dns.wildcardDomain === undefined ? {} : { wildcard: dns.wildcardDomain }),
+      ...(hasSeparateWildcard ? { wildcard_address: wildcardAddresses.join(" ") } : {}),
+      ...(dns.names.length === 0 ? {} : { names: dns.names.join(" ") }),
+    },
+    provisioners: hasSeparateWildcard
+      ? [wait([name, ...dns.names], apiAddresses), wait(wildcard, wildcardAddresses)]
+      : [wait([name, ...wildcard, ...dns.names], apiAddresses)],
+    dependsOn: [...records],
+  });
+}
+
+const listAddresses = ({ ipv4, ipv6 }: NameAddresses): readonly string[] => [...ipv4, ...ipv6];

@@ -9,12 +9,9 @@ const LEGACY_IDS = { record: "record", wildcard: "wildcard-record" };
 
 /** Records by dynamic updates with nsupdate, for example in BIND, Knot and PowerDNS. */
 export const rfc2136: DnsKind<Extract<ResolvedDns, { kind: "rfc2136" }>> = (scope, settings, records) => {
-  const { zone, ttl, server, keyFile } = settings;
-  const created = createScriptedRecords(scope, {
-    records,
-    zone,
-    ttl,
-    serviceSettings: { SERVER: server, KEY_FILE: keyFile === undefined ? "" : toStackPath(scope, keyFile) },
+  const created = createScriptedRecords(scope, settings, records, {
+    SERVER: settings.server,
+    KEY_FILE: settings.keyFile === undefined ? "" : toStackPath(scope, settings.keyFile),
   });
   for (const [id, legacyId] of Object.entries(LEGACY_IDS)) {
     const to = created.addresses[id];

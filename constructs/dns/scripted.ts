@@ -2,23 +2,12 @@ import type { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ServiceInput } from "../../steps/dns-records";
 import type { IDnsRecords } from "../contracts";
-import { getStateAddress } from "../core/expression";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
 import type { DnsRecord } from "./kind";
 
-/** Settings of records that steps of the apply create. */
-export interface ScriptedRecordsProps {
-  readonly records: readonly DnsRecord[];
-  readonly zone: string;
-  /** In seconds. */
-  readonly ttl: number;
-  /** Settings of the DNS service, by their names in the state. They must not contain secrets. */
-  readonly serviceSettings: ServiceSettings;
-}
-
-/** Settings of dynamic updates, or of the user's own program. */
-export type ServiceSettings =
+/** Settings of dynamic updates, or of the user's own program, by their names in the state. They must not contain secrets. */
+type ServiceSettings =
   | { readonly SERVER: string; readonly KEY_FILE: string }
   | { readonly DIRECTORY: string; readonly PROGRAM: string; readonly CALL_SECONDS: string };
 
@@ -36,7 +25,9 @@ export interface ScriptedRecords extends IDnsRecords {
  */
 export function createScriptedRecords(
   scope: Construct,
-  { records, zone, ttl, serviceSettings }: ScriptedRecordsProps,
+  { zone, ttl }: { readonly zone: string; readonly ttl: number },
+  records: readonly DnsRecord[],
+  serviceSettings: ServiceSettings,
 ): ScriptedRecords {
   const common = { ZONE: zone, TTL: String(ttl), ...serviceSettings };
   // The same name in another zone is another record.
@@ -59,7 +50,7 @@ export function createScriptedRecords(
       step(scope, "create-dns-record", stored),
       step(scope, "remove-dns-record", stored, { when: "destroy" }),
     ],
-    // For resources of older releases, see `fromState`.
+    // For resources of older releases, see `readFromState`.
     lifecycle: { ignoreChanges: ["triggers_replace"] },
   });
   instances.addOverride("for_each", inputs);
@@ -76,10 +67,9 @@ export function createScriptedRecords(
     ],
     dependsOn: [instances],
   });
-  const address = getStateAddress("terraform_data", instances);
   return {
     records: [instances, update],
-    addresses: Object.fromEntries(records.map((record) => [record.id, `${address}["${formatKey(record)}"]`])),
+    addresses: Object.fromEntries(records.map((record) => [record.id, `${instances.address}["${formatKey(record)}"]`])),
   };
 }
 

@@ -1,21 +1,8 @@
-import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { DataOpenstackNetworkingPortIdsV2 } from "@cdktf/provider-openstack/data-openstack-networking-port-ids-v2";
 import { stripBraces } from "../core/expression";
 import { TerraformData } from "../core/terraform-data";
-
-export interface ControlPlaneRemovalGuardProps {
-  /** Name of the cluster. */
-  readonly cluster: string;
-  /** Whether their ports have the cluster's tag. */
-  readonly tagged: boolean;
-  /** Number of control planes in the file. */
-  readonly count: number;
-  /** ID of the security group that only the ports of control planes have. A token. */
-  readonly securityGroupId: string;
-  /** Resources that remove control planes from etcd before their servers are deleted. */
-  readonly leaving: readonly ITerraformDependable[];
-}
+import type { ClusterGuardProps } from "./props";
 
 /**
  * Refuses plans that remove control planes as long as the state lacks the resources that remove them from etcd first.
@@ -30,16 +17,15 @@ export class ControlPlaneRemovalGuard extends Construct {
   /** Resource that depends on `leaving`; replacing it changes nothing. */
   public readonly counted: TerraformData;
 
-  public constructor(
-    scope: Construct,
-    id: string,
-    { cluster, tagged, count, securityGroupId, leaving }: ControlPlaneRemovalGuardProps,
-  ) {
+  public constructor(scope: Construct, id: string, { config, controlPlaneGroupId, leaving }: ClusterGuardProps) {
     super(scope, id);
+    const cluster = config.name;
+    const tagged = config.openstack.tags !== false;
+    const count = config.controlPlane.nodes.length;
     const ports = new DataOpenstackNetworkingPortIdsV2(this, "Resource", {
       // The tag only shortens Neutron's answer; the group identifies the ports.
       ...(tagged ? { tags: [`cluster=${cluster}`] } : {}),
-      securityGroupIds: [securityGroupId],
+      securityGroupIds: [controlPlaneGroupId],
     });
     this.existing = `length(${stripBraces(ports.fqn)}.ids)`;
     this.counted = new TerraformData(this, "counted", {

@@ -4,28 +4,9 @@ import { DataOpenstackNetworkingNetworkV2 } from "@cdktf/provider-openstack/data
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { describeFloatingIp, isShared } from "../config/sections/load-balancer";
 import { isUuid } from "../config/texts";
-import type { ICloud } from "../contracts";
 import { escapeTemplate } from "../core/escape";
-import { getStateAddress } from "../core/expression";
 import { TerraformData } from "../core/terraform-data";
-
-/** SHA-256 of the certificate of the cluster's OS CA; empty on a machine without secrets.yaml. */
-export interface CaFingerprint {
-  /** Expression that is known while planning, after the secrets have been created. */
-  readonly now: string;
-  /** Expression that is never known while planning. */
-  readonly late: string;
-}
-
-export interface ClusterFactsProps {
-  readonly config: ResolvedClusterConfig;
-  readonly cloud: ICloud;
-  /** ID of the network of the nodes; may be a token. */
-  readonly networkId: string;
-  readonly ca: CaFingerprint;
-  /** Additional conditions of every plan. */
-  readonly checks: readonly Postcondition[];
-}
+import type { ClusterGuardProps } from "./props";
 
 /**
  * Facts about the cluster, stored in the state by its first apply; a plan with other facts fails.
@@ -39,7 +20,8 @@ export class ClusterFacts extends Construct {
   /** Reference to the ID of the project in which the cluster was created, without braces. */
   public readonly projectId: string;
 
-  public constructor(scope: Construct, id: string, props: ClusterFactsProps) {
+  /** `check` is an additional condition of every plan. */
+  public constructor(scope: Construct, id: string, props: ClusterGuardProps, check: Postcondition) {
     super(scope, id);
     const { cloud, ca } = props;
     const facts = {
@@ -54,10 +36,10 @@ export class ClusterFacts extends Construct {
       // was made on a machine without them.
       input: { ...facts, ca: ca.late },
     });
-    const address = getStateAddress("terraform_data", this.resource);
+    const { address } = this.resource;
     this.resource.lifecycle = {
       ignoreChanges: ["input"],
-      postcondition: [...buildChecks(currentFacts.fqn, address), ...props.checks],
+      postcondition: [...buildChecks(currentFacts.fqn, address), check],
     };
     this.projectId = `${address}.input.project`;
   }
@@ -67,7 +49,7 @@ export class ClusterFacts extends Construct {
  * Facts from the cluster file, each as one text. The state has them, so a changed text would refuse plans of existing
  * clusters.
  */
-function collectTextFacts(scope: Construct, { config, networkId }: ClusterFactsProps) {
+function collectTextFacts(scope: Construct, { config, networkId }: ClusterGuardProps) {
   const { name, domain, kubernetes, cni } = config;
   return {
     name,

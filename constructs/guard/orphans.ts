@@ -1,13 +1,4 @@
-import {
-  Aspects,
-  dependable,
-  type IAspect,
-  type ITerraformDependable,
-  Lazy,
-  type Postcondition,
-  TerraformLocal,
-  TerraformResource,
-} from "cdktf";
+import { Aspects, dependable, type IAspect, Lazy, type Postcondition, TerraformLocal, TerraformResource } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { BlockstorageVolumeV3 } from "@cdktf/provider-openstack/blockstorage-volume-v3";
 import { ComputeInstanceV2 } from "@cdktf/provider-openstack/compute-instance-v2";
@@ -18,23 +9,10 @@ import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import { NetworkingRouterV2 } from "@cdktf/provider-openstack/networking-router-v2";
 import { NetworkingSecgroupV2 } from "@cdktf/provider-openstack/networking-secgroup-v2";
 import { NetworkingSubnetV2 } from "@cdktf/provider-openstack/networking-subnet-v2";
+import type { ResolvedLoadBalancer } from "../config/sections/load-balancer";
 import { getStateAddress, resolveText, stripBraces } from "../core/expression";
 import { Imports } from "../core/refactoring";
-
-export interface OrphansProps {
-  /** Name of the cluster. */
-  readonly cluster: string;
-  /** Whether its ports and subnets have its tag. */
-  readonly tagged: boolean;
-  /** ID of the project. A token. */
-  readonly projectId: string;
-  /** Scope of the cluster's resources. */
-  readonly resourceScope: IConstruct;
-  /** New subnets for the cluster. */
-  readonly subnets: readonly ITerraformDependable[];
-  /** Names that an edit of the file gives to a new port while the old one still exists; they are not checked. */
-  readonly reusedNames: readonly string[];
-}
+import type { ClusterGuardProps } from "./props";
 
 /**
  * Finds resources in OpenStack that an apply created but did not store in the state, since it was killed.
@@ -45,34 +23,32 @@ export interface OrphansProps {
  *
  * Only resources that a plan would create are looked up, so a plan without changes sends no requests.
  */
-export class Orphans extends Construct {
+export class Orphans extends Construct implements IAspect {
   /** Condition for a resource that every plan has. */
   public readonly check: Postcondition;
+  private readonly subnets = new Set<ListableResource>();
+  private readonly ports = new Set<ListableResource>();
+  private readonly servers = new Set<ComputeInstanceV2>();
+  private readonly imports = new Imports(this, "servers");
+  private readonly wrongPortMessage = new TerraformLocal(this, "elsewhere", WRONG_PORT_MESSAGE);
+  private readonly first: readonly string[];
 
-  public constructor(
-    scope: Construct,
-    id: string,
-    { cluster, tagged, projectId, resourceScope, subnets, reusedNames }: OrphansProps,
-  ) {
+  /** Visits all resources in `resourceScope`, including those of other constructs. */
+  public constructor(scope: Construct, id: string, props: ClusterGuardProps, resourceScope: IConstruct) {
     super(scope, id);
-    const collector = new ResourceCollector(
-      new Imports(this, "servers"),
-      new TerraformLocal(this, "elsewhere", WRONG_PORT_MESSAGE),
-      subnets,
-    );
-    Aspects.of(resourceScope).add(collector);
-    const query = { name: "${each.key}", tenantId: projectId, ...(tagged ? { tags: [`cluster=${cluster}`] } : {}) };
+    const { name: cluster, openstack, loadBalancer } = props.config;
+    this.first = props.subnets.map(dependable);
+    Aspects.of(resourceScope).add(this);
+    const tags = openstack.tags === false ? undefined : [`cluster=${cluster}`];
+    const query = { name: "${each.key}", tenantId: props.cloud.projectId, tags };
     const lists = [
       new DataOpenstackNetworkingSubnetIdsV2(this, "subnets", query),
       new DataOpenstackNetworkingPortIdsV2(this, "ports", query),
     ];
-    for (const [i, resources] of [collector.subnets, collector.ports].entries()) {
+    for (const [i, resources] of [this.subnets, this.ports].entries()) {
+      const expression = buildNewNamesExpression(resources, listReusedNames(loadBalancer));
       // In a local, since a data source that refers to a new resource is read only in the apply.
-      const newNames = new TerraformLocal(
-        this,
-        i === 0 ? "new-subnets" : "new-ports",
-        buildNewNamesExpression(resources, reusedNames),
-      );
+      const newNames = new TerraformLocal(this, i === 0 ? "new-subnets" : "new-ports", expression);
       lists[i]?.addOverride("for_each", `\${toset(${newNames.fqn})}`);
     }
     const found = lists.map(({ fqn }) => `[for name, all in ${stripBraces(fqn)} : name if length(all.ids) > 0]`);
@@ -84,53 +60,6 @@ export class Orphans extends Construct {
         "If this project has another cluster with this name, choose a new name. Otherwise an apply was killed before it could store them, or this is not the state of the cluster: " +
         'add them with "npm run adopt" (installed: "npx talos-openstack adopt"). To delete them, do the same, and then "tofu destroy"',
     };
-  }
-}
-
-/** Description of a port or subnet, which keeps the time of its creation: only a new one has the time of this plan. */
-const CREATION_MARKER = "planned at ${plantimestamp()}";
-
-type ListableResource = NetworkingPortV2 | NetworkingSubnetV2;
-
-/** Expression for the names of resources that a plan would create. */
-const buildNewNamesExpression = (resources: ReadonlySet<ListableResource>, reusedNames: readonly string[]): string =>
-  Lazy.stringValue({
-    produce: () => {
-      const candidates = [...resources].filter(({ nameInput }) => !reusedNames.includes(nameInput ?? ""));
-      return `\${[for one in [${candidates.map(({ fqn }) => stripBraces(fqn)).join(", ")}] : one.name if one.description == "${CREATION_MARKER}"]}`;
-    },
-  });
-
-/**
- * Types that OpenTofu cannot list and that depend on nothing. They are created after the subnet, so that an unknown
- * subnet reveals them.
- */
-const UNLISTABLE_TYPES: readonly string[] = [
-  NetworkingRouterV2,
-  NetworkingSecgroupV2,
-  ComputeServergroupV2,
-  BlockstorageVolumeV3,
-].map(({ tfResourceType }) => tfResourceType);
-
-/** Compares the type, since a program may have another copy of the class. */
-const isResourceType = <R extends TerraformResource>(
-  node: TerraformResource,
-  { tfResourceType }: { readonly tfResourceType: string; readonly prototype: R },
-): node is R => node.terraformResourceType === tfResourceType;
-
-/** The cluster's resources that may exist already, including those of other constructs. */
-class ResourceCollector implements IAspect {
-  public readonly subnets = new Set<ListableResource>();
-  public readonly ports = new Set<ListableResource>();
-  private readonly servers = new Set<ComputeInstanceV2>();
-  private readonly imports: Imports;
-  private readonly wrongPortMessage: TerraformLocal;
-  private readonly first: readonly string[];
-
-  public constructor(imports: Imports, wrongPortMessage: TerraformLocal, first: readonly ITerraformDependable[]) {
-    this.imports = imports;
-    this.wrongPortMessage = wrongPortMessage;
-    this.first = first.map(dependable);
   }
 
   public visit(node: IConstruct): void {
@@ -168,6 +97,46 @@ class ResourceCollector implements IAspect {
     };
   }
 }
+
+/**
+ * Names that an edit of the file gives to a new port while the old one still exists; they are not checked. Servers of a
+ * load balancer have different ports with and without a virtual address, but with the same names.
+ */
+const listReusedNames = (loadBalancer: ResolvedLoadBalancer): readonly string[] =>
+  loadBalancer.kind === "haproxy"
+    ? loadBalancer.servers.flatMap(({ suffix }) => (suffix === "" ? [] : loadBalancer.name + suffix))
+    : [];
+
+/** Description of a port or subnet, which keeps the time of its creation: only a new one has the time of this plan. */
+const CREATION_MARKER = "planned at ${plantimestamp()}";
+
+type ListableResource = NetworkingPortV2 | NetworkingSubnetV2;
+
+/** Expression for the names of resources that a plan would create. */
+const buildNewNamesExpression = (resources: ReadonlySet<ListableResource>, reusedNames: readonly string[]): string =>
+  Lazy.stringValue({
+    produce: () => {
+      const candidates = [...resources].filter(({ nameInput }) => !reusedNames.includes(nameInput ?? ""));
+      return `\${[for one in [${candidates.map(({ fqn }) => stripBraces(fqn)).join(", ")}] : one.name if one.description == "${CREATION_MARKER}"]}`;
+    },
+  });
+
+/**
+ * Types that OpenTofu cannot list and that depend on nothing. They are created after the subnet, so that an unknown
+ * subnet reveals them.
+ */
+const UNLISTABLE_TYPES: readonly string[] = [
+  NetworkingRouterV2,
+  NetworkingSecgroupV2,
+  ComputeServergroupV2,
+  BlockstorageVolumeV3,
+].map(({ tfResourceType }) => tfResourceType);
+
+/** Compares the type, since a program may have another copy of the class. */
+const isResourceType = <R extends TerraformResource>(
+  node: TerraformResource,
+  { tfResourceType }: { readonly tfResourceType: string; readonly prototype: R },
+): node is R => node.terraformResourceType === tfResourceType;
 
 const PORT = /^\$\{(openstack_networking_port_v2\.[\w-]+)\.id\}$/;
 

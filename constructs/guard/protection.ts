@@ -1,24 +1,17 @@
-import type { IResolvable, ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { formatVolumeName } from "../config/names";
 import type { ResolvedPool } from "../config/nodes";
-import type { ICloud } from "../contracts";
 import { stripBraces } from "../core/expression";
 import { overrideNatively } from "../core/native-override";
 import { TerraformData } from "../core/terraform-data";
+import type { ClusterGuardProps } from "./props";
 
-export interface ProtectionProps {
-  readonly config: ResolvedClusterConfig;
-  /** True to refuse plans that destroy them; may be a token. Null protects a cluster that has several control planes. */
-  readonly protect: boolean | IResolvable | null;
+export interface ProtectionProps extends ClusterGuardProps {
   /** Expression for the number of control planes in OpenStack, without braces. */
   readonly existingControlPlanes: string;
-  readonly cloud: ICloud;
   /** Reference to the ID of the project in which the cluster was created, without braces. */
   readonly projectId: string;
-  /** Servers, which OpenTofu does not destroy without the protection, even if `-exclude` skips it. */
-  readonly servers: readonly ITerraformDependable[];
 }
 
 /**

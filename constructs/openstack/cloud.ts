@@ -30,7 +30,7 @@ export class Cloud extends Construct implements ICloud {
     super(scope, id);
     const credentials = new DataOpenstackIdentityAuthScopeV3(this, "Resource", {
       name: "credentials",
-      ...(keystoneRegion === undefined ? {} : { region: keystoneRegion }),
+      region: keystoneRegion,
       ...(project === undefined ? {} : { lifecycle: { postcondition: [buildProjectCheck(project)] } }),
     });
     this.projectId = credentials.projectId;

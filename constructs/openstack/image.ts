@@ -1,8 +1,8 @@
-import { Fn, type ITerraformDependable, TerraformSelf } from "cdktf";
+import { Fn, TerraformSelf } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { DataOpenstackImagesImageV2 } from "@cdktf/provider-openstack/data-openstack-images-image-v2";
-import { ImagesImageV2 } from "@cdktf/provider-openstack/images-image-v2";
+import { ImagesImageV2, type ImagesImageV2Config } from "@cdktf/provider-openstack/images-image-v2";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY } from "../config/guest-agent";
 import type { INodeImage } from "../contracts";
 import { escapeTemplate } from "../core/escape";
@@ -106,7 +106,7 @@ export class NodeImage extends Construct implements INodeImage {
         this.imageId = new DataOpenstackImagesImageV2(this, "Resource", { name: image.name, mostRecent: true }).id;
         break;
       case "file":
-        this.imageId = this.addImage(image, props, { localFilePath: toStackPath(this, image.path) }, []).id;
+        this.imageId = this.addImage(image, props, { diskFormat: "raw", localFilePath: toStackPath(this, image.path) });
         break;
       case "factory":
         this.imageId = this.addFactoryImage(image, props);
@@ -118,9 +118,10 @@ export class NodeImage extends Construct implements INodeImage {
     const schematic = schematicId(image.schematic);
     const isCustomSchematic = image.schematic.extensions.length + image.schematic.kernelArgs.length > 0;
     // The factory knows the empty schematic; every other one must be registered once.
-    const registered =
-      isCustomSchematic && image.register ? [this.addRegistration(image.url, schematic, image.schematic)] : [];
+    const mustRegister = isCustomSchematic && image.register;
     const source = {
+      dependsOn: mustRegister ? [this.addRegistration(image.url, schematic, image.schematic)] : undefined,
+      diskFormat: image.format === "qcow2" ? "qcow2" : "raw",
       imageSourceUrl: `${image.url}/image/${schematic}/${props.talosVersion}/openstack-${image.architecture}.${image.format}`,
       // The provider unpacks on the machine that runs the apply; Glance itself cannot unpack xz.
       decompress: image.format.startsWith("raw."),
@@ -131,13 +132,7 @@ export class NodeImage extends Construct implements INodeImage {
     // Without it, the agent holds up the boot. The provider adds a property to an existing image in place.
     const hasAgent = image.schematic.extensions.includes(GUEST_AGENT);
     const properties = hasAgent ? { [GUEST_AGENT_PROPERTY]: "yes", ...image.properties } : image.properties;
-    return this.addImage(
-      { ...image, properties },
-      props,
-      source,
-      registered,
-      image.format === "qcow2" ? "qcow2" : "raw",
-    ).id;
+    return this.addImage({ ...image, properties }, props, source);
   }
 
   private addRegistration(url: string, id: string, schematic: Schematic): Resource {
@@ -149,28 +144,20 @@ export class NodeImage extends Construct implements INodeImage {
     });
   }
 
-  private addImage(
-    image: ImageProperties,
-    { talosVersion, timeoutSeconds }: NodeImageProps,
-    source: { localFilePath?: string; imageSourceUrl?: string; imageCachePath?: string; decompress?: boolean },
-    dependsOn: ITerraformDependable[],
-    diskFormat = "raw",
-  ): ImagesImageV2 {
-    const { visibility, hidden, minDiskGiB, verifyChecksum = true } = image;
+  private addImage(image: ImageProperties, { talosVersion, timeoutSeconds }: NodeImageProps, source: Upload): string {
+    const { verifyChecksum = true } = image;
     const properties = { os_distro: "talos", os_version: talosVersion, ...image.properties };
     const kept = listKeptProperties(image, source.localFilePath);
     const uploaded = new ImagesImageV2(this, "Resource", {
       name: image.imageName,
       containerFormat: "bare",
-      diskFormat,
       ...source,
       properties,
-      ...(visibility === undefined ? {} : { visibility }),
-      ...(hidden === undefined ? {} : { hidden }),
-      ...(minDiskGiB === undefined ? {} : { minDiskGb: minDiskGiB }),
+      visibility: image.visibility,
+      hidden: image.hidden,
+      minDiskGb: image.minDiskGiB,
       ...(verifyChecksum ? {} : { verifyChecksum }),
       ...(timeoutSeconds === undefined ? {} : { timeouts: { create: `${timeoutSeconds}s` } }),
-      ...(dependsOn.length > 0 ? { dependsOn } : {}),
       // The new image is created first, since Glance or Ceph may refuse to delete an image that nodes use.
       // The path of the file does not describe the image, and an image that the cloud has converted is still the same.
       lifecycle: {
@@ -182,25 +169,21 @@ export class NodeImage extends Construct implements INodeImage {
         ],
         ...(kept.length === 0 ? {} : { postcondition: kept.map((one) => buildPropertyCheck(one, properties)) }),
       },
-      ...this.check(image, source, diskFormat),
+      ...this.check(image, source),
     });
     if (image.keep ?? true) keepInCloud(uploaded);
-    return uploaded;
+    return uploaded.id;
   }
 
   /**
    * Check of the uploaded image. It is a provisioner of the image itself, so that it runs only after an upload: if it
    * fails, the image counts as broken, no server boots from it, and the next apply creates another one.
    */
-  private check(
-    { sha256 }: ImageProperties,
-    source: { localFilePath?: string; imageSourceUrl?: string; imageCachePath?: string },
-    diskFormat: string,
-  ) {
+  private check({ sha256 }: ImageProperties, source: Upload) {
     if (source.imageCachePath === undefined && sha256 === undefined) return {};
     const provisioner = step(this, "check-image", {
       image: TerraformSelf.getString("id"),
-      format: diskFormat,
+      format: source.diskFormat,
       file: source.localFilePath ?? "",
       cache: source.imageCachePath === undefined ? "" : TerraformSelf.getString("image_cache_path"),
       source: source.imageSourceUrl ?? "",
@@ -209,6 +192,9 @@ export class NodeImage extends Construct implements INodeImage {
     return { provisioners: [provisioner] };
   }
 }
+
+/** Arguments of an image that depend on its source. */
+type Upload = Omit<ImagesImageV2Config, "name" | "containerFormat">;
 
 /** Property that an existing image keeps. */
 interface KeptProperty {

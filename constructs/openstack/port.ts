@@ -27,7 +27,7 @@ export const buildIpv4Expression = (port: NetworkingPortV2): string =>
   `\${[for ip in ${port.fqn}.all_fixed_ips : ip if length(regexall(":", ip)) == 0][0]}`;
 
 /**
- * Matches expressions of `ipv4Of`, with the resource and its list of addresses.
+ * Matches expressions of `buildIpv4Expression`, with the resource and its list of addresses.
  *
  * For commands that read a synthesized stack and need the address before OpenTofu knows it.
  */
@@ -45,7 +45,7 @@ const buildIpv6List = (port: string): string =>
 export const buildIpv6Expression = (port: NetworkingPortV2): string =>
   `\${concat(sort(${buildIpv6List(port.fqn)}), [""])[0]}`;
 
-/** Matches expressions of `ipv6Of`, like `IPV4_OF`. */
+/** Matches expressions of `buildIpv6Expression`, like `IPV4_EXPRESSION`. */
 export const IPV6_EXPRESSION =
   /\$\{concat\(sort\(\[for ip in ([\w-]+\.[\w-]+)\.(\w+) : ip if length\(regexall\(":", ip\)\) > 0\]\), \[""\]\)\[0\]\}/g;
 

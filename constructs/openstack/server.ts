@@ -1,15 +1,9 @@
 /** Arguments that servers of nodes and of load balancers have in common. */
+import type { Construct } from "constructs";
 import type { ComputeInstanceV2Config } from "@cdktf/provider-openstack/compute-instance-v2";
+import { ComputeServergroupV2 } from "@cdktf/provider-openstack/compute-servergroup-v2";
 import { isUuid } from "../config/texts";
 import { selectByNameOrId } from "./by-name-or-id";
-
-/** The flavor of a server, by name or ID. */
-export const selectFlavor = (flavor: string) => selectByNameOrId(flavor, "flavorId", "flavorName");
-
-/**
- * Further attributes to ignore for a server that keeps its flavor: a change from the name to the ID must not resize it.
- */
-export const listIgnoredFlavorAttributes = (flavor: string): readonly string[] => (isUuid(flavor) ? ["flavor_id"] : []);
 
 /** The root disk as a Cinder volume. */
 export interface RootVolume {
@@ -42,7 +36,7 @@ const toBlockDevice = ({ sizeGiB, type }: RootVolume) => ({
   destinationType: "volume",
   volumeSize: sizeGiB,
   deleteOnTermination: true,
-  ...(type === undefined ? {} : { volumeType: type }),
+  volumeType: type,
 });
 
 /** Deletion of servers, whose ports the next servers need. */
@@ -61,15 +55,30 @@ export interface Deletion {
   readonly detachPorts?: boolean;
 }
 
-/** Arguments for the deletion. The provider reads them from the state, so they apply from the next apply on. */
-export const buildDeletionArguments = ({
-  forceDelete = true,
-  detachPorts = false,
-}: Deletion): Pick<ComputeInstanceV2Config, "forceDelete" | "vendorOptions"> => ({
+interface ServerSettings extends Deletion {
+  /** By name or ID. */
+  readonly flavor: string;
+}
+
+/** Arguments for flavor and deletion. The provider reads those for the deletion from the state, so they apply from the next apply on. */
+export const buildServerArguments = ({ flavor, forceDelete = true, detachPorts = false }: ServerSettings) => ({
+  ...selectByNameOrId(flavor, "flavorId", "flavorName"),
   ...(forceDelete ? { forceDelete } : {}),
   ...(detachPorts ? { vendorOptions: { detachPortsBeforeDestroy: true } } : {}),
 });
 
-/** Arguments for the deletion that an existing server keeps, unless the cluster file has them. */
-export const listIgnoredDeletionAttributes = ({ forceDelete }: Deletion): readonly string[] =>
-  forceDelete === undefined ? ["force_delete"] : [];
+/** Further attributes that an existing server keeps, depending on the cluster file. */
+export const listIgnoredAttributes = ({ flavor, forceDelete }: ServerSettings): readonly string[] => [
+  // A change from the name to the ID must not resize it.
+  ...(isUuid(flavor) ? ["flavor_id"] : []),
+  ...(forceDelete === undefined ? ["force_delete"] : []),
+];
+
+/** Creates a server group, and returns its ID. */
+export const createServerGroup = (scope: Construct, id: string, name: string, policy: string): string =>
+  new ComputeServergroupV2(scope, id, {
+    name,
+    policies: [policy],
+    // A new group would not contain the running servers.
+    lifecycle: { ignoreChanges: ["policies", "name"] },
+  }).id;

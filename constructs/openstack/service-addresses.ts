@@ -42,11 +42,8 @@ export class ServiceAddresses extends Construct {
       // In a local, since the port of every worker has it.
       const address = new TerraformLocal(portScope, "address", buildIpv4Expression(port)).asString;
       if (pool === undefined) return { name, address };
-      return {
-        name,
-        address,
-        floatingIp: createFloatingIp(portScope, pool, { name, portId: port.id, ready: network.ready }),
-      };
+      const floatingIp = createFloatingIp(portScope, pool, { name, portId: port.id, ready: network.ready });
+      return { name, address, floatingIp };
     });
   }
 }

@@ -82,7 +82,7 @@ export class SecurityGroups extends Construct {
       direction: rule.direction,
       ethertype: rule.ethertype,
       description: rule.description,
-      ...(rule.protocol === undefined ? {} : { protocol: rule.protocol }),
+      protocol: rule.protocol,
       ...toPortRange(rule),
       ...("cidr" in rule.remote
         ? { remoteIpPrefix: rule.remote.cidr }

@@ -154,7 +154,7 @@ const METRICS: typeof SERVICES = [
 ];
 
 const buildGroupRules = (table: typeof SERVICES): FirewallRule[] =>
-  table.flatMap(([group, from, ...services]) => services.map((s) => buildIngressRules(group, { group: from }, s)));
+  table.flatMap(([group, from, ...services]) => services.map((s) => buildIngressRule(group, { group: from }, s)));
 
 /** All rules of a cluster: the services, and who may use them. */
 export function buildFirewallRules(inputs: FirewallInputs): FirewallRule[] {
@@ -162,11 +162,11 @@ export function buildFirewallRules(inputs: FirewallInputs): FirewallRule[] {
   return removeDuplicates([
     ...buildGroupRules(SERVICES),
     ...[...CNI_SERVICES[cni], ...extraServices.map(toService)].map((service) =>
-      buildIngressRules("nodes", { group: "nodes" }, service),
+      buildIngressRule("nodes", { group: "nodes" }, service),
     ),
     ...(inputs.loadBalancer === "security-group"
       ? buildOwnLoadBalancerRules(inputs)
-      : buildExternalLoadBalancerRules(inputs)),
+      : buildExternalLoadBalancerRules(inputs, inputs.loadBalancer)),
     ...own.flatMap(expandOwnRule),
     // After the file's own rules: a running cluster that has opened one of these ports keeps its rule.
     ...(monitoring ? buildGroupRules(METRICS) : []),
@@ -184,7 +184,7 @@ const toService = ({ name, protocol, ports }: NodeService): Service => [name, pr
 
 const expandOwnRule = ({ group, from, ...rule }: OwnRule): FirewallRule[] =>
   from === undefined
-    ? [buildIngressRules(group, { group: "nodes" }, toService(rule))]
+    ? [buildIngressRule(group, { group: "nodes" }, toService(rule))]
     : allowFromNetworks(group, from, toService(rule));
 
 /** VRRP, which assigns the address to a server, and SSH to the others through that server. */
@@ -199,10 +199,10 @@ function buildOwnLoadBalancerRules({ access, virtualAddress = false, ingress: po
     allowFromNetworks("load-balancer", cidrs, service);
   return [
     ...(virtualAddress ? SHARED_ADDRESS : []).map((service) =>
-      buildIngressRules("load-balancer", { group: "load-balancer" }, service),
+      buildIngressRule("load-balancer", { group: "load-balancer" }, service),
     ),
-    buildIngressRules("load-balancer", { group: "nodes" }, KUBERNETES_API),
-    ...[KUBERNETES_API, TALOS_API].map((api) => buildIngressRules("control-plane", { group: "load-balancer" }, api)),
+    buildIngressRule("load-balancer", { group: "nodes" }, KUBERNETES_API),
+    ...[KUBERNETES_API, TALOS_API].map((api) => buildIngressRule("control-plane", { group: "load-balancer" }, api)),
     ...allowClients(access.ssh, ["ssh", "tcp", 22]),
     ...allowClients(access.kubernetesApi, KUBERNETES_API),
     ...allowClients(access.talosApi, TALOS_API),
@@ -211,7 +211,7 @@ function buildOwnLoadBalancerRules({ access, virtualAddress = false, ingress: po
       : [
           ...allowClients(access.ingress, ["http", "tcp", 80]),
           ...allowClients(access.ingress, ["https", "tcp", 443]),
-          ...listNodePortServices(ports).map((port) => buildIngressRules("nodes", { group: "load-balancer" }, port)),
+          ...listNodePortServices(ports).map((port) => buildIngressRule("nodes", { group: "load-balancer" }, port)),
         ]),
   ];
 }
@@ -220,17 +220,16 @@ function buildOwnLoadBalancerRules({ access, virtualAddress = false, ingress: po
  * The access lists apply to the control planes, since a load balancer outside this program may keep the addresses of
  * clients. If it hides them, node ports are closed to clients, which could forge the header of the PROXY protocol there.
  */
-function buildExternalLoadBalancerRules({ access, loadBalancer, ingress: ports }: FirewallInputs): FirewallRule[] {
-  const { cidrs: sources, hidesClients = false }: Exclude<LoadBalancerSource, string> =
-    loadBalancer === "security-group" ? { cidrs: [] } : loadBalancer;
+function buildExternalLoadBalancerRules(
+  { access, ingress: ports }: FirewallInputs,
+  { cidrs: sources, hidesClients = false }: Exclude<LoadBalancerSource, string>,
+): FirewallRule[] {
   const addSources = (cidrs: readonly string[]) => [...new Set([...sources, ...cidrs])];
   const ingressSources = addSources(hidesClients ? [] : access.ingress);
   return [
     ...allowFromNetworks("control-plane", addSources(access.kubernetesApi), KUBERNETES_API),
     ...allowFromNetworks("control-plane", addSources(access.talosApi), TALOS_API),
-    ...(ports === undefined
-      ? []
-      : listNodePortServices(ports).flatMap((port) => allowFromNetworks("nodes", ingressSources, port))),
+    ...(ports ? listNodePortServices(ports) : []).flatMap((port) => allowFromNetworks("nodes", ingressSources, port)),
   ];
 }
 
@@ -244,13 +243,13 @@ const allowFromNetworks = (group: GroupName, cidrs: readonly string[], service: 
   cidrs
     .filter((cidr) => group === "load-balancer" || isIpv4(cidr))
     .map(canonicalize)
-    .map((cidr) => buildIngressRules(group, { cidr, key: formatCidrKey(cidr) }, service));
+    .map((cidr) => buildIngressRule(group, { cidr, key: formatCidrKey(cidr) }, service));
 
 /** Part of a rule's address in the state. */
 const formatCidrKey = (cidr: string): string =>
   isIpv6(cidr) ? `ipv6-${cidr.replace(/\W/g, "-")}` : cidr.replace(/\D/g, "-");
 
-const buildIngressRules = (
+const buildIngressRule = (
   group: GroupName,
   remote: Remote,
   [name, protocol, from, to = from]: Service,

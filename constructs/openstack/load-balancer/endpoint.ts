@@ -76,18 +76,13 @@ export class PortEndpoint extends Construct implements IPortEndpoint {
       lifecycle: { ignoreChanges: PORT_ADDRESS_ATTRIBUTES, ...(props.ipv6 ? { postcondition: [HAS_IPV6] } : {}) },
     });
     this.portId = port.id;
-    this.ready = [...props.network.ready, this.addHandover(props.servedBy)];
+    // Keeps the old and the new server of the port apart, which do not depend on each other. OpenTofu destroys the
+    // dependents of a replaced resource before the resource itself, and creates their successors after the new one.
+    const handover = new TerraformData(this, "turn", { triggersReplace: props.servedBy });
+    this.ready = [...props.network.ready, handover];
     this.nodeAddress = buildIpv4Expression(port);
     const floatingAddress = attachFloatingIp(this, { ...props, portId: port.id, ready: props.network.ready });
     this.addresses = [floatingAddress ?? this.nodeAddress];
     if (props.ipv6) this.ipv6Addresses = [buildIpv6Expression(port)];
-  }
-
-  /**
-   * Keeps the old and the new server of the port apart, which do not depend on each other. OpenTofu destroys the
-   * dependents of a replaced resource before the resource itself, and creates their successors after the new one.
-   */
-  private addHandover(servedBy: string): TerraformData {
-    return new TerraformData(this, "turn", { triggersReplace: servedBy });
   }
 }

@@ -1,11 +1,12 @@
 import type { Construct } from "constructs";
-import type { Resource } from "@cdktf/provider-null/lib/resource";
+import { Resource } from "@cdktf/provider-null/lib/resource";
 import { resolveFamilies } from "../../config/families";
 import { isIpv4, isIpv6 } from "../../config/ip";
 import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
-import type { Backend, Backends } from "../../contracts";
-import { awaitLoadBalancer } from "./await-load-balancer";
+import type { Backends } from "../../contracts";
+import { step } from "../../core/step";
 import type { LoadBalancerKind } from "./kind";
+import { listRoutes } from "./routes";
 
 type Settings = Extract<ResolvedLoadBalancer, { kind: "external" }>;
 
@@ -33,27 +34,15 @@ export const external: LoadBalancerKind<Settings> = {
 
 /** The triggers contain the ports that users must forward, so that a plan shows changes. */
 function wait(scope: Construct, addresses: readonly string[], backends: Backends, timeoutSeconds: number): Resource {
-  const routes = listRoutes(backends);
+  const routes = listRoutes(backends).map(({ port, nodes, to }) => ({
+    port,
+    to: nodes.map(({ address }) => `${address}:${to}`),
+  }));
   const lines = routes.map(({ port, to }) => [port, ...to].join(" "));
-  return awaitLoadBalancer(scope, "load-balancer", {
-    addresses,
+  const hint = "its backends, its health checks and loadBalancer.sources";
+  return new Resource(scope, "load-balancer", {
     triggers: { addresses: addresses.join(" "), backends: lines.join("\n") },
-    backends: routes,
-    hint: "its backends, its health checks and loadBalancer.sources",
-    timeoutSeconds,
-    dependsOn: backends.servers ?? [],
+    provisioners: [step(scope, "await-load-balancer", { addresses, backends: routes, hint, timeoutSeconds })],
+    dependsOn: [...(backends.servers ?? [])],
   });
 }
-
-const listRoutes = ({ controlPlanes, ingress }: Backends) => [
-  toRoute(6443, controlPlanes, 6443),
-  toRoute(50000, controlPlanes, 50000),
-  ...(ingress === undefined
-    ? []
-    : [toRoute(80, ingress.nodes, ingress.httpNodePort), toRoute(443, ingress.nodes, ingress.httpsNodePort)]),
-];
-
-const toRoute = (port: number, backends: readonly Backend[], to: number) => ({
-  port,
-  to: backends.map(({ address }) => `${address}:${to}`),
-});

@@ -32,17 +32,17 @@ interface FloatingIpProps {
 
 /** Floating IP of a port, new or existing; undefined for a port without one. */
 export function attachFloatingIp(scope: Construct, props: FloatingIpProps): string | undefined {
-  const { name, portId, ready, floatingIpPool: pool, floatingIp: address } = props;
+  const { floatingIpPool: pool, floatingIp: address } = props;
   if (address !== undefined) return associateExisting(scope, address, props);
   if (pool === undefined) return undefined;
-  return createFloatingIp(scope, resolveFloatingIpPool(scope, pool), { name, portId, ready });
+  return createFloatingIp(scope, resolveFloatingIpPool(scope, pool), props);
 }
 
 /** Creates a floating IP for a port. */
 export const createFloatingIp = (
   scope: Construct,
   pool: FloatingIpPool,
-  { name, portId, ready }: Pick<FloatingIpProps, "name" | "portId" | "ready">,
+  { name, portId, ready }: FloatingIpProps,
 ): string =>
   new NetworkingFloatingipV2(scope, "floating-ip", {
     ...pool,

@@ -1,6 +1,7 @@
 import { INGRESS_LIMITS } from "../../config/sections/load-balancer";
 import type { Backend, Backends } from "../../contracts";
 import { DEFAULT_LIMITS, type IngressLimits } from "./ingress";
+import { isIngress, listRoutes } from "./routes";
 
 const GLOBAL = `global
   log /dev/log local0
@@ -21,17 +22,6 @@ defaults
   timeout tunnel 24h
   timeout check 5s
 `;
-
-/** Port of the load balancer with its backends. */
-interface Route {
-  readonly name: string;
-  readonly port: number;
-  readonly checks: readonly string[];
-  readonly servers: readonly Backend[];
-  readonly to: number;
-  /** Send the PROXY protocol, which contains the client's address. */
-  readonly sendProxy?: boolean;
-}
 
 /**
  * The HAProxy configuration for the Kubernetes API, the Talos API and, if wanted, ingress.
@@ -55,24 +45,32 @@ export const renderHaproxyRoutes = (backends: Backends<Backend>, limits = DEFAUL
   renderConfiguration(backends, limits, ipv6, "asked for");
 
 function renderConfiguration(
-  { controlPlanes, ingress }: Backends<Backend>,
+  backends: Backends<Backend>,
   limits: IngressLimits,
   ipv6: boolean,
   which: "all" | "asked for",
 ): string {
-  const renderRoute = (route: Route) => renderSections(route, buildLimitLines(route.name, limits, which), ipv6);
-  const { sendProxy } = limits;
-  return [
-    GLOBAL,
-    renderRoute({ name: "kubernetes-api", port: 6443, checks: API_CHECKS, servers: controlPlanes, to: 6443 }),
-    renderRoute({ name: "talos-api", port: 50000, checks: TCP_CHECKS, servers: controlPlanes, to: 50000 }),
-    ...(ingress === undefined
-      ? []
-      : [
-          { name: "ingress-http", port: 80, to: ingress.httpNodePort },
-          { name: "ingress-https", port: 443, to: ingress.httpsNodePort },
-        ].map((route) => renderRoute({ ...route, checks: TCP_CHECKS, servers: ingress.nodes, sendProxy }))),
-  ].join("\n");
+  const sections = listRoutes(backends).flatMap((route) => {
+    const { name, port, nodes, to } = route;
+    const limitLines = buildLimitLines(name, limits, which);
+    // HAProxy itself sends it in health checks too.
+    const proxy = isIngress(route) && limits.sendProxy ? " send-proxy-v2" : "";
+    return [
+      `frontend ${name}`,
+      `  bind :${port}`,
+      // A socket for both families would put mapped IPv4 addresses into the log and the PROXY protocol.
+      ...(ipv6 ? [`  bind :::${port} v6only`] : []),
+      ...limitLines.frontend,
+      `  default_backend ${name}`,
+      "",
+      `backend ${name}`,
+      ...(name === "kubernetes-api" ? API_CHECKS : TCP_CHECKS),
+      ...limitLines.backend,
+      ...nodes.map((node) => `  server ${node.name} ${node.address}:${to}${proxy}`),
+      "",
+    ];
+  });
+  return [GLOBAL, ...sections].join("\n");
 }
 
 const API_CHECKS = [
@@ -83,28 +81,6 @@ const API_CHECKS = [
   "  default-server inter 3s fall 3 rise 2 check check-ssl verify none on-marked-down shutdown-sessions",
 ];
 const TCP_CHECKS = ["  balance roundrobin", "  option tcp-check", "  default-server inter 5s fall 3 rise 2 check"];
-
-function renderSections(
-  { name, port, checks, servers, to, sendProxy = false }: Route,
-  limits: Lines,
-  ipv6: boolean,
-): string {
-  return [
-    `frontend ${name}`,
-    `  bind :${port}`,
-    // A socket for both families would put mapped IPv4 addresses into the log and the PROXY protocol.
-    ...(ipv6 ? [`  bind :::${port} v6only`] : []),
-    ...limits.frontend,
-    `  default_backend ${name}`,
-    "",
-    `backend ${name}`,
-    ...checks,
-    ...limits.backend,
-    // HAProxy itself sends it in health checks too.
-    ...servers.map((server) => `  server ${server.name} ${server.address}:${to}${sendProxy ? " send-proxy-v2" : ""}`),
-    "",
-  ].join("\n");
-}
 
 /** Lines of a frontend and of its backend. */
 interface Lines {
@@ -125,15 +101,13 @@ function buildLimitLines(name: string, limits: IngressLimits, which: "all" | "as
   const connections = API_CONNECTIONS[name];
   if (connections !== undefined) return which === "all" ? buildApiLimits(name, connections) : NONE;
   const { maxConnections, idleSeconds } = limits;
+  const hasTimeout = which === "all" || idleSeconds !== INGRESS_LIMITS.idleSeconds;
   return {
     frontend: [
       ...(which === "all" || maxConnections !== INGRESS_LIMITS.maxConnections ? [`  maxconn ${maxConnections}`] : []),
-      ...(which === "all" || idleSeconds !== INGRESS_LIMITS.idleSeconds ? [`  timeout client ${idleSeconds}s`] : []),
+      ...(hasTimeout ? [`  timeout client ${idleSeconds}s`] : []),
     ],
-    backend:
-      which === "all" || idleSeconds !== INGRESS_LIMITS.idleSeconds
-        ? [`  timeout server ${idleSeconds}s`, `  timeout tunnel ${idleSeconds}s`]
-        : [],
+    backend: hasTimeout ? [`  timeout server ${idleSeconds}s`, `  timeout tunnel ${idleSeconds}s`] : [],
   };
 }
 

@@ -11,15 +11,7 @@ import type { Backend, Backends, KnownResources, ServedEndpoint } from "../../co
 import { escapeTemplate } from "../../core/escape";
 import { getStateAddress } from "../../core/expression";
 import { step } from "../../core/step";
-import {
-  buildDeletionArguments,
-  buildRootDisk,
-  type Deletion,
-  listIgnoredDeletionAttributes,
-  listIgnoredFlavorAttributes,
-  type RootVolume,
-  selectFlavor,
-} from "../server";
+import { buildRootDisk, buildServerArguments, type Deletion, listIgnoredAttributes, type RootVolume } from "../server";
 import type { IPortEndpoint } from "./endpoint";
 import { renderHaproxyConfig, renderHaproxyRoutes } from "./haproxy-config";
 import type { IngressLimits } from "./ingress";
@@ -144,14 +136,13 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
   private addServer(props: HaproxyServerProps, userData: string): ComputeInstanceV2 {
     return new ComputeInstanceV2(this, "Resource", {
       name: props.name,
-      ...selectFlavor(props.flavor),
       keyPair: props.keyPair,
       network: [{ port: props.endpoint.portId }],
       userData,
       configDrive: true,
       ...this.resolveBootSource(props),
-      ...buildDeletionArguments(props),
-      ...(props.zone === undefined ? {} : { availabilityZone: props.zone }),
+      ...buildServerArguments(props),
+      availabilityZone: props.zone,
       ...(props.serverGroupId === undefined ? {} : { schedulerHints: [{ group: props.serverGroupId }] }),
       // Only the first boot uses these; a newer image or other nodes must not replace the server.
       lifecycle: {
@@ -166,8 +157,7 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
           "scheduler_hints",
           "key_pair",
           "network",
-          ...listIgnoredFlavorAttributes(props.flavor),
-          ...listIgnoredDeletionAttributes(props),
+          ...listIgnoredAttributes(props),
         ],
       },
       // The server downloads packages while it boots.
@@ -290,7 +280,7 @@ function push(
     provisioners: [
       step(scope, "configure-load-balancer", {
         host: props.sshHost ?? props.endpoint.addresses[0] ?? "",
-        ...(ipv6Address === undefined ? {} : { ipv6Address }),
+        ipv6Address,
         server: server.id,
         resource: getStateAddress("openstack_compute_instance_v2", server),
         user: props.sshUser,
@@ -299,15 +289,11 @@ function push(
         entrance: props.entrance ?? "",
         knownHosts: props.knownHostsDir,
         haproxy: { configuration: config, script: readRemoteScript("install-haproxy") },
-        ...(keepalived === undefined
-          ? {}
-          : {
-              keepalived: {
-                address: keepalived.address,
-                configuration: keepalived.config,
-                script: readRemoteScript("install-keepalived"),
-              },
-            }),
+        keepalived: keepalived && {
+          address: keepalived.address,
+          configuration: keepalived.config,
+          script: readRemoteScript("install-keepalived"),
+        },
         timeoutSeconds: props.timeoutSeconds,
       }),
     ],

@@ -1,10 +1,10 @@
 import { Construct } from "constructs";
-import { ComputeServergroupV2 } from "@cdktf/provider-openstack/compute-servergroup-v2";
 import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
 import type { Backends, IApiEndpoint, INodeNetwork, ServedEndpoint } from "../../contracts";
 import { toStackPath } from "../../core/paths";
 import { selectByNameOrId } from "../by-name-or-id";
 import { ExistingNetwork } from "../network/existing";
+import { createServerGroup } from "../server";
 import { selectClientAddress } from "./address";
 import { PortEndpoint, type PortEndpointProps } from "./endpoint";
 import { HaproxyServer, type HaproxyServerProps } from "./haproxy-server";
@@ -89,8 +89,10 @@ function serve(
   inputs: LoadBalancerInputs,
   backends: Backends,
 ): ServedEndpoint {
-  const { sshPrivateKeyFile: key } = settings;
-  const serverGroupId = createServerGroup(scope, settings);
+  const { name, sshPrivateKeyFile: key, serverGroupPolicy: policy } = settings;
+  // A single server with its own address has no group, since it could not join one later.
+  const hasGroup = policy !== "none" && (instances.length > 1 || settings.virtualAddress);
+  const serverGroupId = hasGroup ? createServerGroup(scope, "load-balancer-group", name, policy) : undefined;
   const servers: HaproxyServer[] = [];
   for (const { suffix, ...instance } of instances) {
     const server = new HaproxyServer(scope, `load-balancer${suffix}`, {
@@ -117,16 +119,4 @@ function serve(
     done: last.done,
     known: Object.fromEntries(named),
   };
-}
-
-/** A single server with its own address has no group, since it could not join one later. */
-function createServerGroup(scope: Construct, settings: Settings): string | undefined {
-  const { name, servers, virtualAddress, serverGroupPolicy: policy } = settings;
-  if (policy === "none" || (servers.length === 1 && !virtualAddress)) return undefined;
-  return new ComputeServergroupV2(scope, "load-balancer-group", {
-    name,
-    policies: [policy],
-    // A new group would not contain the running servers.
-    lifecycle: { ignoreChanges: ["policies", "name"] },
-  }).id;
 }

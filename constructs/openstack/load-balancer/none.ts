@@ -1,19 +1,13 @@
 import { Lazy } from "cdktf";
 import { Construct } from "constructs";
 import type { ResolvedLoadBalancer } from "../../config/sections/load-balancer";
-import type { ILoadBalancer } from "../../contracts";
+import type { Backends, ILoadBalancer, ServedEndpoint } from "../../contracts";
 import { TerraformData } from "../../core/terraform-data";
 import { PortEndpoint } from "./endpoint";
 import { attachFloatingIp } from "./floating-ip";
 import type { LoadBalancerInputs, LoadBalancerKind } from "./kind";
 
 type Settings = Extract<ResolvedLoadBalancer, { kind: "none" }>;
-
-/** Addresses of the only control plane, whose port is created after everything that needs them. */
-interface Addresses {
-  readonly inside: string;
-  readonly outside: string;
-}
 
 /** No load balancer: the APIs are at the control planes. */
 export const none: LoadBalancerKind<Settings> = {
@@ -25,7 +19,8 @@ export const none: LoadBalancerKind<Settings> = {
 
 /** The port of the only control plane, or a floating IP on it. */
 function createSingleEndpoint(scope: Construct, settings: Settings, inputs: LoadBalancerInputs): ILoadBalancer {
-  let addresses: Addresses = { inside: "", outside: "" };
+  // The port is created after everything that needs its addresses.
+  let addresses = { inside: "", outside: "" };
   const nodeAddress = Lazy.stringValue({ produce: () => addresses.inside });
   const hasFloatingIp = settings.floatingIp !== undefined || settings.floatingIpPool !== undefined;
   return {
@@ -33,16 +28,15 @@ function createSingleEndpoint(scope: Construct, settings: Settings, inputs: Load
       addresses: [hasFloatingIp ? Lazy.stringValue({ produce: () => addresses.outside }) : nodeAddress],
       nodeAddress,
     },
-    serve({ controlPlanes, servers = [] }) {
-      const { address: inside = "", portId = "" } = controlPlanes[0] ?? {};
+    serve(backends) {
+      const { address: inside = "", portId = "" } = backends.controlPlanes[0] ?? {};
       const floatingIp = attachFloatingIp(new Construct(scope, "api"), {
         ...settings,
         portId,
         ready: inputs.network.ready,
       });
       addresses = { inside, outside: floatingIp ?? inside };
-      const done = new TerraformData(scope, "load-balancer", { dependsOn: [...servers] });
-      return { resources: [], done, known: {} };
+      return awaitServers(scope, backends);
     },
   };
 }
@@ -52,17 +46,18 @@ function createSingleEndpoint(scope: Construct, settings: Settings, inputs: Load
  * https://docs.openstack.org/neutron/latest/admin/ovn/virtual_ips.html
  */
 function createSharedEndpoint(scope: Construct, settings: Settings, inputs: LoadBalancerInputs): ILoadBalancer {
-  const { name, floatingIp, floatingIpPool } = settings;
   const { network, securityGroupIds } = inputs;
-  const port = { name, network, securityGroupIds, floatingIp, floatingIpPool, servedBy: "control planes" };
-  const endpoint = new PortEndpoint(scope, "api", port);
-  return {
-    endpoint,
-    sharedAddress: endpoint.nodeAddress,
-    serve: ({ servers = [] }) => ({
-      resources: [],
-      done: new TerraformData(scope, "load-balancer", { dependsOn: [...servers] }),
-      known: {},
-    }),
-  };
+  const endpoint = new PortEndpoint(scope, "api", {
+    ...settings,
+    network,
+    securityGroupIds,
+    servedBy: "control planes",
+  });
+  return { endpoint, sharedAddress: endpoint.nodeAddress, serve: (backends) => awaitServers(scope, backends) };
 }
+
+const awaitServers = (scope: Construct, { servers = [] }: Backends): ServedEndpoint => ({
+  resources: [],
+  done: new TerraformData(scope, "load-balancer", { dependsOn: [...servers] }),
+  known: {},
+});

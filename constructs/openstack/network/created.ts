@@ -68,7 +68,7 @@ export class CreatedNetwork extends Construct implements INodeNetwork {
     const network = new NetworkingNetworkV2(this, "Resource", {
       name,
       adminStateUp: true,
-      ...(props.mtu === undefined ? {} : { mtu: props.mtu }),
+      mtu: props.mtu,
       ...(props.portSecurity ? { portSecurityEnabled: true } : {}),
     });
     const subnet = new NetworkingSubnetV2(this, "subnet", {

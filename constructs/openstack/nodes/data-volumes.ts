@@ -30,41 +30,34 @@ export interface DataVolume {
   readonly keep?: boolean;
 }
 
-interface DataVolumesProps {
-  readonly node: { readonly name: string; readonly zone?: string | undefined };
-  readonly serverId: string;
-  readonly volumes: readonly DataVolume[];
-}
-
 /** Creates the data volumes of a node in the node's scope, and attaches them to its server. */
 export function createDataVolumes(
   scope: Construct,
-  { volumes, ...owner }: DataVolumesProps,
+  node: Pick<INode, "name" | "zone">,
+  serverId: string,
+  volumes: readonly DataVolume[] = [],
 ): Pick<INode, "attachments" | "volumeIds"> {
-  const attached = volumes.map((volume) => add(scope, owner, volume));
+  const attached = volumes.map(({ name, sizeGiB, type, zone, keep = true }) => {
+    const namespace = scope.node.tryFindChild("volumes") ?? new Construct(scope, "volumes");
+    const volume = new BlockstorageVolumeV3(namespace, name, {
+      name: formatVolumeName(node.name, name),
+      size: sizeGiB,
+      enableOnlineResize: true,
+      volumeType: type,
+      availabilityZone: zone ?? node.zone,
+      // Another zone, and in some versions of the provider another type, would mean a new volume without the data.
+      lifecycle: { ignoreChanges: ["availability_zone", "volume_type"] },
+    });
+    if (keep) keepInCloud(volume);
+    const { fqn } = new ComputeVolumeAttachV2(new Construct(namespace, `${name}-attachment`), "Resource", {
+      instanceId: serverId,
+      volumeId: volume.id,
+    });
+    return { name, id: volume.id, fqn };
+  });
   return {
-    attachments: attached.map(({ attachment }) => attachment),
+    // Plain data, not the constructs.
+    attachments: attached.map(({ fqn }) => ({ fqn })),
     volumeIds: Object.fromEntries(attached.map(({ name, id }) => [name, id])),
   };
-}
-
-/** Returns plain data for the attachment, not its construct. */
-function add(scope: Construct, { node, serverId }: Omit<DataVolumesProps, "volumes">, props: DataVolume) {
-  const volumes = scope.node.tryFindChild("volumes") ?? new Construct(scope, "volumes");
-  const zone = props.zone ?? node.zone;
-  const volume = new BlockstorageVolumeV3(volumes, props.name, {
-    name: formatVolumeName(node.name, props.name),
-    size: props.sizeGiB,
-    enableOnlineResize: true,
-    ...(props.type === undefined ? {} : { volumeType: props.type }),
-    ...(zone === undefined ? {} : { availabilityZone: zone }),
-    // Another zone, and in some versions of the provider another type, would mean a new volume without the data.
-    lifecycle: { ignoreChanges: ["availability_zone", "volume_type"] },
-  });
-  if (props.keep ?? true) keepInCloud(volume);
-  const { fqn } = new ComputeVolumeAttachV2(new Construct(volumes, `${props.name}-attachment`), "Resource", {
-    instanceId: serverId,
-    volumeId: volume.id,
-  });
-  return { name: props.name, id: volume.id, attachment: { fqn } };
 }

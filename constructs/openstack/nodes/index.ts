@@ -4,24 +4,12 @@ import type { SecurityGroups } from "../firewall/groups";
 import { type ImageSource, NodeImage } from "../image";
 import { NodePool, type NodePoolProps } from "./node-pool";
 
-type PoolKeys =
-  | "name"
-  | "machineType"
-  | "nodes"
-  | "flavor"
-  | "rootVolume"
-  | "serverGroupPolicy"
-  | "volumes"
-  | "metadata"
-  | "etcdVolume"
-  | "networks"
-  | "securityGroups"
-  | "addressPairs";
+type SharedKeys = "cluster" | "network" | "image" | "userData" | "forceDelete" | "detachPorts";
 /** Props that depend on the role: security groups, the shared address of control planes, and those that workers have for Services. */
 type RoleKeys = "securityGroupIds" | "addedSecurityGroupIds" | "sharedAddress" | "serviceAddresses";
 
 /** Settings of one pool. */
-export interface PoolSettings extends Pick<NodePoolProps, PoolKeys> {
+export interface PoolSettings extends Omit<NodePoolProps, SharedKeys | RoleKeys | "configDrive"> {
   /**
    * Source of the pool's own image.
    *
@@ -31,7 +19,7 @@ export interface PoolSettings extends Pick<NodePoolProps, PoolKeys> {
 }
 
 /** Settings that all pools of a cluster have in common. */
-export interface SharedPoolProps extends Omit<NodePoolProps, PoolKeys | RoleKeys | "configDrive"> {
+export interface SharedPoolProps extends Pick<NodePoolProps, SharedKeys | "sharedAddress" | "serviceAddresses"> {
   readonly talos: {
     /** With a leading "v". */
     readonly version: string;
@@ -42,18 +30,6 @@ export interface SharedPoolProps extends Omit<NodePoolProps, PoolKeys | RoleKeys
   readonly imageTimeoutSeconds: number;
   /** The cluster's security groups. */
   readonly groups: Pick<SecurityGroups, "controlPlane" | "worker" | "workersOnly">;
-  /**
-   * Virtual IP of the control planes. A token.
-   *
-   * @default - none
-   */
-  readonly sharedAddress?: string | undefined;
-  /**
-   * Addresses of Services for which workers may answer. Tokens.
-   *
-   * @default - none
-   */
-  readonly serviceAddresses?: readonly string[] | undefined;
   /** IDs of additional security groups, by role. */
   readonly extraGroupIds: Readonly<Partial<Record<INodePool["machineType"], readonly string[]>>>;
 }

@@ -2,7 +2,6 @@ import { basename, dirname } from "node:path";
 import { dependable, type ITerraformDependable, Lazy, type Postcondition } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { ComputeInstanceV2 } from "@cdktf/provider-openstack/compute-instance-v2";
-import { ComputeServergroupV2 } from "@cdktf/provider-openstack/compute-servergroup-v2";
 import type { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import { formatServerGroupName } from "../../config/names";
 import type { MachineType } from "../../config/sections/pool";
@@ -11,13 +10,12 @@ import { readFileAtApply, stripBraces } from "../../core/expression";
 import { toStackPath } from "../../core/paths";
 import { buildIpv4Expression } from "../port";
 import {
-  buildDeletionArguments,
   buildRootDisk,
+  buildServerArguments,
+  createServerGroup,
   type Deletion,
-  listIgnoredDeletionAttributes,
-  listIgnoredFlavorAttributes,
+  listIgnoredAttributes,
   type RootVolume,
-  selectFlavor,
 } from "../server";
 import { createDataVolumes, type DataVolume } from "./data-volumes";
 import { type AddPorts, type NodePortsProps, prepareNodePorts } from "./node-ports";
@@ -161,65 +159,52 @@ export class NodePool extends Construct implements INodePool {
     this.servers = nodes.map(({ server }) => server);
   }
 
-  private addServerGroups(props: NodePoolProps): ComputeServergroupV2[] {
+  private addServerGroups(props: NodePoolProps): string[] {
     const { cluster, name, nodes, serverGroupPolicy: policy = "anti-affinity" } = props;
     if (policy === "none") return [];
     // From the highest index, since all nodes of a group may have been removed.
     const count = Math.max(-1, ...nodes.map(({ group = 0 }) => group)) + 1;
     const scope = new Construct(this, "groups");
-    return Array.from(
-      { length: count },
-      (_, group) =>
-        new ComputeServergroupV2(scope, String(group), {
-          name: formatServerGroupName(cluster, name, group),
-          policies: [policy],
-          // A new group would not contain the running nodes.
-          lifecycle: { ignoreChanges: ["policies", "name"] },
-        }),
+    return Array.from({ length: count }, (_, group) =>
+      createServerGroup(scope, String(group), formatServerGroupName(cluster, name, group), policy),
     );
   }
 
-  private addNode(node: PoolNode, group: ComputeServergroupV2 | undefined, addPorts: AddPorts, props: NodePoolProps) {
+  private addNode(node: PoolNode, groupId: string | undefined, addPorts: AddPorts, props: NodePoolProps) {
     const scope = new Construct(this, String(node.index));
     const { port, further } = addPorts(scope, node);
     const { userData, dependsOn = [], replacedBy = [] } = props.userData(node.name);
     const server = new ComputeInstanceV2(scope, "Resource", {
       name: node.name,
-      ...selectFlavor(props.flavor),
       network: [port, ...Object.values(further)].map(({ id }) => ({ port: id })),
       userData: buildUserDataExpression(port, userData),
       configDrive: props.configDrive ?? true,
       metadata: { ...props.metadata, cluster: props.cluster, pool: props.name },
       ...buildRootDisk(props.image.imageId, props.rootVolume, props.etcdVolume),
-      ...buildDeletionArguments(props),
-      ...(node.zone === undefined ? {} : { availabilityZone: node.zone }),
-      ...(group === undefined ? {} : { schedulerHints: [{ group: group.id }] }),
+      ...buildServerArguments(props),
+      availabilityZone: node.zone,
+      ...(groupId === undefined ? {} : { schedulerHints: [{ group: groupId }] }),
       lifecycle: {
-        ignoreChanges: [
-          ...FIRST_BOOT_ONLY,
-          ...listIgnoredFlavorAttributes(props.flavor),
-          ...listIgnoredDeletionAttributes(props),
-        ],
+        ignoreChanges: [...FIRST_BOOT_ONLY, ...listIgnoredAttributes(props)],
         ...(replacedBy.length === 0 ? {} : { replaceTriggeredBy: [...replacedBy] }),
         postcondition: [buildUserDataCheck(dependsOn)],
       },
       dependsOn: [...dependsOn, ...props.network.ready],
     });
-    const { name: pool, machineType } = this;
-    const result: INode = {
+    const created: INode = {
       name: node.name,
-      pool,
+      pool: props.name,
       index: node.index,
-      machineType,
+      machineType: props.machineType,
       address: buildIpv4Expression(port),
       portId: port.id,
       macAddress: port.macAddress,
       furtherMacAddresses: Object.fromEntries(Object.entries(further).map(([name, one]) => [name, one.macAddress])),
       serverId: server.id,
       ...(node.zone === undefined ? {} : { zone: server.availabilityZone }),
-      ...createDataVolumes(scope, { node, serverId: server.id, volumes: props.volumes ?? [] }),
+      ...createDataVolumes(scope, node, server.id, props.volumes),
     };
-    return { node: result, server };
+    return { node: created, server };
   }
 }
 

@@ -83,17 +83,6 @@ export interface NodePortsProps {
   readonly networks?: readonly FurtherNetwork[];
 }
 
-/** Name and address of a node. */
-interface PortOwner {
-  readonly name: string;
-  /**
-   * Fixed IPv4 address.
-   *
-   * @default - Neutron's choice
-   */
-  readonly address?: string | undefined;
-}
-
 /** Ports of a node, which are kept when its server is replaced. */
 export interface NodePorts {
   /** In the network of the cluster. */
@@ -103,7 +92,7 @@ export interface NodePorts {
 }
 
 /** Creates the ports of a node in the node's scope. */
-export type AddPorts = (scope: Construct, node: PortOwner) => NodePorts;
+export type AddPorts = (scope: Construct, node: { readonly name: string; readonly address?: string }) => NodePorts;
 
 /** Looks up security groups and networks, and returns a function that creates the ports of a node. */
 export function prepareNodePorts(scope: Construct, id: string, props: NodePortsProps): AddPorts {
@@ -118,11 +107,30 @@ export function prepareNodePorts(scope: Construct, id: string, props: NodePortsP
     if (added.length > 0)
       new NetworkingPortSecgroupAssociateV2(portScope, "added-groups", { portId: port.id, securityGroupIds: added });
   };
-  const addFurther = prepareFurtherPorts(scope, `${id}-further`, {
-    networks: props.networks ?? [],
-    securityGroupIds,
-    addGroups,
+  const furtherLookups = new Construct(scope, `${id}-further`);
+  const networks = (props.networks ?? []).map((one) => {
+    const which = selectByNameOrId(one.network ?? one.name, "networkId", "name");
+    return { ...one, network: new ExistingNetwork(furtherLookups, one.name, { ...which, subnet: one.subnet }) };
   });
+  const addFurther = (node: Construct, nodeName: string): NodePorts["further"] => {
+    if (networks.length === 0) return {};
+    const namespace = new Construct(node, "networks");
+    const ports = networks.map(({ name, network, portSecurity = true, vnicType = "normal" }) => {
+      const portScope = new Construct(namespace, name);
+      const port = new NetworkingPortV2(portScope, "port", {
+        ...buildPortArguments(network),
+        name: formatPortName(nodeName, name),
+        ...(portSecurity === true ? { securityGroupIds: [...securityGroupIds] } : { noSecurityGroups: true }),
+        ...(portSecurity === false ? { portSecurityEnabled: false } : {}),
+        ...(vnicType === "normal" ? {} : { binding: { vnicType } }),
+        // The binding of a port can change only while it has no server.
+        lifecycle: { ignoreChanges: [...PORT_ADDRESS_ATTRIBUTES, "allowed_address_pairs", "binding"] },
+      });
+      if (portSecurity === true) addGroups(port, portScope);
+      return [name, port] as const;
+    });
+    return Object.fromEntries(ports);
+  };
   return (node, { name, address }) => {
     const port = new NetworkingPortV2(node, "port", {
       ...buildPortArguments(network, address),
@@ -155,45 +163,3 @@ const buildAddressCheck = (node: string, address: string) => ({
   condition: `\${contains(self.all_fixed_ips, "${address}")}`,
   errorMessage: `node ${node} has the address \${join(" and ", self.all_fixed_ips)} until it is removed, but the file has ${address}: set addresses back; or remove the node with "without" in one apply, and add it again with its new address in the next`,
 });
-
-interface FurtherPortsProps {
-  readonly networks: readonly FurtherNetwork[];
-  /** IDs of the security groups of each new port. */
-  readonly securityGroupIds: readonly string[];
-  /** Adds the groups to a port that are not in its own list. */
-  readonly addGroups: (port: NetworkingPortV2, portScope: Construct) => void;
-}
-
-type Ports = Readonly<Record<string, NetworkingPortV2>>;
-
-/** Looks up additional networks, and returns a function that creates a node's ports in them, in the node's scope. */
-function prepareFurtherPorts(
-  scope: Construct,
-  id: string,
-  { networks, securityGroupIds, addGroups }: FurtherPortsProps,
-) {
-  if (networks.length === 0) return (): Ports => ({});
-  const lookups = new Construct(scope, id);
-  const found = networks.map(({ network, subnet, ...rest }) => {
-    const which = selectByNameOrId(network ?? rest.name, "networkId", "name");
-    return { ...rest, in: new ExistingNetwork(lookups, rest.name, { ...which, subnet }) };
-  });
-  return (node: Construct, nodeName: string): Ports => {
-    const namespace = new Construct(node, "networks");
-    const ports = found.map(({ name, in: network, portSecurity = true, vnicType = "normal" }) => {
-      const portScope = new Construct(namespace, name);
-      const port = new NetworkingPortV2(portScope, "port", {
-        ...buildPortArguments(network),
-        name: formatPortName(nodeName, name),
-        ...(portSecurity === true ? { securityGroupIds: [...securityGroupIds] } : { noSecurityGroups: true }),
-        ...(portSecurity === false ? { portSecurityEnabled: false } : {}),
-        ...(vnicType === "normal" ? {} : { binding: { vnicType } }),
-        // The binding of a port can change only while it has no server.
-        lifecycle: { ignoreChanges: [...PORT_ADDRESS_ATTRIBUTES, "allowed_address_pairs", "binding"] },
-      });
-      if (portSecurity === true) addGroups(port, portScope);
-      return [name, port] as const;
-    });
-    return Object.fromEntries(ports);
-  };
-}
