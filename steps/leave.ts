@@ -1,4 +1,4 @@
-import { Cluster } from "../runtime/cluster/cluster";
+import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
 import { BROKEN_AFTER, drain, isForced, LEAVING, uncordon } from "../runtime/cluster/drain";
 import { findEtcdMember, listEtcdMembers } from "../runtime/cluster/etcd";
 import { areOthersHealthy, areReady, isReady, listNotReady } from "../runtime/cluster/health";
@@ -29,15 +29,10 @@ export const expandRanges = (ranges: readonly NodeRange[]): readonly ClusterNode
     return names.map((name) => ({ ...node, name, address: "" }));
   });
 
-export interface LeaveInput {
+export interface LeaveInput extends Pick<ClusterInput, "cluster" | "endpoint" | "secrets" | "podNetwork"> {
   readonly node: string;
   readonly address: string;
   readonly machineType: string;
-  /** Name of the cluster, API host, and path of secrets.yaml. */
-  readonly cluster: string;
-  readonly endpoint: string;
-  readonly secrets: string;
-  readonly podNetwork: boolean;
   /** True if a new server replaces the node. */
   readonly isReplaced: boolean;
   /** Nodes of the cluster file, without addresses, which a step in a destroy cannot get. */
@@ -186,10 +181,9 @@ class NodeRemoval {
       return address === undefined ? [] : [{ ...other, address }];
     });
     cluster.nodes = [...registered, node];
-    const isUnavailable = (one: KubernetesNode | undefined) => one === undefined || !isReady(one, cluster.podNetwork);
     // A control plane waits for no worker: it goes first, and a broken worker may be next.
     const counted = this.#others.filter((other) => isReplaced && (isControlPlane(other) || !isControlPlane(node)));
-    this.#awaited = counted.flatMap(({ name }) => (isUnavailable(seen.value.get(name)) ? [name] : []));
+    this.#awaited = counted.flatMap(({ name }) => (isReady(seen.value.get(name), cluster.podNetwork) ? [] : [name]));
     return OK;
   }
 
@@ -257,8 +251,8 @@ class NodeRemoval {
   /** Check that the cluster stays healthy without the node, and that the nodes that were replaced before it have returned. */
   async #canRemove(isBroken: () => Promise<boolean>): Promise<Check> {
     const [cluster, node] = [this.#cluster, this.#node];
-    if (!isControlPlane(node)) return await this.#haveReturned();
     const returned = await this.#haveReturned();
+    if (!isControlPlane(node)) return returned;
     const healthy = returned.ok ? await areOthersHealthy(cluster, node) : returned;
     // Two broken control planes must not wait for each other, but each waits for those that are getting a new server.
     const isMissing = this.#awaited.some((name) => !cluster.nodes.some((other) => other.name === name));

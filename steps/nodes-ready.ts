@@ -1,7 +1,7 @@
 import { requireBooted } from "../runtime/cluster/boot";
 import { revokeCiliumRights } from "../runtime/cluster/cilium";
 import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
-import { appendEtcdAlarm, areAllHealthyVoters } from "../runtime/cluster/etcd";
+import { areAllHealthyVoters, getEtcdAlarm } from "../runtime/cluster/etcd";
 import { areReady, servesApi } from "../runtime/cluster/health";
 import type { KubernetesNode } from "../runtime/cluster/kubernetes";
 import { labelWorkers, labelZone } from "../runtime/cluster/node-labels";
@@ -26,7 +26,7 @@ export async function awaitNodesReady(input: NodesReadyInput): Promise<void> {
   const cluster = await Cluster.open(input);
   const { nodes, workers, controlPlanes, endpoint } = cluster;
   const waitWithAlarm = (what: string, probe: () => Promise<Status>) =>
-    waitFor(timeoutSeconds, what, appendEtcdAlarm(cluster, probe));
+    waitFor(timeoutSeconds, what, async () => await appendEtcdAlarm(cluster, await probe()));
   // The set of control planes may have changed since the bootstrap.
   await cluster.saveTalosconfig(input.talosconfig);
   await cluster.requireKubeconfig(timeoutSeconds);
@@ -67,6 +67,16 @@ export async function awaitNodesReady(input: NodesReadyInput): Promise<void> {
     if (cni === "cilium") await revokeCiliumRights(cluster, timeoutSeconds);
   }
   if (input.rolloutFollows !== true) for (const node of nodes) await requireBooted(cluster, node, timeoutSeconds);
+}
+
+/** Adds the alarm of etcd to the reason of a failed check. etcd still serves reads then, so Talos reports it as healthy. */
+async function appendEtcdAlarm(cluster: Cluster, check: Status): Promise<Status> {
+  if (check.ok) return check;
+  const alarm = await getEtcdAlarm(cluster);
+  if (!alarm.ok || alarm.value === "") return check;
+  return err(
+    `${check.reason}; etcd has the alarm ${alarm.value} and refuses every change, see 'etcd is full' in docs/backup.md`,
+  );
 }
 
 async function areRegistered({ kubernetes, workers }: Cluster): Promise<Status> {

@@ -9,11 +9,12 @@ import { Failure, ok, type Result, unwrap } from "../runtime/result";
 import { type Instance, listStateInstances } from "../runtime/tofu";
 import { clock, waitFor } from "../runtime/wait";
 import { isBeingDestroyed } from "./destroy-marker";
+import type { RolloutSettings } from "./rollout/context";
 import { changeNode } from "./rollout/node";
 import { Pool } from "./rollout/pool";
 
 /** Only values of the file: a step in a destroy cannot refer to other resources, so it reads them from the state. */
-export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork" | "sharedAddress"> {
+export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork" | "sharedAddress">, RolloutSettings {
   /** Pools of the nodes in the file, by the name of the node. */
   readonly pools: Readonly<Record<string, string>>;
   /** Addresses of the attachments in the file. */
@@ -26,9 +27,6 @@ export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork
   readonly carrier: string;
   /** `maxUnavailable` by pool; 1 by default. */
   readonly maxUnavailable?: Readonly<Record<string, number>>;
-  readonly allowReboots: boolean;
-  readonly timeoutSeconds: number;
-  readonly drainSeconds: number;
 }
 
 /**
@@ -36,7 +34,7 @@ export interface UnmountInput extends Pick<ClusterInput, "cluster" | "podNetwork
  * keep a filesystem open after Talos has unmounted it.
  */
 export async function unmountVolumes(input: UnmountInput): Promise<void> {
-  const { timeoutSeconds, drainSeconds, allowReboots } = input;
+  const { timeoutSeconds, allowReboots } = input;
   const state = unwrap(
     await waitFor(60, "the state", async () => ((await isDestroy(input, 0)) ? ok([]) : listStateInstances())),
     (reason) => `the volumes that this apply detaches are unknown: ${reason}. Apply again`,
@@ -64,7 +62,7 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
     }
     work.push([node, volumes]);
   }
-  const rollout = { cluster, lock: new Lock(cluster, timeoutSeconds), timeoutSeconds, drainSeconds, allowReboots };
+  const rollout = { ...input, cluster, lock: new Lock(cluster, timeoutSeconds) };
   for (const [node, volumes] of work) {
     log.info(`${node.name} unmounts ${volumes.join(", ")}, which this apply detaches`);
     await changeNode(rollout, node, buildUnmountSpec(node, volumes), {

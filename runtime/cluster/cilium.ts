@@ -2,23 +2,13 @@ import { log } from "../log";
 import { type Check, checkAll, err, Failure, isNo, no, OK, ok, type Result, type Status, unwrap } from "../result";
 import { waitFor } from "../wait";
 import type { Cluster } from "./cluster";
-import { findCondition, type KubernetesNode, type KubernetesObject, type Pod } from "./kubernetes";
+import { findCondition, hasEnded, type Job, type KubernetesNode, type KubernetesObject } from "./kubernetes";
 import { getMinor } from "./versions";
 
 const INSTALL = "cilium-install";
 const IN_SYSTEM = ["--namespace", "kube-system"];
 
-interface Job extends KubernetesObject {
-  readonly spec: { readonly template: Pick<Pod, "spec"> };
-  readonly status: Pick<Pod["status"], "conditions">;
-}
-
-interface ConfigMap extends KubernetesObject {
-  readonly metadata: KubernetesObject["metadata"] & { readonly managedFields?: readonly { readonly time?: string }[] };
-}
-
 interface DaemonSet extends KubernetesObject {
-  readonly metadata: KubernetesObject["metadata"] & { readonly generation: number };
   readonly spec?: { readonly updateStrategy?: { readonly type?: string } };
   readonly status: {
     readonly observedGeneration?: number;
@@ -30,9 +20,7 @@ interface DaemonSet extends KubernetesObject {
 
 /** Check that all Jobs that install Cilium have ended. Gives a running one its rights back. */
 async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promise<Check> {
-  const unfinished = jobs.find(
-    ({ status }) => !["Complete", "Failed"].some((type) => findCondition(status, type) !== undefined),
-  );
+  const unfinished = jobs.find((job) => !hasEnded(job));
   if (unfinished === undefined) return OK;
   const binding = await kubernetes.find(["clusterrolebinding", INSTALL]);
   if (!binding.ok) return binding;
@@ -79,13 +67,10 @@ export async function waitForCilium(cluster: Cluster, name: string, timeoutSecon
     const found = await kubernetes.find<Job>(["job", name, ...IN_SYSTEM]);
     if (!found.ok) return found;
     if (found.value === undefined) return err("Talos has not created it yet");
-    const hasEnded = ["Complete", "Failed"].some(
-      (type) => findCondition(found.value?.status ?? {}, type) !== undefined,
-    );
-    return hasEnded ? ok(found.value) : err(await readLastLogLine(cluster, name));
+    return hasEnded(found.value) ? ok(found.value) : err(await readLastLogLine(cluster, name));
   });
   if (!job.ok) return err(`${job.reason}. Resolve that, or correct cni.cilium, then apply again`);
-  if (findCondition(job.value.status, "Failed") !== undefined) {
+  if (hasEnded(job.value, ["Failed"])) {
     return err(`${await readLastLogLine(cluster, name)}. Correct cni.cilium, then apply again`);
   }
   await revokeCiliumRights(cluster, timeoutSeconds);
@@ -102,23 +87,17 @@ export async function waitForCilium(cluster: Cluster, name: string, timeoutSecon
 
 /** Restarts the agents if any of them is older than its options. */
 async function restartOldAgents({ kubernetes }: Cluster): Promise<Status> {
-  const options = await kubernetes.find<ConfigMap>([
-    "configmap",
-    "cilium-config",
-    ...IN_SYSTEM,
-    "--show-managed-fields",
-  ]);
+  const options = await kubernetes.find(["configmap", "cilium-config", ...IN_SYSTEM, "--show-managed-fields"]);
   if (!options.ok) return options;
   const times = options.value?.metadata.managedFields?.map(({ time = "" }) => time) ?? [];
   const changed = times.sort().at(-1) ?? "";
-  const agents = await kubernetes.list<Pod>(["pods", ...IN_SYSTEM, "--selector", "k8s-app=cilium"]);
+  const agents = await kubernetes.listSystemPods("k8s-app=cilium");
   if (!agents.ok) return agents;
   if (!agents.value.some(({ status }) => (status.startTime ?? changed) < changed)) return OK;
   log.info("the agents of Cilium restart for their new options, a few at a time");
   return await kubernetes.do(["rollout", "restart", "daemonset/cilium", "deployment/cilium-operator", ...IN_SYSTEM]);
 }
 
-/** Last line in the log of a Job. */
 async function readLastLogLine({ kubernetes }: Cluster, job: string): Promise<string> {
   const output = await kubernetes.call(["logs", `job/${job}`, ...IN_SYSTEM, "--tail=1"]);
   return (output.ok && output.value.trim()) || `see kubectl describe job/${job} --namespace kube-system`;
@@ -130,7 +109,7 @@ async function areReplaced({ kubernetes }: Cluster): Promise<Status> {
   if (!found.ok || found.value === undefined) return found.ok ? OK : found;
   const { metadata, spec, status } = found.value;
   const { observedGeneration = 0, desiredNumberScheduled: desired, updatedNumberScheduled = 0 } = status;
-  if (observedGeneration < metadata.generation) return err("Kubernetes has not seen the new agents of Cilium");
+  if (observedGeneration < (metadata.generation ?? 0)) return err("Kubernetes has not seen the new agents of Cilium");
   // With OnDelete, the values ask that agents stay until they are deleted by hand.
   const updated = spec?.updateStrategy?.type === "OnDelete" ? desired : updatedNumberScheduled;
   const done = Math.min(updated, desired - (status.numberUnavailable ?? 0));

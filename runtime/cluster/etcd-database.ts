@@ -1,4 +1,4 @@
-import { isMapping } from "../common/json";
+import { getValueAt } from "../common/json";
 import { parseConfigDocuments } from "../node/differences";
 import { err, ok, type Result } from "../result";
 import type { Cluster } from "./cluster";
@@ -38,10 +38,8 @@ function parseBytes(text = ""): number | undefined {
 
 /** Size in bytes at which etcd refuses every change, from the machine config of its node. */
 export function parseEtcdQuota(machineConfig: string): number {
-  const cluster = parseConfigDocuments(machineConfig)[""]?.["cluster"];
-  const etcd = isMapping(cluster) ? cluster["etcd"] : undefined;
-  const args = isMapping(etcd) ? etcd["extraArgs"] : undefined;
-  const bytes = Number(isMapping(args) ? args["quota-backend-bytes"] : undefined);
+  const documents = parseConfigDocuments(machineConfig);
+  const bytes = Number(getValueAt(documents[""], ["cluster", "etcd", "extraArgs", "quota-backend-bytes"]));
   return bytes > 0 ? bytes : QUOTA;
 }
 

@@ -1,7 +1,7 @@
 import { err, OK, ok, type Result, type Status } from "../result";
 import type { Cluster } from "./cluster";
 import type { ClusterNode } from "./nodes";
-import { describeService } from "./talos";
+import { describeService, type Service } from "./talos";
 
 /** A member of etcd. */
 export interface Member {
@@ -63,37 +63,20 @@ export async function getEtcdAlarm({ talos, controlPlanes }: Cluster): Promise<R
   return result;
 }
 
-/** Adds the alarm of etcd to the reason of a failed check. etcd still serves reads then, so Talos reports it as healthy. */
-export const appendEtcdAlarm = (cluster: Cluster, probe: () => Promise<Status>) => async (): Promise<Status> => {
-  const result = await probe();
-  if (result.ok) return result;
-  const alarm = await getEtcdAlarm(cluster);
-  if (!alarm.ok || alarm.value === "") return result;
-  return err(
-    `${result.reason}; etcd has the alarm ${alarm.value} and refuses every change, see 'etcd is full' in docs/backup.md`,
-  );
-};
-
 /**
  * Check that every control plane is a healthy voter of etcd. Learners become voters one after the other, which takes a while; the
  * reason shows the progress of each.
  */
 export async function areAllHealthyVoters(cluster: Cluster): Promise<Status> {
   const { talos, controlPlanes } = cluster;
-  const states = await Promise.all(controlPlanes.map(({ address }) => talos.getService(address, "etcd")));
-  const waiting = controlPlanes.flatMap((node, i) => {
-    const state = states[i];
-    return state?.ok === true && state.value.state === "Running" && state.value.health === "OK"
-      ? []
-      : [{ node, state }];
-  });
+  const states = await Promise.all(
+    controlPlanes.map(async (node) => ({ node, etcd: await talos.getService(node.address, "etcd") })),
+  );
+  const waiting = states.filter(({ etcd }) => !etcd.ok || etcd.value.state !== "Running" || etcd.value.health !== "OK");
   if (waiting.length === 0) return OK;
   const result = await listEtcdMembers(cluster);
   const members = result.ok ? result.value : [];
-  const progress = waiting.map(({ node, state }) => {
-    const reason = state?.ok === true ? describeService("etcd", node.address, state.value) : (state?.reason ?? "");
-    return describeProgress(node, state?.ok === true ? state.value.state : "", reason, members);
-  });
+  const progress = waiting.map(({ node, etcd }) => describeProgress(node, etcd, members));
   const healthy = controlPlanes.length - waiting.length;
   // etcd takes no new member while one is unreachable.
   const own = controlPlanes.map((node) => findEtcdMember(node, members));
@@ -110,7 +93,8 @@ export async function areAllHealthyVoters(cluster: Cluster): Promise<Status> {
  * address does not answer, and the next one starts 15 s later; health is checked every 20 s.
  * https://github.com/siderolabs/talos/blob/v1.13.9/internal/app/machined/pkg/system/services/etcd.go
  */
-function describeProgress(node: ClusterNode, state: string, reason: string, members: readonly Member[]): string {
+function describeProgress(node: ClusterNode, etcd: Result<Service>, members: readonly Member[]): string {
+  const state = etcd.ok ? etcd.value.state : "";
   const member = findEtcdMember(node, members);
   if (member?.isLearner === true) {
     return `${node.name} is a learner, which Talos tries to promote every 15 to 45 s`;
@@ -124,7 +108,7 @@ function describeProgress(node: ClusterNode, state: string, reason: string, memb
       ? `${node.name} waits to join, since etcd accepts one learner at a time`
       : `${node.name} is about to join`;
   }
-  return `${node.name}: ${reason}`;
+  return `${node.name}: ${etcd.ok ? describeService("etcd", node.address, etcd.value) : etcd.reason}`;
 }
 
 /** True if a node runs etcd, or has data of a member on its disk. */

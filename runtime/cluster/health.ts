@@ -18,7 +18,7 @@ const getConfigVersions = ({ metadata: { annotations = {} } }: KubernetesObject)
  * A busy kubelet replaces static pods late, and until then the old ones are healthy.
  */
 export async function servesApi({ kubernetes, talos }: Cluster, nodes: readonly ClusterNode[]): Promise<Check> {
-  const pods = await kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", "tier=control-plane"]);
+  const pods = await kubernetes.listSystemPods("tier=control-plane");
   if (!pods.ok) return pods;
   for (const { name, address } of nodes) {
     const own = pods.value.filter(({ spec }) => spec.nodeName === name);
@@ -51,9 +51,9 @@ export const runsApiServer = ({ talos }: Cluster, { name, address }: ClusterNode
     },
   );
 
-/** True if a node is Ready, or would be if it had a pod network and none is expected. */
-export function isReady({ status }: KubernetesNode, podNetwork: boolean): boolean {
-  const ready = findCondition(status, "Ready");
+/** True if a node exists and is Ready, or would be if it had a pod network and none is expected. */
+export function isReady(node: KubernetesNode | undefined, podNetwork: boolean): boolean {
+  const ready = findCondition(node?.status ?? {}, "Ready");
   if (ready?.status === "True") return true;
   return !podNetwork && ready?.status === "False" && ready.message?.includes("NetworkPluginNotReady") === true;
 }
@@ -64,17 +64,13 @@ export async function listNotReady(
   names: readonly string[],
 ): Promise<Result<readonly string[]>> {
   const seen = await kubernetes.getNodes(names);
-  if (!seen.ok) return seen;
-  const isMissing = (node: KubernetesNode | undefined) => node === undefined || !isReady(node, podNetwork);
-  return ok(names.filter((name) => isMissing(seen.value.get(name))));
+  return seen.ok ? ok(names.filter((name) => !isReady(seen.value.get(name), podNetwork))) : seen;
 }
 
 /** Check that these nodes are Ready. */
 export async function areReady(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<Check> {
-  const missing = await listNotReady(
-    cluster,
-    nodes.map(({ name }) => name),
-  );
+  const names = nodes.map(({ name }) => name);
+  const missing = await listNotReady(cluster, names);
   if (!missing.ok) return missing;
   const last = missing.value.at(-1);
   return last === undefined ? OK : no(`${missing.value.length} of ${nodes.length} not Ready, among them ${last}`);
@@ -174,12 +170,11 @@ export async function staysHealthy(
 export async function areOthersHealthy(cluster: Cluster, node: ClusterNode): Promise<Check> {
   const others = cluster.controlPlanes.filter(({ name }) => name !== node.name);
   if (others.length === 0) return OK;
+  for (const { address } of others) {
+    const etcd = await cluster.talos.isHealthy(address, "etcd");
+    if (!etcd.ok) return etcd;
+  }
   return await checkAll(
-    ...others.map(
-      ({ address }) =>
-        () =>
-          cluster.talos.isHealthy(address, "etcd"),
-    ),
     () => areReady(cluster, others),
     () => servesApi(cluster, others),
   );

@@ -9,10 +9,23 @@ export interface KubernetesObject {
     readonly name: string;
     readonly namespace?: string;
     readonly resourceVersion?: string;
+    readonly generation?: number;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
     readonly ownerReferences?: readonly { readonly kind: string; readonly name?: string }[];
+    /** Only with `--show-managed-fields`. */
+    readonly managedFields?: readonly FieldManager[];
   };
+}
+
+/** Entry of `metadata.managedFields`: who has set which fields. */
+export interface FieldManager {
+  readonly manager?: string;
+  readonly operation?: string;
+  readonly apiVersion?: string;
+  readonly subresource?: string;
+  readonly time?: string;
+  readonly fieldsV1?: unknown;
 }
 
 /** Namespace and name of an object, as `default/web`. */
@@ -76,6 +89,17 @@ interface ContainerStatus {
   readonly lastState?: { readonly terminated?: { readonly message?: string } };
 }
 
+/** Fields of a Job that an apply reads. */
+export interface Job extends KubernetesObject {
+  readonly spec: { readonly template: Pick<Pod, "spec"> };
+  readonly status?: { readonly active?: number; readonly conditions?: readonly Condition[] };
+}
+
+/** Fields of an Event that an apply reads. */
+export interface KubernetesEvent extends KubernetesObject {
+  readonly involvedObject: KubernetesObject["metadata"];
+}
+
 /** Finds a condition of a node, a pod or a job by type. */
 export const findCondition = (
   { conditions = [] }: { readonly conditions?: readonly Condition[] },
@@ -85,6 +109,10 @@ export const findCondition = (
 /** True if a node or a pod reports that it is Ready. */
 export const reportsReady = ({ status }: { readonly status: Parameters<typeof findCondition>[0] }): boolean =>
   findCondition(status, "Ready")?.status === "True";
+
+/** True if a Job has ended in one of these ways; by default in any. */
+export const hasEnded = (job: Job | undefined, ways = ["Complete", "Failed"]): boolean =>
+  ways.some((type) => findCondition(job?.status ?? {}, type) !== undefined);
 
 /** Minimum request timeout of kubectl in seconds. */
 const MIN_REQUEST_TIMEOUT = 5;
@@ -131,17 +159,9 @@ export class Kubernetes {
   }
 
   #buildCall(args: readonly string[], timeoutSeconds: number, input?: string): Command {
-    const options = [
-      "--kubeconfig",
-      this.#kubeconfig,
-      `--request-timeout=${Math.max(MIN_REQUEST_TIMEOUT, timeoutSeconds - 10)}s`,
-    ];
-    return {
-      program: "kubectl",
-      args: [...options, ...args],
-      timeoutSeconds,
-      ...(input === undefined ? {} : { input }),
-    };
+    const requestTimeout = Math.max(MIN_REQUEST_TIMEOUT, timeoutSeconds - 10);
+    const options = ["--kubeconfig", this.#kubeconfig, `--request-timeout=${requestTimeout}s`];
+    return { program: "kubectl", args: [...options, ...args], timeoutSeconds, input };
   }
 
   async #fetchOnce(): Promise<Status> {
@@ -164,6 +184,11 @@ export class Kubernetes {
   public async list<T extends KubernetesObject>(args: readonly string[]): Promise<Result<readonly T[]>> {
     const result = await this.call(["get", ...args, "-o", "json"]);
     return result.ok ? ok((JSON.parse(result.value) as { readonly items: readonly T[] }).items) : result;
+  }
+
+  /** Pods of kube-system, by a selector of labels. */
+  public listSystemPods(selector: string): Promise<Result<readonly Pod[]>> {
+    return this.list<Pod>(["pods", "--namespace", "kube-system", "--selector", selector]);
   }
 
   public async getNode(name: string): Promise<Result<KubernetesNode>> {
@@ -214,8 +239,7 @@ export class Kubernetes {
 
   /** Runs a command whose output does not matter. */
   public async do(args: readonly string[], input?: string): Promise<Status> {
-    return toStatus(await this.call(args, input));
+    const result = await this.call(args, input);
+    return result.ok ? OK : result;
   }
 }
-
-const toStatus = (result: Result<string>): Status => (result.ok ? OK : result);

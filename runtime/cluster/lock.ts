@@ -267,19 +267,13 @@ export class Lock {
 
   /** Unlocks a rotation, also one that another process has begun. */
   public async endRotation(): Promise<Status> {
-    for (const name of this.#own) this.#disown({ name });
-    return await this.#changeWithRetry((lease) => ({
-      ...lease,
-      nodes: lease.nodes.filter(({ isRotation }) => isRotation !== true),
-    }));
+    for (const name of this.#own) this.#disown(name);
+    return await this.#removeEntries(({ isRotation }) => isRotation === true);
   }
 
   /** Forgets a node that has left the cluster, which a killed apply may have locked. */
   public async drop({ name }: ClusterNode): Promise<void> {
-    const dropped = await this.#changeWithRetry((lease) => ({
-      ...lease,
-      nodes: lease.nodes.filter(({ node }) => node !== name),
-    }));
+    const dropped = await this.#removeEntries(({ node }) => node === name);
     unwrap(dropped, (reason) => `the lock of ${name} cannot be released: ${reason}. Apply again`);
   }
 
@@ -332,11 +326,8 @@ export class Lock {
   /** Unlocks a node that is healthy or was not changed. */
   public async release(node: ClusterNode): Promise<void> {
     if (!this.#own.has(node.name)) return;
-    const released = await this.#changeWithRetry((lease) => ({
-      ...lease,
-      nodes: lease.nodes.filter((entry) => !isOwn(node, entry)),
-    }));
-    this.#disown(node);
+    const released = await this.#removeEntries((entry) => isOwn(node, entry));
+    this.#disown(node.name);
     unwrap(released, (reason) => `the lock of ${node.name} cannot be released: ${reason}. Apply again`);
   }
 
@@ -348,7 +339,7 @@ export class Lock {
   public async fail(node: ClusterNode, expected?: HealthExpectations): Promise<void> {
     if (!this.#own.has(node.name) && expected === undefined) return;
     this.#failed.add(node.name);
-    this.#disown(node);
+    this.#disown(node.name);
     const late =
       expected === undefined ? [] : [{ ...expected, node: node.name, apply: getApplyName(), hasFailed: true }];
     const recorded = await this.#changeWithRetry(({ nodes, ...lease }) => ({
@@ -361,11 +352,15 @@ export class Lock {
     if (!recorded.ok) log.info(`the failure of ${node.name} cannot be recorded: ${recorded.reason}`);
   }
 
-  #disown({ name }: Pick<ClusterNode, "name">): void {
+  #disown(name: string): void {
     this.#own.delete(name);
     if (this.#own.size > 0) return;
     this.#stopRenewing?.();
     this.#stopRenewing = undefined;
+  }
+
+  #removeEntries(matches: (entry: ChangedNode) => boolean): Promise<Status> {
+    return this.#changeWithRetry((lease) => ({ ...lease, nodes: lease.nodes.filter((entry) => !matches(entry)) }));
   }
 
   /** Retries, since other processes may change the Lease at the same time. */

@@ -1,12 +1,46 @@
+import { isMapping } from "../common/json";
 import { log } from "../log";
 import { err, OK, ok, type Result, type Status } from "../result";
 import type { Cluster } from "./cluster";
-import { isManagedByTalos, isTalos, type ManagedObject, reassignManagers } from "./field-managers";
-import type { KubernetesObject } from "./kubernetes";
+import type { FieldManager, KubernetesObject } from "./kubernetes";
 import type { ClusterNode } from "./nodes";
 
 /** Annotation with which Talos marks the objects that it applies. */
-export const OWNER = "config.k8s.io/owning-inventory";
+const OWNER = "config.k8s.io/owning-inventory";
+
+/** Names of Talos as a field manager; before 1.13, an upgrade of Kubernetes used that of the program, such as talosctl-linux-amd64. */
+export const isTalos = (manager: string): boolean => /^talos(ctl.*)?$/.test(manager);
+
+/** Whether an entry has fields that Talos has set from a manifest. */
+export const isManagedByTalos = ({ manager = "", subresource }: FieldManager): boolean =>
+  isTalos(manager) && subresource === undefined;
+
+/** Changes the entries of Talos. There must be only one for each manager, operation and version, so those that become equal are joined. */
+export function reassignManagers(entries: readonly FieldManager[], change: FieldManager): readonly FieldManager[] {
+  const getKey = ({ manager, operation, apiVersion, subresource }: FieldManager) =>
+    // For an apply, Kubernetes does not tell versions apart.
+    [manager, operation, operation === "Apply" ? "" : apiVersion, subresource].join(" ");
+  const kept = new Map(entries.filter((entry) => !isManagedByTalos(entry)).map((entry) => [getKey(entry), entry]));
+  for (const entry of entries.filter(isManagedByTalos).map((one) => ({ ...one, ...change }))) {
+    const same = kept.get(getKey(entry));
+    kept.set(
+      getKey(entry),
+      same === undefined ? entry : { ...same, fieldsV1: mergeFields(same.fieldsV1, entry.fieldsV1) },
+    );
+  }
+  return [...kept.values()];
+}
+
+/** Joins two sets of fields. A member of a set is `{}`, or has the key "." if it has children there, too. */
+function mergeFields(a: unknown, b: unknown): unknown {
+  if (!isMapping(a) || !isMapping(b)) return a ?? b;
+  const keys = [...new Set([...Object.keys(a), ...Object.keys(b)])];
+  const isMember = keys.length > 0 && [a, b].some((set) => Object.keys(set).length === 0);
+  return {
+    ...(isMember ? { ".": {} } : {}),
+    ...Object.fromEntries(keys.map((key) => [key, mergeFields(a[key], b[key])])),
+  };
+}
 
 /**
  * Leaves an object to other tools: its fields are then recorded as set by kubectl instead of Talos. Flux takes such fields over, and
@@ -16,29 +50,23 @@ export const OWNER = "config.k8s.io/owning-inventory";
  *
  * @returns whether the object exists
  */
-export async function handOver(
+async function handOver(
   { kubernetes }: Cluster,
   kind: string,
   name: string,
   namespace: string,
 ): Promise<Result<boolean>> {
   const where = [kind, name, "--namespace", namespace];
-  const found = await kubernetes.find<ManagedObject>([...where, "--show-managed-fields"]);
+  const found = await kubernetes.find([...where, "--show-managed-fields"]);
   if (!found.ok) return found;
   if (found.value === undefined) return ok(false);
   const { resourceVersion, annotations = {}, managedFields = [] } = found.value.metadata;
-  const changes = [
-    ...(managedFields.some(isManagedByTalos)
-      ? [
-          {
-            op: "replace",
-            path: "/metadata/managedFields",
-            value: reassignManagers(managedFields, { manager: "kubectl" }),
-          },
-        ]
-      : []),
-    ...(OWNER in annotations ? [{ op: "remove", path: `/metadata/annotations/${OWNER.replace("/", "~1")}` }] : []),
-  ];
+  const changes: object[] = [];
+  if (managedFields.some(isManagedByTalos)) {
+    const value = reassignManagers(managedFields, { manager: "kubectl" });
+    changes.push({ op: "replace", path: "/metadata/managedFields", value });
+  }
+  if (OWNER in annotations) changes.push({ op: "remove", path: `/metadata/annotations/${OWNER.replace("/", "~1")}` });
   if (changes.length === 0) return ok(true);
   // Another client may change the object in between.
   const patch = JSON.stringify([{ op: "test", path: "/metadata/resourceVersion", value: resourceVersion }, ...changes]);
@@ -153,10 +181,10 @@ async function listOrphanedManifests(cluster: Cluster): Promise<Result<readonly 
     }
   }
   // A manifest may have no namespace, which Talos records as "default", or one for a cluster-scoped object.
-  const isDesired = (orphaned: InventoryEntry) =>
-    desired.has(formatReference(orphaned)) ||
-    (orphaned.namespace === "default" && desired.has(formatReference({ ...orphaned, namespace: "" })));
-  return ok(applied.filter((orphaned) => !isDesired(orphaned)));
+  const isDesired = (entry: Reference) =>
+    desired.has(formatReference(entry)) ||
+    (entry.namespace === "default" && desired.has(formatReference({ ...entry, namespace: "" })));
+  return ok(applied.filter((entry) => !isDesired(entry)));
 }
 
 /** Leftovers of the Job of another Cilium version, which may be deleted. */
@@ -196,10 +224,6 @@ export async function forgetManifests(cluster: Cluster): Promise<Status> {
   return forgotten;
 }
 
-/** Conflict that Kubernetes reports if Talos applies these objects; undefined if there is none. */
-const findConflict = (cluster: Cluster, objects: readonly Manifest[]): Promise<string | undefined> =>
-  applyAsTalos(cluster, objects, "--dry-run=server");
-
 /**
  * Applies objects as `talosctl upgrade-k8s` does, so that this finds no difference later. Returns the error of kubectl; undefined if
  * there is none.
@@ -236,17 +260,18 @@ export const isRefused = (error: string): boolean => REFUSED.test(error);
 export async function listEditedManifests(cluster: Cluster, node: ClusterNode): Promise<Result<readonly Edited[]>> {
   const manifests = await listManifests(cluster, node);
   if (!manifests.ok) return manifests;
-  if ((await findConflict(cluster, manifests.value)) === undefined) return ok([]);
+  const findConflict = (objects: readonly Manifest[]) => applyAsTalos(cluster, objects, "--dry-run=server");
+  if ((await findConflict(manifests.value)) === undefined) return ok([]);
   const edited: Edited[] = [];
   for (const manifest of manifests.value) {
-    const errorOutput = await findConflict(cluster, [manifest]);
+    const errorOutput = await findConflict([manifest]);
     if (errorOutput === undefined) continue;
     if (!isRefused(errorOutput)) return err(errorOutput);
     // Message: Apply failed with 1 conflict: conflict with "kubectl-edit" using v1: .data.Corefile
     const managers = [...errorOutput.matchAll(/conflicts? with "([^"]*)"/g)].map(([, manager = ""]) => manager);
     // A Job cannot be applied again at all, which is no edit.
     const others = [...new Set(managers.filter((manager) => !isTalos(manager)))].sort();
-    if (others.length > 0) edited.push({ object: formatReference(toReference(manifest)), by: others.join(",") });
+    if (others.length > 0) edited.push({ object: getManifestName(manifest), by: others.join(",") });
   }
   return ok(edited);
 }

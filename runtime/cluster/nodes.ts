@@ -8,6 +8,3 @@ export interface ClusterNode {
 
 /** True for control planes, which are the members of etcd. */
 export const isControlPlane = ({ machineType }: ClusterNode): boolean => machineType === "controlplane";
-
-/** Names of nodes, separated by commas. */
-export const formatNodeNames = (nodes: readonly ClusterNode[]): string => nodes.map(({ name }) => name).join(", ");

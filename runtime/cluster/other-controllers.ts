@@ -16,6 +16,9 @@ export const PROGRAMS = {
   "cinder-csi": ["cinder-csi-plugin", "volumes"],
 } as const;
 
+const listPrograms = ({ kubernetes }: Cluster, image: string) =>
+  listOrFail("the programs of the cluster", () => listWorkloadsByImage(kubernetes, image));
+
 /**
  * Refuses a second program of the same kind: both would create what one Service or claim asks for.
  *
@@ -23,12 +26,12 @@ export const PROGRAMS = {
  * @returns true if they are installed already
  */
 export async function refuseSecondController(
-  { kubernetes }: Cluster,
+  cluster: Cluster,
   program: keyof typeof PROGRAMS,
   own: readonly KubernetesObject[],
 ): Promise<boolean> {
   const [image, key] = PROGRAMS[program];
-  const all = await listOrFail("the programs of the cluster", () => listWorkloadsByImage(kubernetes, image));
+  const all = await listPrograms(cluster, image);
   const isOwn = (one: KubernetesObject) => own.some((desired) => getObjectId(desired) === getObjectId(one));
   const other = all.find((one) => !isOwn(one));
   if (other === undefined) return all.length > 0;
@@ -39,17 +42,12 @@ export async function refuseSecondController(
 }
 
 /** Refuses to add a snapshot controller beside another one, whose definitions of resources it would overwrite, too. */
-export async function refuseSecondSnapshotter(
-  { kubernetes }: Cluster,
-  own: readonly KubernetesObject[],
-): Promise<void> {
+export async function refuseSecondSnapshotter(cluster: Cluster, own: readonly KubernetesObject[]): Promise<void> {
   const desired = own.find(
     ({ metadata }) => metadata.name === "snapshot-controller" && metadata.namespace !== undefined,
   );
   if (desired === undefined) return;
-  const all = await listOrFail("the programs of the cluster", () =>
-    listWorkloadsByImage(kubernetes, "snapshot-controller"),
-  );
+  const all = await listPrograms(cluster, "snapshot-controller");
   const [other] = all;
   if (other === undefined || all.some((one) => getObjectId(one) === getObjectId(desired))) return;
   throw new Failure(
@@ -116,9 +114,9 @@ export async function refuseCloudController({ kubernetes }: Cluster): Promise<vo
 }
 
 /** The same for a cloud controller of the operator's own. Only its Secret says whether it makes load balancers, so the operator may. */
-export async function refuseForeignCloudController({ kubernetes }: Cluster): Promise<void> {
+export async function refuseForeignCloudController(cluster: Cluster): Promise<void> {
   const [image] = PROGRAMS["cloud-controller"];
-  const all = await listOrFail("the programs of the cluster", () => listWorkloadsByImage(kubernetes, image));
+  const all = await listPrograms(cluster, image);
   const other = all.map(getObjectId).find((name) => !getForcedServices().includes(name));
   if (other === undefined) return;
   throw new Failure(

@@ -2,9 +2,8 @@
  * The revision of a restored etcd. Clients with an open watch on the Kubernetes API miss changes unless it is above all that they have
  * seen, so `npm run restore` raises it to the time of the restore.
  */
-import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { writePrivate } from "../files";
+import { readIfExists, writePrivate } from "../files";
 
 /** Revisions for each second since 1970: far more than etcd can write, and few enough for clients that count in floating point. */
 export const REVISIONS_PER_SECOND = 1_000_000n;
@@ -22,7 +21,7 @@ export function recordRestore(output: string, talosconfig: string): string | und
   // Output: recovering from snapshot "…": hash …, revision 1767225600000000, total keys …
   const revision = /revision (\d+),/.exec(output)?.[1];
   const file = join(dirname(talosconfig), "restored-revision");
-  const before = BigInt((existsSync(file) ? /^\d+/.exec(readFileSync(file, "utf8"))?.[0] : undefined) ?? 0);
+  const before = BigInt(/^\d+/.exec(readIfExists(file) ?? "")?.[0] ?? 0);
   if (revision !== undefined && BigInt(revision) > before) writePrivate(file, `${revision}\n`);
   const concern = revision === undefined ? UNKNOWN : checkRevision(BigInt(revision), before);
   return concern === undefined

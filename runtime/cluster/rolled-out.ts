@@ -3,7 +3,6 @@ import type { KubernetesObject } from "./kubernetes";
 
 /** Fields of a Deployment or DaemonSet that tell how far it has replaced its pods. */
 export interface RollingWorkload extends KubernetesObject {
-  readonly metadata: KubernetesObject["metadata"] & { readonly generation?: number };
   readonly spec?: {
     readonly replicas?: number;
     readonly selector?: { readonly matchLabels?: Readonly<Record<string, string>> };

@@ -6,6 +6,7 @@ import type { Cluster } from "./cluster";
 import {
   getObjectId,
   type Kubernetes,
+  type KubernetesEvent,
   type KubernetesNode,
   type KubernetesObject,
   type Pod,
@@ -18,10 +19,6 @@ export interface Service extends KubernetesObject {
   readonly status?: {
     readonly loadBalancer?: { readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[] };
   };
-}
-
-interface Event extends KubernetesObject {
-  readonly involvedObject: KubernetesObject["metadata"];
 }
 
 /** Annotation of Services that the cloud controller serves: `ServiceAnnotationLoadBalancerID` of its loadbalancer.go. */
@@ -91,9 +88,7 @@ async function exclude({ kubernetes, workers, controlPlanes }: Cluster, node: st
     if (!rest.ok) return rest;
     hasOther = [...rest.value.values()].some(isOther);
   }
-  if (!hasOther) {
-    return err("no other node takes them");
-  }
+  if (!hasOther) return err("no other node takes them");
 
   const before = await listBalancerUpdates(kubernetes);
   if (!before.ok) return before;
@@ -120,7 +115,7 @@ const takesConnections = (node: KubernetesNode): boolean =>
 /** Services whose load balancers have got other nodes, by the version of the event, which changes when the event is repeated. */
 async function listBalancerUpdates(kubernetes: Kubernetes): Promise<Result<ReadonlyMap<string | undefined, string>>> {
   const args = ["events", "--all-namespaces", "--field-selector", "reason=UpdatedLoadBalancer"];
-  const events = await kubernetes.list<Event>(args);
+  const events = await kubernetes.list<KubernetesEvent>(args);
   if (!events.ok) return events;
   return ok(
     new Map(events.value.map((one) => [one.metadata.resourceVersion, getObjectId({ metadata: one.involvedObject })])),

@@ -6,7 +6,7 @@ import { log } from "../log";
 import { type Check, err, Failure, no, OK, ok, type Result, type Status, unwrap } from "../result";
 import { listOrFail, waitFor } from "../wait";
 import type { Cluster } from "./cluster";
-import { findCondition, type KubernetesObject, type Pod } from "./kubernetes";
+import { hasEnded, type Job, type KubernetesObject, type Pod } from "./kubernetes";
 
 /** Namespace of the cluster's own backup, and name of the CronJob in it. */
 export const BACKUP = "etcd-backup";
@@ -66,22 +66,14 @@ async function takeSnapshot(
 /** Saves a snapshot with mode 0600. */
 export async function saveSnapshot(cluster: Cluster, path: string, timeoutSeconds: number): Promise<void> {
   const taken = join(cluster.workDir, "etcd.snapshot");
-  const lastMessage = await waitFor(timeoutSeconds, "a snapshot of etcd", () =>
-    takeSnapshot(cluster, taken, timeoutSeconds),
+  const summary = unwrap(
+    await waitFor(timeoutSeconds, "a snapshot of etcd", () => takeSnapshot(cluster, taken, timeoutSeconds)),
+    (reason) =>
+      `there is no snapshot of etcd after ${timeoutSeconds}s: ${reason}. See 'talosctl etcd status'; timeouts.nodesReady sets the timeout`,
   );
-  log.info(
-    unwrap(
-      lastMessage,
-      (reason) =>
-        `there is no snapshot of etcd after ${timeoutSeconds}s: ${reason}. See 'talosctl etcd status'; timeouts.nodesReady sets the timeout`,
-    ),
-  );
+  log.info(summary);
   copyPrivate(path, taken);
   log.info(`snapshot of etcd: ${path}`);
-}
-
-interface Job extends KubernetesObject {
-  readonly status: Pick<Pod["status"], "conditions">;
 }
 
 /** Result of a backup, with the last message of its pod. */
@@ -101,10 +93,8 @@ async function getBackupResult({ kubernetes }: Cluster, name: string): Promise<R
     "--sort-by=.metadata.creationTimestamp",
   ]);
   const lastMessage = pods.ok ? pods.value.flatMap(listPodMessages).at(-1) : pods.reason;
-  const hasCondition = (type: string) => findCondition(job.value?.status ?? {}, type) !== undefined;
-  if (hasCondition("Complete") || hasCondition("Failed"))
-    return ok({ hasFailed: !hasCondition("Complete"), lastMessage: lastMessage ?? "" });
-  return err(lastMessage ?? "its pod is running");
+  if (!hasEnded(job.value)) return err(lastMessage ?? "its pod is running");
+  return ok({ hasFailed: !hasEnded(job.value, ["Complete"]), lastMessage: lastMessage ?? "" });
 }
 
 /** Reasons why a pod is not scheduled, is waiting or has ended. */
@@ -131,8 +121,7 @@ export const findBackup = ({ kubernetes }: Cluster): Promise<Result<CronJob | un
 /** Starts a backup in the cluster, and waits until it is stored and read back. */
 export async function backUp(cluster: Cluster, timeoutSeconds: number): Promise<void> {
   const name = `now-${Math.floor(Date.now() / 1000)}`;
-  const started = await startBackup(cluster, name);
-  unwrap(started, (reason) => `no backup can be started: ${reason}`);
+  unwrap(await startBackup(cluster, name), (reason) => `no backup can be started: ${reason}`);
   const { hasFailed, lastMessage } = unwrap(
     await waitFor(timeoutSeconds, "the backup of etcd", () => getBackupResult(cluster, name)),
     (reason) =>
@@ -158,10 +147,7 @@ async function startBackup(cluster: Cluster, name: string): Promise<Status> {
 
 /** Check that the cluster's own backup is not running. */
 export async function isBackupIdle({ kubernetes }: Cluster): Promise<Status> {
-  const jobs = await kubernetes.list<KubernetesObject & { readonly status?: { readonly active?: number } }>([
-    "jobs",
-    ...NAMESPACE,
-  ]);
+  const jobs = await kubernetes.list<Job>(["jobs", ...NAMESPACE]);
   if (!jobs.ok) return jobs;
   const running = jobs.value.find(({ status }) => (status?.active ?? 0) > 0);
   return running === undefined ? OK : err(`the backup ${running.metadata.name} is running`);

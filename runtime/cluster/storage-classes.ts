@@ -44,8 +44,7 @@ export async function applyClasses(cluster: Cluster, classes: readonly StorageCl
   const used = present.some(isRemoved) ? await listClaimedClasses(cluster) : new Set();
   for (const one of present) {
     const desired = findDesired(one);
-    const isOurs = isOwned(one.metadata.labels);
-    if (!isOurs || (desired !== undefined && isSame(one, desired))) continue;
+    if (!isOwned(one.metadata.labels) || (desired !== undefined && isSame(one, desired))) continue;
     if (desired === undefined && used.has(one.metadata.name)) {
       await retainClass(cluster, one.metadata.name);
       continue;
@@ -123,7 +122,6 @@ export async function refuseSecondDefault(cluster: Cluster, classes: readonly St
   );
 }
 
-/** StorageClasses that claims name. */
 async function listClaimedClasses({ kubernetes }: Cluster): Promise<ReadonlySet<unknown>> {
   const claims = () => kubernetes.list<Claim>(["persistentvolumeclaims", "--all-namespaces"]);
   const all = await listOrFail("the claims of the cluster", claims);

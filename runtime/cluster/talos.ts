@@ -4,7 +4,6 @@ import { type Check, err, no, OK, ok, type Result, type Status } from "../result
 /** Output of `talosctl get`. */
 interface Resource<Spec> {
   readonly metadata: { readonly id: string };
-  readonly node: string;
   readonly spec: Spec;
 }
 
@@ -22,7 +21,7 @@ export class Talos {
   readonly #renew: (() => Promise<void>) | undefined;
 
   /**
-   * @param seconds - default time limit of a call
+   * @param timeoutSeconds - default time limit of a call
    * @param renew - called before each call, to replace a talosconfig that expires soon
    */
   public constructor(
@@ -40,10 +39,10 @@ export class Talos {
     address: string,
     args: readonly string[],
     timeoutSeconds = this.#timeoutSeconds,
-    wholeReason = false,
+    hasFullReason = false,
   ): Promise<Result<string>> {
     await this.#renew?.();
-    return await exec({ ...this.buildCall(address, args, timeoutSeconds), hasFullReason: wholeReason });
+    return await exec({ ...this.buildCall(address, args, timeoutSeconds), hasFullReason });
   }
 
   /** Arguments of a call, for callers that need its complete output. */

@@ -6,7 +6,6 @@ import { isRolledOut, type RollingWorkload } from "./rolled-out";
 
 /** Fields of a Deployment or DaemonSet that an apply reads. */
 interface Workload extends RollingWorkload {
-  readonly kind?: string;
   readonly spec: { readonly replicas?: number; readonly template: { readonly spec: Pick<Pod["spec"], "containers"> } };
 }
 

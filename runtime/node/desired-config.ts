@@ -1,25 +1,22 @@
 import { preserveCiliumVersion } from "../cluster/cilium";
 import type { Cluster } from "../cluster/cluster";
-import type { Pod } from "../cluster/kubernetes";
 import { type ClusterNode, isControlPlane } from "../cluster/nodes";
 import { getMinor } from "../cluster/versions";
 import { log } from "../log";
 import { Failure, ok, type Result } from "../result";
 import { waitFor } from "../wait";
-import { checkDisks, type Disks, getExistingVolumes } from "./disks";
+import { checkDisks, type DiskState, getExistingVolumes } from "./disks";
 import { render, type RenderOptions } from "./render";
 import type { NodeSpec, Release } from "./spec";
 import { parseVolumes } from "./volume-layout";
 import { isUnmounting, removeUnmountedVolumes } from "./without-volumes";
 
 /** What a config is rendered for. */
-export interface NodeState {
-  readonly config: string;
+export interface NodeState extends DiskState {
   /** Image of the kubelet, and the version of Kubernetes. */
   readonly kubelet: string;
   readonly kubernetes: string;
   readonly release: Pick<Release, "version">;
-  readonly disks: Disks;
 }
 
 /** Image without its digest: `ghcr.io/siderolabs/kubelet:v1.36.3@sha256:…`. */
@@ -83,7 +80,7 @@ export function renderForNode(desired: NodeSpec, current: NodeState, pin: Render
     blocksMetadata: desired.blocksMetadata && getMinor(current.release.version) >= 13,
   };
   const patches = getImageTag(kubelet) === kubernetes ? [] : [{ machine: { kubelet: { image: kubelet } } }];
-  return render(input, { patches, ...(pin === undefined ? {} : { pin }) });
+  return render(input, { patches, pin });
 }
 
 /**
@@ -110,13 +107,7 @@ async function findOlderKubernetes(cluster: Cluster, node: ClusterNode, own: str
 
 /** Images of the API servers on the other nodes. Talos knows them while none of them runs. */
 async function listOtherApiServers(cluster: Cluster, { name }: ClusterNode): Promise<Result<readonly string[]>> {
-  const pods = await cluster.kubernetes.list<Pod>([
-    "pods",
-    "--namespace",
-    "kube-system",
-    "--selector",
-    "k8s-app=kube-apiserver",
-  ]);
+  const pods = await cluster.kubernetes.listSystemPods("k8s-app=kube-apiserver");
   const others = pods.ok ? pods.value.filter(({ spec }) => spec.nodeName !== name) : [];
   const images = others.map(({ spec }) => spec.containers[0]?.image ?? "");
   if (images.length > 0) return ok(images);

@@ -16,11 +16,7 @@ const INSTALL_IMAGE_KEY = "machine.install.image";
  * has one, as a prefix.
  */
 export function diffConfigs(running: string, desired: string, ignored: readonly string[] = []): string[] {
-  const [before, after] = [running, desired].map((text) =>
-    Object.fromEntries(
-      Object.entries(parseConfigDocuments(text)).map(([name, document]) => [name, stripPinnedContents(document)]),
-    ),
-  ) as [Mapping, Mapping];
+  const [before, after] = [parseComparable(running), parseComparable(desired)];
   return listKeys(before, after)
     .flatMap((document) => {
       const keys = diffKeys(before[document], after[document]);
@@ -41,10 +37,6 @@ export const parseConfigDocuments = (text: string): Readonly<Record<string, Mapp
     }),
   );
 
-/** Value at a path of keys; undefined if one of them is missing. */
-export const getNested = (value: unknown, ...path: readonly string[]): unknown =>
-  path.reduce<unknown>((inner, key) => (isMapping(inner) ? inner[key] : undefined), value);
-
 const listKeys = (...mappings: readonly Mapping[]) => [...new Set(mappings.flatMap(Object.keys))];
 
 function diffKeys(before: unknown, after: unknown): string[] {
@@ -56,15 +48,14 @@ function diffKeys(before: unknown, after: unknown): string[] {
   });
 }
 
-interface Manifest {
-  readonly name: string;
-}
+const parseComparable = (text: string): Mapping =>
+  Object.fromEntries(Object.entries(parseConfigDocuments(text)).map(([name, one]) => [name, stripPinnedContents(one)]));
 
 /** Compares pinned manifests only by name, which contains the checksum: see `stubPinnedManifest`. */
 function stripPinnedContents(document: Mapping): Mapping {
   const cluster = document["cluster"];
   if (!isMapping(cluster) || !Array.isArray(cluster["inlineManifests"])) return document;
-  const manifests = (cluster["inlineManifests"] as readonly Manifest[]).map((manifest) =>
+  const manifests = (cluster["inlineManifests"] as readonly { readonly name: string }[]).map((manifest) =>
     manifest.name.startsWith("pinned-") ? { name: manifest.name } : manifest,
   );
   return { ...document, cluster: { ...cluster, inlineManifests: manifests } };

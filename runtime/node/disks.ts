@@ -23,7 +23,7 @@ export const listDisks = ({ talos }: Cluster, address: string): Promise<Result<D
   talos.list<VolumeStatus>(address, "volumestatus");
 
 /** A node's config, and its disks, which differ if it has taken a config that they cannot follow. */
-interface DiskState {
+export interface DiskState {
   readonly config: string;
   readonly disks: Disks;
 }

@@ -4,7 +4,7 @@ import type { NodeFacts } from "./spec";
 
 /** Documents that are merged before all patches, so that patches can add to them. */
 export const buildOwnPatches = (facts: NodeFacts, kubernetesVersion: string): readonly Json[] => [
-  ...facts.endpointAddresses.map(buildStaticHost(facts.endpoint)),
+  ...facts.endpointAddresses.map((address) => buildStaticHost(facts.endpoint, address)),
   ...(facts.blocksMetadata ? [NO_METADATA] : []),
   ...facts.ownAddresses.map(({ component, address }) => buildAddressPatch(component, address)),
   ...buildInterfacePatches(facts),
@@ -18,14 +18,12 @@ export const buildOwnPatches = (facts: NodeFacts, kubernetesVersion: string): re
  * With a static host, a node can join without DNS, without access to a floating IP from its own network, and with any
  * source address that a router gives to outgoing traffic.
  */
-const buildStaticHost =
-  (endpoint: string) =>
-  (address: string): Json => ({
-    apiVersion: "v1alpha1",
-    kind: "StaticHostConfig",
-    name: address,
-    hostnames: [endpoint],
-  });
+const buildStaticHost = (endpoint: string, address: string): Json => ({
+  apiVersion: "v1alpha1",
+  kind: "StaticHostConfig",
+  name: address,
+  hostnames: [endpoint],
+});
 
 /** Name of the document that blocks the metadata service for nodes and pods; Talos itself reads the config drive. */
 export const METADATA_ROUTE = "169.254.169.254/32";
@@ -72,12 +70,11 @@ const ENCRYPTION: Json = { machine: { systemDiskEncryption: { state: BY_NODE_ID,
  */
 export function encryptEtcdVolume(config: string, facts: NodeFacts): string {
   if (!facts.encryptsDisks || facts.etcdVolumeGiB === undefined || facts.keepsEtcdPlain === true) return config;
-  const encrypt = (text: string) => {
+  return mapDocuments(config, (text) => {
     const { kind, name, encryption } = (parse(text) ?? {}) as Readonly<Record<string, unknown>>;
     const isPlain = kind === "VolumeConfig" && name === "ETCD" && encryption === undefined;
     return isPlain ? `${text.trimEnd()}\n${stringify({ encryption: BY_NODE_ID })}` : text;
-  };
-  return mapDocuments(config, encrypt);
+  });
 }
 
 /**
@@ -127,7 +124,8 @@ export function restoreDiskSelectors(config: string, { volumes }: NodeFacts): st
   });
 }
 
-const mapDocuments = (config: string, change: (text: string) => string): string =>
+/** Changes the text of each document of a config. */
+export const mapDocuments = (config: string, change: (text: string) => string): string =>
   config
     .split(/^(?=---$)/m)
     .map(change)

@@ -26,16 +26,16 @@ export interface RenderOptions {
 
 /** Renders a node's machine config with talosctl, from the cluster's secrets and patches. */
 export async function render(input: MachineConfigInput, options: RenderOptions = {}): Promise<string> {
-  const { node, secrets, secretPatches: secretFiles } = input;
+  const { node, secrets, secretPatches } = input;
   const texts = await serializePatches(input, options);
-  for (const path of secretFiles) {
+  for (const path of secretPatches) {
     if (existsSync(path)) continue;
     throw new Failure(
       `${path} cannot be read on this machine; patches.secret names it, and the machine config of ${node} needs it`,
     );
   }
   const directory = join(ensureWorkDir(secrets), `patches-${node}`);
-  const generated = await exec(buildGenConfigCall(input, texts, secretFiles, directory));
+  const generated = await exec(buildGenConfigCall(input, texts, secretPatches, directory));
   rmSync(directory, { recursive: true });
   const config = unwrap(generated, (reason) => {
     const failure = `talosctl cannot render the machine config of ${node}`;
@@ -43,7 +43,7 @@ export async function render(input: MachineConfigInput, options: RenderOptions =
       return `${failure}: it is older than 1.13; install the version in talos.version`;
     }
     // The message of talosctl may quote the secret files.
-    return secretFiles.length > 0 || input.registryCredentials.length > 0
+    return secretPatches.length > 0 || input.registryCredentials.length > 0
       ? `${failure}; check the patches of this node, and the files of patches.secret: each must be a valid patch by itself`
       : `${failure}: ${reason}; check the patches of this node`;
   });
@@ -83,13 +83,13 @@ export function buildGenConfigCall(
   // talosctl applies --config-patch to both roles, so it could not delete what only one of them has.
   const option = input.machineType === "worker" ? "--config-patch-worker" : "--config-patch-control-plane";
   const args = [
-    // Without --additional-sans, the certificate of the Talos API has the node's names and addresses, and not the endpoint.
     "gen",
     "config",
     input.cluster,
     `https://${input.endpoint}:6443`,
     "--with-secrets",
     input.secrets,
+    // Without it, the certificate of the Talos API has the node's names and addresses, and not the endpoint.
     "--additional-sans",
     input.sans.join(","),
     "--kubernetes-version",

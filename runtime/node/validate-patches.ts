@@ -82,9 +82,9 @@ async function findErrors(samples: Samples, sample: Sample, secrets: string, dir
     /** Validates with only the first patches of the cluster file. */
     const validateFirst = async (count: number): Promise<Validation> => {
       const used = parts.filter((part) => written.indexOf(part) < count);
-      const outcome = validations.get(count) ?? (await validateParts(input, used, directory));
-      validations.set(count, outcome);
-      return outcome;
+      const validation = validations.get(count) ?? (await validateParts(input, used, directory));
+      validations.set(count, validation);
+      return validation;
     };
     const { reasons, isRendered } = await validateFirst(written.length);
     for (const reason of reasons) {
@@ -92,8 +92,8 @@ async function findErrors(samples: Samples, sample: Sample, secrets: string, dir
       let [lastGood, firstBad] = [-1, written.length];
       while (firstBad - lastGood > 1) {
         const middle = Math.ceil((lastGood + firstBad) / 2);
-        const outcome = await validateFirst(middle);
-        if (isRendered ? outcome.reasons.includes(reason) : !outcome.isRendered) firstBad = middle;
+        const validation = await validateFirst(middle);
+        if (isRendered ? validation.reasons.includes(reason) : !validation.isRendered) firstBad = middle;
         else lastGood = middle;
       }
       const part = written[firstBad - 1];

@@ -1,5 +1,5 @@
-import { isMapping } from "../common/json";
-import { getNested, type Mapping, parseConfigDocuments } from "./differences";
+import { getValueAt, isMapping } from "../common/json";
+import { type Mapping, parseConfigDocuments } from "./differences";
 
 /** Key of an encrypted volume. */
 export interface Key {
@@ -47,15 +47,15 @@ const PREFIXES: Readonly<Record<string, string>> = {
  */
 export function parseVolumes(config: string): ReadonlyMap<string, Volume> {
   const documents = parseConfigDocuments(config);
-  const machine = getNested(documents[""], "machine");
-  const volumes = new Map(toList(getNested(machine, "disks")).flatMap(parsePartitions));
+  const machine = getValueAt(documents[""], ["machine"]);
+  const volumes = new Map(toList(getValueAt(machine, ["disks"])).flatMap(parsePartitions));
   for (const name of ["STATE", "EPHEMERAL", ...DIRECTORIES]) {
     const document = documents[`VolumeConfig ${name}`] ?? {};
     const isDirectory = DIRECTORIES.includes(name) && !isSet(document["provisioning"]);
     // The document takes precedence.
     const encryption = isSet(document["encryption"])
       ? document["encryption"]
-      : getNested(machine, "systemDiskEncryption", name.toLowerCase());
+      : getValueAt(machine, ["systemDiskEncryption", name.toLowerCase()]);
     const settings = isDirectory ? parseSettings({}) : parseSettings({ ...document, encryption });
     volumes.set(name, { name, isSystem: true, type: isDirectory ? "directory" : "partition", ...settings });
   }
@@ -71,7 +71,7 @@ export function parseVolumes(config: string): ReadonlyMap<string, Volume> {
       isSystem: isImageCache,
       type,
       ...parseSettings(document),
-      filesystem: hasFilesystem ? toText(getNested(document, "filesystem", "type")) || "xfs" : undefined,
+      filesystem: hasFilesystem ? toText(getValueAt(document, ["filesystem", "type"])) || "xfs" : undefined,
     });
   }
   return volumes;
@@ -82,23 +82,23 @@ const toList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? v
 const toText = (value: unknown): string => (typeof value === "string" || typeof value === "number" ? `${value}` : "");
 
 function parseSettings({ encryption, provisioning, filesystem }: Mapping) {
-  const keys = toList(getNested(encryption, "keys")).map((key): Key => {
-    const kind = ["static", "nodeID", "kms", "tpm"].find((one) => isMapping(getNested(key, one))) ?? "";
+  const keys = toList(getValueAt(encryption, ["keys"])).map((key): Key => {
+    const kind = ["static", "nodeID", "kms", "tpm"].find((one) => isMapping(getValueAt(key, [one]))) ?? "";
     // The options of a TPM key are stored with it on the disk.
-    const source = [kind === "tpm" ? {} : getNested(key, kind), getNested(key, "lockToState") === true];
-    return { slot: Number(getNested(key, "slot") ?? 0), kind, source };
+    const source = [kind === "tpm" ? {} : getValueAt(key, [kind]), getValueAt(key, ["lockToState"]) === true];
+    return { slot: Number(getValueAt(key, ["slot"]) ?? 0), kind, source };
   });
-  const cipher = ["cipher", "keySize", "blockSize"].map((key) => getNested(encryption, key));
+  const cipher = ["cipher", "keySize", "blockSize"].map((key) => getValueAt(encryption, [key]));
   return {
     isEncrypted: isMapping(encryption),
     keys: keys.sort((a, b) => a.slot - b.slot),
-    creation: [provisioning, getNested(filesystem, "xfs"), cipher],
+    creation: [provisioning, getValueAt(filesystem, ["xfs"]), cipher],
   };
 }
 
 function parsePartitions(disk: unknown): readonly (readonly [id: string, Volume])[] {
-  const device = toText(getNested(disk, "device"));
-  return toList(getNested(disk, "partitions")).map((partition, index) => [
+  const device = toText(getValueAt(disk, ["device"]));
+  return toList(getValueAt(disk, ["partitions"])).map((partition, index) => [
     `${device}-${index + 1}`,
     {
       name: `partition ${index + 1} of ${device}`,
@@ -106,8 +106,8 @@ function parsePartitions(disk: unknown): readonly (readonly [id: string, Volume]
       type: "partition",
       ...parseSettings({}),
       device,
-      mount: toText(getNested(partition, "mountpoint")),
-      size: toText(getNested(partition, "size") ?? 0),
+      mount: toText(getValueAt(partition, ["mountpoint"])),
+      size: toText(getValueAt(partition, ["size"]) ?? 0),
     },
   ]);
 }

@@ -1,6 +1,7 @@
 import { parse } from "yaml";
 import type { ClusterNode } from "../cluster/nodes";
-import { getNested } from "./differences";
+import type { Mapping } from "./differences";
+import { mapDocuments } from "./own-patches";
 import type { NodeSpec } from "./spec";
 
 /** A node that keeps its release and its config, except for some volumes. */
@@ -47,12 +48,7 @@ export const isUnmounting = (desired: NodeSpec): desired is Unmounting => "unmou
 
 /** A config without the volumes that go; the text of the other documents stays. */
 export const removeUnmountedVolumes = ({ unmounts }: Unmounting, config: string): string =>
-  config
-    .split(/^(?=---$)/m)
-    .filter((text) => {
-      const document: unknown = parse(text);
-      return (
-        getNested(document, "kind") !== "UserVolumeConfig" || !unmounts.includes(String(getNested(document, "name")))
-      );
-    })
-    .join("");
+  mapDocuments(config, (text) => {
+    const { kind, name } = (parse(text) ?? {}) as Mapping;
+    return kind === "UserVolumeConfig" && unmounts.includes(String(name)) ? "" : text;
+  });

@@ -1,12 +1,7 @@
 import type { Cluster } from "../../runtime/cluster/cluster";
 import { listNotReady } from "../../runtime/cluster/health";
-import {
-  type Kubernetes,
-  type KubernetesNode,
-  type Pod,
-  reportsReady,
-  type Taint,
-} from "../../runtime/cluster/kubernetes";
+import { type KubernetesNode, type Pod, reportsReady, type Taint } from "../../runtime/cluster/kubernetes";
+import { CONTROL_PLANE } from "../../runtime/cluster/node-labels";
 import { formatSelector, type RollingWorkload } from "../../runtime/cluster/rolled-out";
 import { findPodProblems } from "../../runtime/cluster/workloads";
 import { log } from "../../runtime/log";
@@ -35,7 +30,7 @@ export async function requireAddons({ cluster, timeoutSeconds }: Rollout, manife
     );
   };
   const requireDeployment = (name: string, namespace = "kube-system") =>
-    requireRunning(name, namespace, () => runsDeployment(cluster.kubernetes, namespace, name));
+    requireRunning(name, namespace, () => runsDeployment(cluster, namespace, name));
   const checkAgents = () => runsAgents(cluster);
   // A crashing pod is Ready for a moment after each start.
   await requireRunning("the pod network", "kube-system", () =>
@@ -50,7 +45,7 @@ export async function requireAddons({ cluster, timeoutSeconds }: Rollout, manife
 
 /** Check of the pod network on the Ready nodes of the cluster file. */
 async function runsAgents(cluster: Cluster): Promise<Check> {
-  const pods = await cluster.kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", AGENTS]);
+  const pods = await cluster.kubernetes.listSystemPods(AGENTS);
   if (!pods.ok) return pods;
   const unready = new Map(pods.value.filter((pod) => !reportsReady(pod)).map((pod) => [pod.spec.nodeName, pod]));
   const names = cluster.nodes.flatMap(({ name }) => (unready.has(name) ? name : []));
@@ -65,10 +60,10 @@ async function runsAgents(cluster: Cluster): Promise<Check> {
 /** Taints that go by themselves. A cordon does not. */
 const TRANSIENT_TAINTS = /^node\.(kubernetes|cilium)\.io\/(?!unschedulable)/;
 /** Taints that CoreDNS and the approver tolerate, and metrics-server does not. */
-const TOLERATED = ["node-role.kubernetes.io/control-plane", "node.cloudprovider.kubernetes.io/uninitialized"];
+const TOLERATED = [CONTROL_PLANE, "node.cloudprovider.kubernetes.io/uninitialized"];
 
 /** Check that a Deployment has a ready pod and no outdated one, if the cluster has it and a node can take its pods. */
-async function runsDeployment(kubernetes: Kubernetes, namespace: string, name: string): Promise<Check> {
+async function runsDeployment({ kubernetes }: Cluster, namespace: string, name: string): Promise<Check> {
   const found = await kubernetes.find<RollingWorkload>(["deployment", name, "--namespace", namespace]);
   if (!found.ok) return found;
   if (found.value === undefined || found.value.spec?.replicas === 0) return OK;
@@ -84,12 +79,7 @@ async function runsDeployment(kubernetes: Kubernetes, namespace: string, name: s
     log.info(`warning: no pod of ${name} can start, since every node has a taint that it does not tolerate`);
     return OK;
   }
-  const pods = await kubernetes.list<Pod>([
-    "pods",
-    "--selector",
-    formatSelector(found.value),
-    "--namespace",
-    namespace,
-  ]);
+  const selector = formatSelector(found.value);
+  const pods = await kubernetes.list<Pod>(["pods", "--selector", selector, "--namespace", namespace]);
   return pods.ok ? no(pods.value.flatMap(findPodProblems).at(0) ?? "no new pod is ready") : pods;
 }

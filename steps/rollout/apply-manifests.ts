@@ -1,13 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
-import { redactValues } from "../../runtime/cluster/api-errors";
 import type { Cluster } from "../../runtime/cluster/cluster";
-import { isManagedByTalos, isTalos, type ManagedObject, reassignManagers } from "../../runtime/cluster/field-managers";
+import type { KubernetesObject } from "../../runtime/cluster/kubernetes";
+import { redactValues } from "../../runtime/cluster/manifest-errors";
 import {
   applyAsTalos,
   getForcedManifests,
   getManifestName,
+  isManagedByTalos,
   isRefused,
+  isTalos,
   type Manifest,
+  reassignManagers,
   toReference,
 } from "../../runtime/cluster/manifests";
 import { log } from "../../runtime/log";
@@ -67,7 +70,7 @@ async function applyOne(cluster: Cluster, object: Manifest, last: unknown): Prom
   const { kind, name, namespace } = toReference(object);
   const where = [kind, name, "--namespace", namespace || "default"];
   // Without a version, this finds the object in any.
-  const found = await kubernetes.find<ManagedObject>([...where, "--show-managed-fields"]);
+  const found = await kubernetes.find([...where, "--show-managed-fields"]);
   if (!found.ok && !found.reason.includes("doesn't have a resource type")) return classifyError(object, found.reason);
   const live = found.ok ? found.value : undefined;
   const forced = getForcedManifests().includes(getManifestName(object)) ? ["--force-conflicts"] : [];
@@ -95,7 +98,7 @@ async function applyOne(cluster: Cluster, object: Manifest, last: unknown): Prom
 async function migrateFieldManagers(
   { kubernetes }: Cluster,
   where: readonly string[],
-  live: ManagedObject | undefined,
+  live: KubernetesObject | undefined,
 ): Promise<string | undefined> {
   const { resourceVersion, managedFields = [] } = live?.metadata ?? {};
   if (!managedFields.some((entry) => isManagedByTalos(entry) && entry.operation === "Update")) return undefined;
@@ -130,10 +133,8 @@ async function applyPreservingEdits(
       `it was edited in Kubernetes where the manifest has changed: ${details}. To lose the edit: FORCE_MANIFESTS="${name}" tofu apply; to keep it, see docs/changes.md`,
     );
   }
-  if (edits.length > 0) {
-    log.info(`${name} keeps what was edited in Kubernetes: ${edits.map(({ path }) => path).join(", ")}`);
-  }
   const paths = edits.map(({ path }) => path);
+  if (paths.length > 0) log.info(`${name} keeps what was edited in Kubernetes: ${paths.join(", ")}`);
   const rest = await applyAsTalos(cluster, [omitFields(object, paths)], "--force-conflicts");
   return rest === undefined ? OK : classifyError(object, rest);
 }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { getMinor } from "../../runtime/cluster/versions";
-import { isMapping } from "../../runtime/common/json";
-import { getNested, type Mapping, parseConfigDocuments } from "../../runtime/node/differences";
+import { getValueAt, isMapping } from "../../runtime/common/json";
+import { type Mapping, parseConfigDocuments } from "../../runtime/node/differences";
 
 type Documents = Readonly<Record<string, Mapping>>;
 
@@ -20,8 +20,6 @@ const filterByKind = (documents: Documents, kind: string): Documents =>
 const omitKeys = (value: unknown, ...keys: readonly string[]): unknown =>
   isMapping(value) ? Object.fromEntries(Object.entries(value).filter(([key]) => !keys.includes(key))) : value;
 
-const getMainDocument = (documents: Documents): Mapping => documents[""] ?? {};
-
 /** Talos up to 1.13 reports some changes that need a reboot itself; 1.14 reports none. */
 const BOOT_SETTINGS: readonly BootSetting[] = [
   {
@@ -29,9 +27,9 @@ const BOOT_SETTINGS: readonly BootSetting[] = [
     // Talos 1.14 restarts containerd with its new settings.
     until: 14,
     select: (documents) => {
-      const registries = getNested(getMainDocument(documents), "machine", "registries", "config");
+      const registries = getValueAt(documents[""], ["machine", "registries", "config"]);
       const passwords = Object.entries(isMapping(registries) ? registries : {}).flatMap(([host, config]) => {
-        const auth = getNested(config, "auth");
+        const auth = getValueAt(config, ["auth"]);
         return auth === undefined ? [] : [[host, auth]];
       });
       return [filterByKind(documents, "RegistryAuthConfig"), passwords];
@@ -42,7 +40,7 @@ const BOOT_SETTINGS: readonly BootSetting[] = [
   {
     what: "the environment of services",
     select: (documents) => [
-      getNested(getMainDocument(documents), "machine", "env"),
+      getValueAt(documents[""], ["machine", "env"]),
       filterByKind(documents, "EnvironmentConfig"),
     ],
   },
@@ -50,20 +48,12 @@ const BOOT_SETTINGS: readonly BootSetting[] = [
     what: "settings of etcd",
     // These need no reboot: etcd keeps the addresses that it has chosen, and its keys are renewed while it runs.
     select: (documents) => {
-      const left = omitKeys(
-        getNested(getMainDocument(documents), "cluster", "etcd"),
-        "ca",
-        "subnet",
-        "advertisedSubnets",
-      );
+      const left = omitKeys(getValueAt(documents[""], ["cluster", "etcd"]), "ca", "subnet", "advertisedSubnets");
       return isMapping(left) && Object.keys(left).length === 0 ? undefined : left;
     },
   },
-  {
-    what: "workload isolation",
-    select: (documents) => filterByKind(documents, "SecurityProfileConfig"),
-  },
-  { what: "files", select: (documents) => getNested(getMainDocument(documents), "machine", "files") },
+  { what: "workload isolation", select: (documents) => filterByKind(documents, "SecurityProfileConfig") },
+  { what: "files", select: (documents) => getValueAt(documents[""], ["machine", "files"]) },
 ];
 
 /** Names of the changed settings that this version of Talos applies only at boot. */
@@ -78,17 +68,18 @@ export function listBootOnlyChanges(talos: string, running: string, desired: str
   ].sort();
 }
 
+/** Parameters of kernel modules, by their names. */
+function parseModules(documents: Documents): ReadonlyMap<unknown, unknown> {
+  const modules = getValueAt(documents[""], ["machine", "kernel", "modules"]);
+  const list = [
+    ...(Array.isArray(modules) ? (modules as readonly unknown[]) : []),
+    ...Object.values(filterByKind(documents, "KernelModuleConfig")),
+  ];
+  return new Map(list.map((module) => [getValueAt(module, ["name"]), getValueAt(module, ["parameters"])]));
+}
+
 /** New modules are loaded at once with their parameters; loaded ones keep theirs. */
 function changesLoadedModule(before: Documents, after: Documents): boolean {
-  const [loaded, desired] = [before, after].map((documents) => {
-    const modules = getNested(getMainDocument(documents), "machine", "kernel", "modules");
-    const list = [
-      ...(Array.isArray(modules) ? (modules as readonly unknown[]) : []),
-      ...Object.values(filterByKind(documents, "KernelModuleConfig")),
-    ];
-    return new Map(list.map((module) => [getNested(module, "name"), getNested(module, "parameters")]));
-  });
-  return [...(loaded ?? [])].some(
-    ([name, parameters]) => desired?.has(name) === true && !isDeepStrictEqual(parameters, desired.get(name)),
-  );
+  const [loaded, desired] = [parseModules(before), parseModules(after)];
+  return [...loaded].some(([name, old]) => desired.has(name) && !isDeepStrictEqual(old, desired.get(name)));
 }

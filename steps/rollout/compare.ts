@@ -153,14 +153,15 @@ async function findNewestTalos({ kubernetes }: Cluster, own: string): Promise<st
 /** Has the node validate a config, and finds out if it needs a reboot. */
 async function planConfigChange(
   { cluster, allowReboots, timeoutSeconds }: Rollout,
-  { name, address }: ClusterNode,
+  node: ClusterNode,
   current: RunningState,
   config: string,
   atBoot: readonly string[],
 ): Promise<ConfigChange> {
+  const { name } = node;
   const output = unwrap(
     await waitFor(timeoutSeconds, `${name} to check its machine config`, () =>
-      sendConfig(cluster, name, address, config, ["--dry-run"]),
+      sendConfig(cluster, node, config, "--dry-run"),
     ),
     (reason) =>
       `${name} has not checked its machine config after ${timeoutSeconds}s: ${reason}. Repair the node, then apply again`,
@@ -176,16 +177,10 @@ async function planConfigChange(
 }
 
 /** Applies a config. Fails if the node refuses it, or does not answer. */
-export async function applyConfig(
-  cluster: Cluster,
-  name: string,
-  address: string,
-  config: string,
-  options: readonly string[],
-): Promise<string> {
-  return unwrap(
-    await sendConfig(cluster, name, address, config, options),
-    (reason) => `${name} has not answered, and may or may not have its new machine config: ${reason}. Apply again`,
+export async function applyConfig(cluster: Cluster, node: ClusterNode, config: string, mode: string): Promise<void> {
+  unwrap(
+    await sendConfig(cluster, node, config, "--mode", mode),
+    (reason) => `${node.name} has not answered, and may or may not have its new machine config: ${reason}. Apply again`,
   );
 }
 
@@ -196,10 +191,9 @@ const TRANSPORT_ERROR =
 /** Sends a config, and fails if it is refused. talosctl may quote secrets of the config, so only the line with the error is printed. */
 async function sendConfig(
   cluster: Cluster,
-  name: string,
-  address: string,
+  { name, address }: ClusterNode,
   config: string,
-  options: readonly string[],
+  ...options: readonly string[]
 ): Promise<Result<string>> {
   const file = join(cluster.workDir, `${name}.yaml`);
   writeFileSync(file, config, { mode: 0o600 });

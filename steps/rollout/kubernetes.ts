@@ -1,6 +1,5 @@
 import { revokeCiliumRights } from "../../runtime/cluster/cilium";
 import { areOthersHealthy, areReady, isUp, staysHealthy } from "../../runtime/cluster/health";
-import type { Pod } from "../../runtime/cluster/kubernetes";
 import { forgetManifests, getForcedManifests, listEditedManifests } from "../../runtime/cluster/manifests";
 import type { ClusterNode } from "../../runtime/cluster/nodes";
 import { backUpBefore } from "../../runtime/cluster/snapshot";
@@ -10,7 +9,7 @@ import { log } from "../../runtime/log";
 import { getRelease, getTalosctlVersion } from "../../runtime/node/release";
 import { checkAll, Failure, no, ok, type Result, unwrap } from "../../runtime/result";
 import { waitFor } from "../../runtime/wait";
-import type { Rollout } from "./context";
+import { NO_VERSION, queryTalos, type Rollout } from "./context";
 
 /**
  * Annotation of the first control plane during an upgrade. An interrupted upgrade may have changed all versions, but not all
@@ -24,7 +23,7 @@ async function listRunningVersions({ cluster }: Rollout): Promise<Result<readonl
   // Other nodes, such as virtual kubelets, have versions of their own.
   const nodes = await kubernetes.getNodes(cluster.nodes.map(({ name }) => name));
   if (!nodes.ok) return nodes;
-  const pods = await kubernetes.list<Pod>(["pods", "--namespace", "kube-system", "--selector", "tier=control-plane"]);
+  const pods = await kubernetes.listSystemPods("tier=control-plane");
   if (!pods.ok) return pods;
   const found = [
     ...[...nodes.value.values()].map(({ status }) => status.nodeInfo.kubeletVersion),
@@ -57,20 +56,13 @@ async function checkEdits({ cluster, timeoutSeconds }: Rollout, node: ClusterNod
  *
  * https://github.com/siderolabs/talos/blob/v1.14.1/pkg/cluster/kubernetes/talos_managed.go
  */
-async function checkClient(
-  { cluster, timeoutSeconds }: Rollout,
-  { name, address }: ClusterNode,
-  talos: string,
-): Promise<void> {
+async function checkClient(rollout: Rollout, node: ClusterNode, talos: string): Promise<void> {
   const client = await getTalosctlVersion();
-  const talosRelease = unwrap(
-    await waitFor(timeoutSeconds, `the Talos API of ${name}`, () => getRelease(cluster, address)),
-    (reason) => `${name} does not report its version of Talos: ${reason}. Apply again`,
-  );
-  const version = talos || talosRelease.version;
+  const running = await queryTalos(rollout, node, () => getRelease(rollout.cluster, node.address), NO_VERSION);
+  const version = talos || running.version;
   if (client === undefined || getMinor(client) >= getMinor(version)) return;
   throw new Failure(
-    `talosctl on this machine is ${client}, and ${name} ${version === talosRelease.version ? "runs" : "gets"} Talos ${version}: an older talosctl cannot upgrade its Kubernetes reliably. Install talosctl ${version} or newer, then apply again. Kubernetes is not touched`,
+    `talosctl on this machine is ${client}, and ${node.name} ${version === running.version ? "runs" : "gets"} Talos ${version}: an older talosctl cannot upgrade its Kubernetes reliably. Install talosctl ${version} or newer, then apply again. Kubernetes is not touched`,
   );
 }
 
@@ -192,6 +184,10 @@ async function getNoPruneArgs(): Promise<readonly string[]> {
   return text.includes("prune") || !text.includes("--pre-pull-images") ? ["--manifests-no-prune"] : [];
 }
 
+/** Number of lines printed for a failed upgrade. */
+const FAILURE_LINES = 12;
+
+/** Prints the progress of the upgrade. Keeps its output for a failure, without the diffs of manifests, which include Secrets. */
 async function upgrade(
   { cluster }: Rollout,
   { address }: ClusterNode,
@@ -201,54 +197,28 @@ async function upgrade(
 ): Promise<void> {
   const endpoint = `https://${cluster.endpoint}:6443`;
   const args = ["upgrade-k8s", "--to", version.replace(/^v/, ""), "--endpoint", endpoint, ...options];
-  const progress = new Progress(cluster.nodes, version);
-  const { status } = await programs.run({
-    ...cluster.talos.buildCall(address, args, timeoutSeconds),
-    onLine: (line) => {
-      progress.add(line);
-    },
-  });
+  const steps = cluster.nodes.length + 3 * cluster.controlPlanes.length;
+  const kept: string[] = [];
+  let component = "";
+  let done = 0;
+  let isInDiff = false;
+  const onLine = (line: string) => {
+    component = /^updating "?(kube[\w-]*)/.exec(line)?.[1] ?? component;
+    const updated = /^ < "(.*)": successfully updated/.exec(line)?.[1];
+    if (updated !== undefined) {
+      done += 1;
+      const node = cluster.nodes.find((one) => one.address === updated);
+      log.info(`${component} of ${node?.name ?? updated} runs ${version} (${done}/${steps})`);
+    }
+    if (/^ < (created|configured|deleted) /.test(line)) log.info(line.slice(3));
+    if (line.startsWith("--- ")) isInDiff = true;
+    else if (/^( [<>] |[A-Za-z])/.test(line)) isInDiff = false;
+    if (!isInDiff) kept.push(line);
+  };
+  const { status } = await programs.run({ ...cluster.talos.buildCall(address, args, timeoutSeconds), onLine });
   if (status === 0) return;
-  process.stderr.write(`${progress.last}\n`);
+  process.stderr.write(`${kept.slice(-FAILURE_LINES).join("\n")}\n`);
   throw new Failure(
     `the upgrade to Kubernetes ${version} has stopped, see the reason above. Completed parts stay upgraded. Resolve the problem, then apply again to continue`,
   );
-}
-
-/** Number of lines printed for a failed upgrade. */
-const FAILURE_LINES = 12;
-
-/** Prints the progress of the upgrade. Keeps its output for a failure, without the diffs of manifests, which include Secrets. */
-class Progress {
-  readonly #nodes: readonly ClusterNode[];
-  readonly #version: string;
-  readonly #kept: string[] = [];
-  #component = "";
-  #done = 0;
-  #differs = false;
-
-  public constructor(nodes: readonly ClusterNode[], version: string) {
-    this.#nodes = nodes;
-    this.#version = version;
-  }
-
-  public get last(): string {
-    return this.#kept.slice(-FAILURE_LINES).join("\n");
-  }
-
-  public add(line: string): void {
-    this.#component = /^updating "?(kube[\w-]*)/.exec(line)?.[1] ?? this.#component;
-    const address = /^ < "(.*)": successfully updated/.exec(line)?.[1];
-    if (address !== undefined) {
-      this.#done += 1;
-      const node = this.#nodes.find((one) => one.address === address);
-      const controlPlanes = this.#nodes.filter(({ machineType }) => machineType === "controlplane").length;
-      const steps = this.#nodes.length + 3 * controlPlanes;
-      log.info(`${this.#component} of ${node?.name ?? address} runs ${this.#version} (${this.#done}/${steps})`);
-    }
-    if (/^ < (created|configured|deleted) /.test(line)) log.info(line.slice(3));
-    if (line.startsWith("--- ")) this.#differs = true;
-    else if (/^( [<>] |[A-Za-z])/.test(line)) this.#differs = false;
-    if (!this.#differs) this.#kept.push(line);
-  }
 }

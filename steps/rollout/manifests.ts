@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { waitForCilium } from "../../runtime/cluster/cilium";
 import type { Cluster } from "../../runtime/cluster/cluster";
@@ -17,7 +17,7 @@ import {
 } from "../../runtime/cluster/manifests";
 import type { ClusterNode } from "../../runtime/cluster/nodes";
 import { getHostAndPath } from "../../runtime/common/text";
-import { writePrivate } from "../../runtime/files";
+import { readIfExists, writePrivate } from "../../runtime/files";
 import { log } from "../../runtime/log";
 import { type Check, err, Failure, isNo, no, OK, ok, type Result, unwrap } from "../../runtime/result";
 import { clock, waitFor } from "../../runtime/wait";
@@ -41,10 +41,10 @@ const EMPTY_RECORD: AppliedManifests = { names: [], objects: {} };
 /** File that has the first record until Kubernetes takes it. */
 const getDraftPath = ({ secrets }: Cluster): string => join(dirname(secrets.file), "manifests.before-rollout");
 
-const readDraft = (cluster: Cluster): AppliedManifests | undefined =>
-  existsSync(getDraftPath(cluster))
-    ? (JSON.parse(readFileSync(getDraftPath(cluster), "utf8")) as AppliedManifests)
-    : undefined;
+function readDraft(cluster: Cluster): AppliedManifests | undefined {
+  const text = readIfExists(getDraftPath(cluster));
+  return text === undefined ? undefined : (JSON.parse(text) as AppliedManifests);
+}
 
 /**
  * Stores the manifests before the first rollout changes them, since only what changes is applied. The cluster may come from an older

@@ -15,7 +15,7 @@ import { type Check, checkAll, OK, unwrap } from "../../runtime/result";
 import { requireOpentofu } from "../../runtime/supervisor";
 import { clock, waitFor } from "../../runtime/wait";
 import { applyConfig, type ConfigChange, diffNode, getVolumeNames, readNodeState } from "./compare";
-import type { NodeChange, Rollout } from "./context";
+import { type NodeChange, queryTalos, type Rollout } from "./context";
 import type { Pool } from "./pool";
 import { preserveRelease, reboot, upgradeTalos } from "./upgrade";
 
@@ -135,9 +135,8 @@ export async function repairControlPlane(rollout: Rollout, node: ClusterNode, de
     );
     await requireOpentofu(name);
   };
-  await deliverConfig(rollout, { node, desired: current, expected: {}, requireSafeToStop }, config, () =>
-    requireOpentofu(name),
-  );
+  const change = { node, desired: current, expected: {}, requireSafeToStop };
+  await deliverConfig(rollout, change, config, () => requireOpentofu(name));
 }
 
 async function deliverConfig(
@@ -150,13 +149,10 @@ async function deliverConfig(
   const { node, desired } = change;
   const { name, address } = node;
   if (config?.reboots === true) {
-    const bootId = unwrap(
-      await waitFor(timeoutSeconds, `the Talos API of ${name}`, () => cluster.talos.getBootId(address)),
-      formatUnreachable(node),
-    );
+    const bootId = await queryTalos(rollout, node, () => cluster.talos.getBootId(address));
     await requireLock();
     // The staged config takes effect at the reboot. An apply that is killed before it finds the same difference again.
-    await applyConfig(cluster, name, address, config.config, ["--mode", "staged"]);
+    await applyConfig(cluster, node, config.config, "staged");
     log.info(`${name} reboots for its machine config: at most ${timeoutSeconds}s`);
     unwrap(
       await reboot(rollout, change, bootId),
@@ -171,26 +167,18 @@ async function deliverConfig(
 
 /** Applies a config without a reboot; also an unchanged one, since a killed apply may have staged another for the next boot. */
 async function confirmConfig(
-  { cluster, timeoutSeconds }: Rollout,
+  rollout: Rollout,
   node: ClusterNode,
   desired: NodeSpec,
   config: string | undefined,
   requireLock: () => Promise<void>,
 ): Promise<void> {
-  const { name, address } = node;
-  const now = unwrap(
-    await waitFor(timeoutSeconds, `the Talos API of ${name}`, () => readNodeState(cluster, node)),
-    formatUnreachable(node),
-  );
+  const { cluster } = rollout;
+  const now = await queryTalos(rollout, node, () => readNodeState(cluster, node));
   const text = config ?? (await buildDesiredConfig(cluster, node, desired, now));
   await requireLock();
-  await applyConfig(cluster, name, address, text, ["--mode", "auto"]);
+  await applyConfig(cluster, node, text, "auto");
 }
-
-const formatUnreachable =
-  ({ name }: ClusterNode) =>
-  (reason: string): string =>
-    `${name} does not answer: ${reason}. Apply again`;
 
 async function requireHealthy(
   { timeoutSeconds }: Rollout,

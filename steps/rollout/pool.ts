@@ -1,14 +1,10 @@
 import type { Cluster } from "../../runtime/cluster/cluster";
 import { listNotReady } from "../../runtime/cluster/health";
-import type { KubernetesObject } from "../../runtime/cluster/kubernetes";
+import type { KubernetesEvent } from "../../runtime/cluster/kubernetes";
 import { type Check, no, OK, ok, type Result } from "../../runtime/result";
 
 /** Size up to which a pool is read whole before each node, and number of nodes changed last that are read in a larger one. */
 const WINDOW = 10;
-
-interface Event extends KubernetesObject {
-  readonly involvedObject: { readonly name: string };
-}
 
 /**
  * Counts the nodes of a pool that are not Ready. Reading a large pool whole before each node would make a rollout quadratic, so only
@@ -64,9 +60,9 @@ export class Pool {
   }
 
   /** Both the kubelet and the node controller record this event; it gets a new version when it is repeated, and lasts an hour. */
-  async #listNewEvents(): Promise<Result<readonly Event[]>> {
+  async #listNewEvents(): Promise<Result<readonly KubernetesEvent[]>> {
     const selector = ["--field-selector", "involvedObject.kind=Node,reason=NodeNotReady"];
-    const events = await this.#cluster.kubernetes.list<Event>(["events", "--all-namespaces", ...selector]);
+    const events = await this.#cluster.kubernetes.list<KubernetesEvent>(["events", "--all-namespaces", ...selector]);
     if (!events.ok) return events;
     return ok(events.value.filter(({ metadata }) => !this.#seenEvents.has(metadata.resourceVersion)));
   }

@@ -12,7 +12,7 @@ import { Failure, getMessage, isNo, ok, type Result, unwrap } from "../../runtim
 import { waitFor } from "../../runtime/wait";
 import { requireAddons } from "./addons";
 import { diffNode } from "./compare";
-import type { Rollout } from "./context";
+import type { Rollout, RolloutSettings } from "./context";
 import { checkKubernetes, upgradeKubernetes } from "./kubernetes";
 import { recordInitialManifests, requireManifestRecord, syncManifests } from "./manifests";
 import { APPLIED, changeNode, CHANGING, checkUnchanged, repairControlPlane } from "./node";
@@ -21,17 +21,12 @@ import { Pool } from "./pool";
 /** Settings of one node, without those of its role. */
 type NodeOverrides = Partial<NodeSpec> &
   Pick<NodeSpec, "node" | "machineType"> &
-  NodeMark & {
+  Pick<NodeTask, "mark"> & {
     /** Indexes of its patches in the input's list. */
     readonly patches?: readonly number[];
   };
 
-interface NodeMark {
-  /** Value of the node's annotation after a successful change; empty if the node is always compared. */
-  readonly mark: string;
-}
-
-export interface RolloutInput extends ClusterInput {
+export interface RolloutInput extends ClusterInput, RolloutSettings {
   /** Settings shared by the nodes of a role. */
   readonly roles: Readonly<Partial<Record<NodeSpec["machineType"], Partial<NodeSpec>>>>;
   /** Patches of all nodes, each only once. */
@@ -39,9 +34,6 @@ export interface RolloutInput extends ClusterInput {
   readonly changes: readonly NodeOverrides[];
   /** Number of nodes of a pool that may be changed or unhealthy at once, by pool; 1 by default. */
   readonly maxUnavailable: Readonly<Record<string, number>>;
-  readonly allowReboots: boolean;
-  readonly timeoutSeconds: number;
-  readonly drainSeconds: number;
   /** Version of Kubernetes to upgrade to; empty to keep the current one. */
   readonly kubernetes: string;
   /** Options of `talosctl upgrade-k8s` for images from other registries. */
@@ -60,9 +52,11 @@ const API_TIMEOUT = 120;
 /** Number of nodes compared in parallel. */
 const CONCURRENCY = 8;
 
-interface NodeTask extends NodeMark {
+interface NodeTask {
   readonly node: ClusterNode;
   readonly desired: NodeSpec;
+  /** Value of the node's annotation after a successful change; empty if the node is always compared. */
+  readonly mark: string;
 }
 
 /**
@@ -71,21 +65,21 @@ interface NodeTask extends NodeMark {
  * manifests last. In the end, the pod network and the add-ons must run.
  */
 export async function rollOut(input: RolloutInput): Promise<void> {
-  const { timeoutSeconds, drainSeconds, allowReboots, maxUnavailable, kubernetes } = input;
+  const { timeoutSeconds, maxUnavailable, kubernetes } = input;
   const cluster = await Cluster.open(input);
-  const lock = new Lock(cluster, timeoutSeconds);
-  const rollout: Rollout = { cluster, lock, timeoutSeconds, drainSeconds, allowReboots };
+  const rollout: Rollout = { ...input, cluster, lock: new Lock(cluster, timeoutSeconds) };
   const all = buildTasks(input, cluster);
   const found = await findNodes(rollout, all);
   const { unfinished, objects } = found;
   const due = selectDueNodes(all, found);
   const rebooting = new Set<NodeTask>();
-  const compared = await mapConcurrently(due, CONCURRENCY, async (task) => {
+  const differing = new Set<NodeTask>();
+  await runConcurrently(due, CONCURRENCY, async (task) => {
     const diff = await diffNode(rollout, task.node, task.desired);
     if (diff.installer !== undefined || diff.config?.reboots === true) rebooting.add(task);
-    return { work: task, isMissing: Object.keys(diff).length > 0 || unfinished.has(task.node.name) };
+    if (Object.keys(diff).length > 0) differing.add(task);
   });
-  const changes = compared.filter(({ isMissing: needsChange }) => needsChange).map(({ work: task }) => task);
+  const changes = due.filter((task) => differing.has(task) || unfinished.has(task.node.name));
   if (kubernetes !== "" && changes.length > 0) {
     await checkKubernetes(rollout, kubernetes, all.find(({ node }) => isControlPlane(node))?.desired.version);
   }
@@ -101,7 +95,7 @@ export async function rollOut(input: RolloutInput): Promise<void> {
     const pool = new Pool(cluster, name, maxUnavailable[name] ?? 1);
     // A node that was unhealthy says little about what the change does to a healthy one.
     const canaries = tasks.filter((task) => getUrgency(task) > 0).length + pool.maxUnavailable;
-    await mapConcurrently(tasks, pool.maxUnavailable, async (task) => {
+    await runConcurrently(tasks, pool.maxUnavailable, async (task) => {
       const { node, desired } = task;
       log.info(`${node.name} is changed now (node ${order.indexOf(task) + 1} of ${order.length})`);
       const placement = { pool, isCanary: tasks.indexOf(task) < canaries, reboots: rebooting.has(task) };
@@ -111,12 +105,12 @@ export async function rollOut(input: RolloutInput): Promise<void> {
     });
   }
   // After the changes, which may be what these nodes need to be healthy.
-  const unchanged = compared.filter(({ isMissing: needsChange }) => !needsChange).map(({ work: task }) => task);
-  await mapConcurrently(unchanged, CONCURRENCY, async (task) => {
+  const unchanged = due.filter((task) => !changes.includes(task));
+  await runConcurrently(unchanged, CONCURRENCY, async (task) => {
     await checkUnchanged(rollout, task.node, task.desired);
     await annotateApplied(cluster, task, objects);
   });
-  await mapConcurrently(changed, CONCURRENCY, ([node, expected]) => requireStillHealthy(rollout, node, expected));
+  await runConcurrently(changed, CONCURRENCY, ([node, expected]) => requireStillHealthy(rollout, node, expected));
   if (kubernetes !== "") await upgradeKubernetes(rollout, kubernetes, input.kubernetesImages);
   const manifests = await syncManifests(rollout);
   if (cluster.podNetwork) await requireAddons(rollout, manifests);
@@ -127,7 +121,7 @@ const buildTasks = ({ roles, patches = [], changes }: RolloutInput, { nodes }: C
     const node = nodes.find(({ name }) => name === own.node);
     if (node === undefined) return [];
     const nodePatches = indexes === undefined ? {} : { nodePatches: indexes.flatMap((index) => patches[index] ?? []) };
-    // The parts add up to a complete WantedNode: see `Rollout` in constructs/talos/lifecycle.
+    // The parts add up to a complete `NodeSpec`: see `Rollout` in constructs/talos/lifecycle.
     return [{ node, mark, desired: { ...roles[own.machineType], ...nodePatches, ...own } as NodeSpec }];
   });
 
@@ -166,8 +160,7 @@ async function computeUrgency(
   node: ClusterNode,
   { objects, expected, unfinished }: ObservedNodes,
 ): Promise<number> {
-  const object = objects.get(node.name);
-  if (object === undefined || !isReady(object, cluster.podNetwork)) return URGENCY.unhealthy;
+  if (!isReady(objects.get(node.name), cluster.podNetwork)) return URGENCY.unhealthy;
   // A node can be Ready without its API server, its pod network, its volumes or the end of its boot.
   if (expected.has(node.name)) {
     if (isNo(await isHealthy(cluster, node, expected.get(node.name)))) return URGENCY.unhealthy;
@@ -266,17 +259,16 @@ function groupByPool(changes: readonly NodeTask[]): readonly (readonly NodeTask[
   return [...pools.filter(isFirst), ...pools.filter((pool) => !isFirst(pool))];
 }
 
-/** Processes items in parallel. A failed item keeps its slot: after `atOnce` failures, no further item is started. */
-async function mapConcurrently<T, R>(
+/** Processes items in parallel. A failed item keeps its slot: after `concurrency` failures, no further item is started. */
+async function runConcurrently<T>(
   items: readonly T[],
   concurrency: number,
-  task: (item: T) => Promise<R>,
-): Promise<readonly R[]> {
-  const results: R[] = [];
+  task: (item: T) => Promise<void>,
+): Promise<void> {
   const errors: Error[] = [];
   let next = 0;
   const runWorker = async () => {
-    for (let at = next++; at < items.length; at = next++) results[at] = await task(items[at] as T);
+    for (let at = next++; at < items.length; at = next++) await task(items[at] as T);
   };
   await Promise.all(
     Array.from({ length: concurrency }, () =>
@@ -286,7 +278,7 @@ async function mapConcurrently<T, R>(
     ),
   );
   const [first, ...others] = errors;
-  if (first === undefined) return results;
+  if (first === undefined) return;
   if (others.length === 0) throw first;
   for (const error of errors) log.error(getMessage(error));
   throw new Failure(

@@ -10,7 +10,7 @@ import { describeRelease, getRelease, isDesiredRelease, resolveInstaller } from 
 import { type Check, err, Failure, isNo, no, OK, ok, type Result, type Status, unwrap } from "../../runtime/result";
 import { clock, waitFor } from "../../runtime/wait";
 import { getVolumeNames } from "./compare";
-import type { NodeChange, Rollout } from "./context";
+import { NO_VERSION, type NodeChange, queryTalos, type Rollout } from "./context";
 
 /** Annotation of a node: boot ID and installer of an installation that takes effect at the next boot. */
 const INSTALLED = "talos-openstack/installed";
@@ -133,12 +133,8 @@ export async function preserveRelease({ cluster }: Rollout, { node, desired }: N
   const running = await getRelease(cluster, address);
   if (!running.ok) return running;
   log.info(`${name} would boot another version of Talos next time, so its current version is installed again`);
-  const reinstalled = await install(
-    cluster,
-    node,
-    { installer: resolveInstaller(desired, running.value), isRepeated: true },
-    bootId.value,
-  );
+  const installer = resolveInstaller(desired, running.value);
+  const reinstalled = await install(cluster, node, { installer, isRepeated: true }, bootId.value);
   return reinstalled.ok ? await cluster.kubernetes.annotate(name, { [INSTALLED]: undefined }) : reinstalled;
 }
 
@@ -151,14 +147,8 @@ export async function upgradeTalos(rollout: Rollout, change: NodeChange, install
   await pull(cluster, node, installer);
   if (isControlPlane(node)) await backUpBefore(cluster, `talos-${version}`, timeoutSeconds);
   await movePods(cluster, node, rollout.drainSeconds, rollout.lock);
-  const bootId = unwrap(
-    await waitFor(timeoutSeconds, `the Talos API of ${name}`, () => cluster.talos.getBootId(address)),
-    (reason) => `${name} does not answer: ${reason}. Apply again`,
-  );
-  const before = unwrap(
-    await waitFor(timeoutSeconds, `the Talos API of ${name}`, () => getRelease(cluster, address)),
-    (reason) => `${name} does not report its version of Talos: ${reason}. Apply again`,
-  );
+  const bootId = await queryTalos(rollout, node, () => cluster.talos.getBootId(address));
+  const before = await queryTalos(rollout, node, () => getRelease(cluster, address), NO_VERSION);
   // A second installation would overwrite the version that a rollback needs.
   const formatCheckFailure = (reason: string) =>
     `the installation on ${name} cannot be checked: ${reason}. Apply again`;
@@ -209,10 +199,8 @@ export async function upgradeTalos(rollout: Rollout, change: NodeChange, install
     (reason) =>
       `${name} has not come back after ${timeoutSeconds}s: ${reason}. No other node is touched. See its console, then apply again; ${rollbackAdvice}`,
   );
-  const running = unwrap(
-    await waitFor(timeoutSeconds, `the Talos API of ${name}`, () => getRelease(cluster, address)),
-    (reason) => `${name} does not report its version of Talos after ${timeoutSeconds}s: ${reason}. Apply again`,
-  );
+  const problem = `${NO_VERSION} after ${timeoutSeconds}s`;
+  const running = await queryTalos(rollout, node, () => getRelease(cluster, address), problem);
   if (!isDesiredRelease(desired, running)) {
     throw new Failure(
       `${name} runs Talos ${describeRelease(running)} after its upgrade by ${installer}: Talos rolls back by itself if a boot fails. No other node is touched; see the node's console, and revert the change`,
