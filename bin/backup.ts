@@ -17,8 +17,8 @@ async function main([file]: readonly string[]): Promise<void> {
   if (file === undefined && config.backup.etcd === undefined) {
     throw new Failure("the cluster file has no backup.etcd; name a file for the snapshot: npm run backup -- FILE");
   }
-  const reach = await buildAccessInput(config, await findControlPlanes(config));
-  await takeSnapshot(reach, file === undefined ? undefined : resolve(file), config.timeouts.nodesReady);
+  const access = await buildAccessInput(config, await findControlPlanes(config));
+  await takeSnapshot(access, file === undefined ? undefined : resolve(file), config.timeouts.nodesReady);
 }
 
 void command(

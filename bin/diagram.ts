@@ -4,8 +4,7 @@ import { writeFileSync } from "node:fs";
 import { loadConfig } from "../constructs/load";
 import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { buildDiagram } from "./lib/diagram/diagram";
-import { diffDiagrams } from "./lib/diagram/diagram";
+import { buildDiagram, diffDiagrams } from "./lib/diagram/diagram";
 import { renderDiagram } from "./lib/diagram/svg";
 
 void command(

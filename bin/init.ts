@@ -1,37 +1,22 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { ConfigError } from "../constructs/config/reader/errors";
 import { configWarnings, stackWarnings } from "../constructs/config/warnings";
 import { loadText } from "../constructs/load";
-import { type CloudChoice, isCloudSelected } from "../runtime/openstack/clouds";
 import { Failure } from "../runtime/result";
 import { getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
 import { PACKAGE } from "./lib/cli/commands";
 import { INTERRUPTED } from "./lib/cli/exit-status";
 import { shellQuote } from "./lib/cli/format";
+import { findFileProblems } from "./lib/cluster/edited-file";
 import { formatSummary } from "./lib/cluster/summary";
-import { findMissingForHaproxy } from "./lib/init/choices";
-import { discoverCloud, type DiscoveredCloud, selectCloud } from "./lib/init/cloud";
+import { discoverCloud, selectCloud } from "./lib/init/cloud";
 import { renderClusterFile } from "./lib/init/cluster-text";
 import { interview } from "./lib/init/interview";
 import { isNew, prepareProject, resolvePackagePath, resolveProjectDirectory } from "./lib/init/project";
-import { type Answers, complete, QUESTIONS, validateAnswersAgainstOffer } from "./lib/init/questions";
+import { type Answers, complete, NAMES, QUESTIONS, validateAnswersAgainstOffer } from "./lib/init/questions";
 import { Terminal } from "./lib/init/terminal";
 import { buildTofuExports } from "./lib/openstack/exports";
-
-const names = Object.keys(QUESTIONS) as (keyof Answers)[];
-
-/** Problems of a cluster file that a synth would refuse. */
-function findProblems(text: string, file: string): readonly string[] {
-  try {
-    loadText(text, file);
-    return [];
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    return error.problems.map(({ path, message }) => `${path}: ${message}`);
-  }
-}
 
 const isYaml = (path: string): boolean => /\.ya?ml$/i.test(path);
 
@@ -46,49 +31,24 @@ function deriveClusterName(file: string, provided: string | undefined): string |
   return /^[a-z][a-z0-9-]{0,20}[a-z0-9]$/.test(name) ? name : undefined;
 }
 
-/** Asks the cloud for its offer; empty if there is no cloud to ask. */
-async function discoverOffer(
-  choice: CloudChoice,
-  isOffline: boolean,
-  terminal: Terminal | undefined,
-): Promise<DiscoveredCloud> {
-  const note = (text: string) => {
-    console.error(text);
-  };
-  if (isOffline || (choice.cloud === undefined && !isCloudSelected())) {
-    note(`${isOffline ? "No cloud is asked" : "There is no clouds.yaml, and neither OS_CLOUD nor OS_AUTH_URL is set"}.
-Names of flavors, networks and the like are examples: replace them with those of your cloud.`);
-    return { offer: {}, region: choice.region };
-  }
-  const discovered = await discoverCloud(choice, note, terminal);
-  for (const prerequisite of findMissingForHaproxy(discovered.offer))
-    note(`HAProxy needs something that the cloud does not have yet: ${prerequisite}`);
-  return discovered;
-}
-
 async function main([target]: readonly string[], option: (name: string) => readonly string[]): Promise<void> {
   const file = resolveFile(target);
   if (existsSync(file)) {
     throw new Failure(`${file} exists already and stays unchanged; for another cluster: npx ${PACKAGE} init DIRECTORY`);
   }
-  const provided: Partial<Answers> = Object.fromEntries(
-    names.flatMap((name) =>
-      option(name)
-        .slice(-1)
-        .map((value) => [name, value] as const),
-    ),
-  );
+  const provided: Partial<Answers> = Object.fromEntries(NAMES.map((name) => [name, option(name).at(-1)] as const));
   // Signals are handled after the current synchronous code, so that either all files are written or none.
   process.once("SIGINT", () => process.exit(INTERRUPTED));
   const terminal = option("yes").length > 0 ? undefined : new Terminal();
   try {
     const cloud = await selectCloud(option("cloud").at(-1), terminal);
     const choice = { cloud, region: option("region").at(-1) };
-    const { offer: found, region } = await discoverOffer(choice, option("offline").length > 0, terminal);
+    const { offer: found, region } = await discoverCloud(choice, option("offline").length > 0, terminal);
     const offer = { name: deriveClusterName(file, target), ...found };
     const renderFile = (answers: Answers) =>
       renderClusterFile(answers, offer, { root: resolvePackagePath(file), cloud, region });
-    const validateAnswers = (answers: Answers) => findProblems(renderFile(answers), file);
+    const validateAnswers = (answers: Answers) =>
+      findFileProblems(renderFile(answers), file).map(({ path, message }) => `${path}: ${message}`);
     const refuse = (problems: readonly string[]) => {
       if (problems.length > 0)
         throw new Failure(`nothing is written, since these answers are not valid:\n${problems.join("\n")}`);
@@ -109,24 +69,20 @@ async function main([target]: readonly string[], option: (name: string) => reado
 function write(file: string, text: string, cloud: string | undefined): void {
   const resolved = loadText(text, file);
   const project = resolveProjectDirectory(file);
+  const path = relative(project, file);
   const steps = [
     ...buildTofuExports({ cloud }),
     ...(project === "." ? [] : [`cd ${shellQuote(project)}`]),
     ...(isNew() ? ["npm install"] : []),
-    ...(relative(project, file) === (process.env["CLUSTER_FILE"] ?? "cluster.yaml")
-      ? []
-      : [`export CLUSTER_FILE=${shellQuote(relative(project, file))}`]),
+    ...(path === (process.env["CLUSTER_FILE"] ?? "cluster.yaml") ? [] : [`export CLUSTER_FILE=${shellQuote(path)}`]),
     `npx ${PACKAGE} preflight`,
   ];
   mkdirSync(dirname(file), { recursive: true });
   const others = prepareProject(file, resolved.config.name);
   writeFileSync(file, text, { flag: "wx" });
   console.log(`${[...others, `${file} is written`].join("\n")}:\n\n${formatSummary(resolved)}\n`);
-  for (const warning of [
-    ...(resolved.remarks ?? []),
-    ...configWarnings(resolved.config),
-    ...stackWarnings(resolved.settings),
-  ]) {
+  const { remarks = [], config, settings } = resolved;
+  for (const warning of [...remarks, ...configWarnings(config), ...stackWarnings(settings)]) {
     console.error(`warning: ${warning}\n`);
   }
   console.log(`Next: ${steps.join(" && ")}`);

@@ -32,21 +32,20 @@ function buildReplaceOptions({ resource }: Stack, { controlPlane, directories }:
 const createWorkDirectory = ({ directories }: ResolvedClusterConfig): string =>
   ensureWorkDir(join(resolve(directories.talosconfig), "secrets.yaml"));
 
-/** Downloads a snapshot from the store; returns its path. */
-async function downloadSnapshot(config: ResolvedClusterConfig, name: string): Promise<string> {
-  const store = resolveStore(config);
-  if (store === undefined) {
-    throw new Failure(`${name} does not exist here, and the cluster file has no backup.etcd to fetch it from`);
-  }
-  return await fetchSnapshot(store, name, createWorkDirectory(config));
-}
-
 /** Writes the snapshot to a file, with a revision above all that clients have seen. */
 async function prepare(snapshot: string, to: string): Promise<void> {
-  const isLocal = existsSync(snapshot);
-  const file = isLocal ? resolve(snapshot) : await downloadSnapshot(loadConfig(getClusterFile()).config, snapshot);
-  await bumpRevision(file, to);
-  if (!isLocal) rmSync(file);
+  if (existsSync(snapshot)) {
+    await bumpRevision(resolve(snapshot), to);
+    return;
+  }
+  const { config } = loadConfig(getClusterFile());
+  const store = resolveStore(config);
+  if (store === undefined) {
+    throw new Failure(`${snapshot} does not exist here, and the cluster file has no backup.etcd to fetch it from`);
+  }
+  const fetched = await fetchSnapshot(store, snapshot, createWorkDirectory(config));
+  await bumpRevision(fetched, to);
+  rmSync(fetched);
 }
 
 async function main([snapshot = ""]: readonly string[], to: string | undefined): Promise<void> {

@@ -1,7 +1,7 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { Kubernetes, KubernetesNode } from "../../../runtime/cluster/kubernetes";
 import { getMessage } from "../../../runtime/result";
-import { clock, retryQuery } from "../../../runtime/wait";
+import { retryQuery } from "../../../runtime/wait";
 import { formatList } from "../cli/format";
 import {
   type CheckResult,
@@ -63,21 +63,20 @@ async function runChecks(
   nodes: readonly KubernetesNode[],
   { targets, image, timeoutSeconds, nodes: desired = [], metrics = false }: CheckOptions,
 ): Promise<readonly CheckResult[]> {
-  const end = clock.now() + timeoutSeconds;
-  const namespace = new TestNamespace(kubernetes);
+  const namespace = new TestNamespace(kubernetes, image, timeoutSeconds);
   const ignoreSignals = cleanUpOnSignal(() => namespace.remove(0));
   const checkNodes = async () => {
     // The last third of the time is for the checks from these pods.
-    const { running, result } = await waitForNodePods(namespace, nodes, end - timeoutSeconds / 3);
-    return [...checkMissingNodes(desired, nodes), result, ...(await checkNetwork(namespace, running, targets, end))];
+    const { running, result } = await waitForNodePods(namespace, nodes, namespace.end - timeoutSeconds / 3);
+    return [...checkMissingNodes(desired, nodes), result, ...(await checkNetwork(namespace, running, targets))];
   };
-  const created = await namespace.create(buildNodeObjects(namespace, image));
+  const created = await namespace.create(buildNodeObjects(namespace));
   const checks = created.ok
     ? await Promise.all([
         runGuarded("pods", checkNodes),
-        runGuarded("volumes", async () => [await checkVolumes(namespace, config, image, end)]),
-        runGuarded("load balancers", async () => [await checkLoadBalancers(namespace, config, end)]),
-        runGuarded("metrics", async () => (metrics ? [await checkMetrics(namespace, end)] : [])),
+        runGuarded("volumes", async () => [await checkVolumes(namespace, config)]),
+        runGuarded("load balancers", async () => [await checkLoadBalancers(namespace, config)]),
+        runGuarded("metrics", async () => (metrics ? [await checkMetrics(namespace)] : [])),
         runGuarded("removal", () => namespace.removeStale().then(() => [])),
       ])
     : [[toApiFailure(created.reason)]];
@@ -98,8 +97,8 @@ function checkMissingNodes(desired: readonly string[], nodes: readonly Kubernete
   return missing.length === 0 ? [] : [createAttentionResult("nodes", [{ text, remedy }])];
 }
 
-async function checkMetrics(namespace: TestNamespace, end: number): Promise<CheckResult> {
-  const shown = await pollUntil(end, () => namespace.call(["top", "nodes"]));
+async function checkMetrics(namespace: TestNamespace): Promise<CheckResult> {
+  const shown = await pollUntil(namespace.end, () => namespace.call(["top", "nodes"]));
   if (shown.ok) return createResult("metrics", "well", "kubectl top shows nodes");
   const remedy =
     "see whether metrics-server runs, and read its log: kubectl -n kube-system logs -l k8s-app=metrics-server";
@@ -107,13 +106,8 @@ async function checkMetrics(namespace: TestNamespace, end: number): Promise<Chec
 }
 
 /** An error makes a check unknown, so that the others and the removal go on. */
-async function runGuarded(name: string, check: () => Promise<readonly CheckResult[]>): Promise<readonly CheckResult[]> {
-  try {
-    return await check();
-  } catch (error) {
-    return [createResult(name, "unknown", getMessage(error))];
-  }
-}
+const runGuarded = (name: string, check: () => Promise<readonly CheckResult[]>): Promise<readonly CheckResult[]> =>
+  check().catch((error: unknown) => [createResult(name, "unknown", getMessage(error))]);
 
 const STATUS_LABELS = {
   well: "works",

@@ -38,7 +38,6 @@ interface Service extends KubernetesObject {
 export async function checkLoadBalancers(
   namespace: TestNamespace,
   config: ResolvedClusterConfig,
-  end: number,
 ): Promise<CheckResult> {
   const report = (status: "well" | "note" | "unknown", text: string) => createResult("load balancers", status, text);
   const reportProblem = (text: string, remedy: string) => createAttentionResult("load balancers", [{ text, remedy }]);
@@ -51,7 +50,7 @@ export async function checkLoadBalancers(
   const logCommand = getControllerLogCommand(config);
   const controllerDeadline = clock.now() + CONTROLLER_TIMEOUT;
   let nodePort: number | undefined;
-  const assigned = await pollUntil(end, async () => {
+  const assigned = await pollUntil(namespace.end, async () => {
     const found = await namespace.find<Service>("service", "public");
     if (!found.ok || found.value === undefined) return found.ok ? err("the Service was deleted") : found;
     const { metadata, status } = found.value;
@@ -88,16 +87,17 @@ export async function checkLoadBalancers(
       "Services have every address, so none is left to try; raise cloudProvider.loadBalancers.addresses for more",
     );
   }
-  const { value: inside } = assigned;
-  if (inside === undefined) {
+  if (assigned.value === undefined) {
     return report(
       "note",
       "nothing gives Services an address; cloudProvider.loadBalancers does: docs/cloud-provider.md",
     );
   }
-  const pools = reservesAddresses(config) ? await pollUntil(end, () => namespace.list<AddressPool>(POOLS)) : ok([]);
+  const pools = reservesAddresses(config)
+    ? await pollUntil(namespace.end, () => namespace.list<AddressPool>(POOLS))
+    : ok([]);
   if (!pools.ok) return report("unknown", pools.reason);
-  const address = findFloatingIp(pools.value, inside) ?? inside;
+  const address = findFloatingIp(pools.value, assigned.value) ?? assigned.value;
   const response = await pollUntil(clock.now() + RESPONSE_TIMEOUT, async () => {
     if (!isInternal) return probeFromHere(namespace, address);
     const podResponse = await probeFromPod(namespace, address);
@@ -112,19 +112,14 @@ export async function checkLoadBalancers(
   // The nodes see these callers in their own network.
   const isLocal = loadBalancers?.provider === "amphora" || isInternal;
   const admitted = listAllowedCallers(config, nodePort, isLocal);
-  if (isLocal && admitted.length > 0) {
-    return reportProblem(
-      `${unreachable}: ${response.reason}`,
-      `the firewall admits ${formatList(admitted)}; if that has the nodes' network, see 'openstack loadbalancer status show' for it, and ${logCommand ?? ""}`,
-    );
-  }
+  const sources = admitted.length === 0 ? "nobody" : formatList(admitted);
+  const remedy =
+    isLocal && admitted.length > 0
+      ? `the firewall admits ${sources}; if that has the nodes' network, see 'openstack loadbalancer status show' for it, and ${logCommand ?? ""}`
+      : `see whether the cluster file, which admits ${sources}, lets it in: ${keys}`;
   // Groups of the operator's own may admit anybody.
   if (isLocal || admitted.length > 0 || listPools(config).some(({ securityGroups }) => securityGroups.length > 0)) {
-    const sources = admitted.length === 0 ? "nobody" : formatList(admitted);
-    return reportProblem(
-      `${unreachable}: ${response.reason}`,
-      `see whether the cluster file, which admits ${sources}, lets it in: ${keys}`,
-    );
+    return reportProblem(`${unreachable}: ${response.reason}`, remedy);
   }
   return report("note", `${unreachable}, as the cluster file lets nobody in: ${keys}`);
 }

@@ -37,12 +37,18 @@ export async function pollUntil<T>(end: number, probe: () => Promise<Result<T>>)
 export class TestNamespace {
   /** Unique. Pods answer with it, so that no other server can be taken for them. */
   public readonly name = `talos-openstack-check-${randomBytes(5).toString("hex")}`;
+  /** Image with busybox, for all pods. */
+  public readonly image: string;
+  /** Time on the clock at which the check gives up. */
+  public readonly end: number;
   readonly #kubernetes: Kubernetes;
   #created: Promise<Status> | undefined;
   #isRemoved = false;
 
-  public constructor(kubernetes: Kubernetes) {
+  public constructor(kubernetes: Kubernetes, image: string, timeoutSeconds: number) {
     this.#kubernetes = kubernetes;
+    this.image = image;
+    this.end = clock.now() + timeoutSeconds;
   }
 
   /** Creates the namespace and the first objects in it. */

@@ -38,7 +38,7 @@ interface NetworkCheck {
   readonly does: string;
   readonly remedy: string;
   /** Name of the probe, and a test of its output. */
-  readonly probe?: readonly [question: string, isRight: (probeOutput: string) => boolean];
+  readonly probe?: readonly [name: string, isExpected: (probeOutput: string) => boolean];
 }
 
 function buildChecks(expectedPage: string, targets: Targets): readonly NetworkCheck[] {
@@ -88,8 +88,8 @@ export async function checkNetwork(
   namespace: TestNamespace,
   pods: readonly TestPod[],
   targets: Targets,
-  end: number,
 ): Promise<readonly CheckResult[]> {
+  const { end } = namespace;
   const checks = buildChecks(namespace.name, targets);
   const results: (readonly [node: string, reasons: Reasons])[] = [];
   const waiting = [...pods.entries()];
@@ -98,10 +98,8 @@ export async function checkNetwork(
     for (let entry = waiting.shift(); entry !== undefined && clock.now() < end; entry = waiting.shift()) {
       const [i, pod] = entry;
       const next = pods[(i + 1) % pods.length] ?? pod;
-      results.push([
-        pod.spec.nodeName ?? "",
-        await probePod(namespace, pod, next, targets, checks, { end, certificateDeadline }),
-      ]);
+      const reasons = await probePod(namespace, pod, next, targets, checks, certificateDeadline);
+      results.push([pod.spec.nodeName ?? "", reasons]);
     }
   };
   await Promise.all(Array.from({ length: CONCURRENCY }, runWorker));
@@ -133,7 +131,7 @@ async function probePod(
   next: TestPod,
   { name: outside, host, port }: Targets,
   checks: readonly NetworkCheck[],
-  { end, certificateDeadline }: { readonly end: number; readonly certificateDeadline: number },
+  certificateDeadline: number,
 ): Promise<Reasons> {
   const command = ["busybox", "sh", "-c", PROBE, "sh", next.status.podIP ?? "", outside, host, port];
   let tries = 0;
@@ -145,10 +143,8 @@ async function probePod(
     const probed = checks.flatMap(({ name: check, probe }) => {
       if (probe === undefined || !output.ok) return [];
       const [probeName, isExpected] = probe;
-      const probeOutput = extractProbeOutput(probeName, output.value);
-      return [
-        [check, isExpected(probeOutput) ? "" : probeOutput.split("\n").at(-1) || "no answer in 5 seconds"] as const,
-      ];
+      const answer = extractProbeOutput(probeName, output.value);
+      return [[check, isExpected(answer) ? "" : answer.split("\n").at(-1) || "no answer in 5 seconds"] as const];
     });
     const reasons: Reasons = {
       "kubectl logs": !podLog.ok ? podLog.reason : podLog.value.includes(namespace.name) ? "" : "the log is empty",
@@ -158,12 +154,11 @@ async function probePod(
     const failures = Object.values(reasons).filter((reason) => reason !== "");
     const isNew = clock.now() < certificateDeadline && failures.some((reason) => NO_CERTIFICATE.test(reason));
     if (!isNew) tries++;
-    if (failures.length === 0 || tries === MAX_ATTEMPTS || clock.now() >= end) return reasons;
+    if (failures.length === 0 || tries === MAX_ATTEMPTS || clock.now() >= namespace.end) return reasons;
     await clock.sleep(3);
   }
 }
 
-/** Lines of the output that belong to one probe. */
 const extractProbeOutput = (probeName: string, output: string): string =>
   output
     .split("\n")

@@ -22,7 +22,7 @@ export interface TestPod extends KubernetesObject {
 }
 
 /** Spec of a pod with a volume at /data, which Pod Security allows at its strictest level, "restricted". */
-export const buildPodSpec = ({ name }: TestNamespace, image: string, script: string, volume: object) => ({
+export const buildPodSpec = ({ name, image }: TestNamespace, script: string, volume: object) => ({
   serviceAccountName: "check",
   automountServiceAccountToken: false,
   // The first process of a container ignores SIGTERM.
@@ -57,9 +57,9 @@ const SERVE = `busybox seq 3000 >/data/index.html && echo "$ANSWER" >>/data/inde
 exec busybox httpd -f -p ${PORT} -h /data`;
 
 /** A pod for each node, control planes included, and a Service for these pods. */
-export function buildNodeObjects(namespace: TestNamespace, image: string): readonly object[] {
+export function buildNodeObjects(namespace: TestNamespace): readonly object[] {
   const metadata = { name: "check" };
-  const spec = { ...buildPodSpec(namespace, image, SERVE, { emptyDir: {} }), tolerations: [{ operator: "Exists" }] };
+  const spec = { ...buildPodSpec(namespace, SERVE, { emptyDir: {} }), tolerations: [{ operator: "Exists" }] };
   const template = { metadata: { labels: LABELS }, spec };
   return [
     { apiVersion: "v1", kind: "ServiceAccount", metadata },
@@ -89,28 +89,18 @@ export async function waitForNodePods(
   const running = pods.filter(isReady);
   if (!waited.ok && waited.reason !== "") return { running, result: createResult("pods", "unknown", waited.reason) };
   const failed = nodes.filter((node) => !isReady(node) || !isReady(findPod(node)));
-  const reasons = await Promise.all(
-    failed.map(async (node) => [node.metadata.name, await explainNodeFailure(namespace, node, findPod(node))] as const),
-  );
-  const problems = groupProblems(reasons, (names, reason) => `no pod runs on ${names}: ${reason}`, suggestRemedy);
-  return {
-    running,
-    result:
-      failed.length === 0
-        ? createResult("pods", "well", `run on ${formatNodeCount(running)}`)
-        : createAttentionResult("pods", problems),
+  if (failed.length === 0)
+    return { running, result: createResult("pods", "well", `run on ${formatNodeCount(running)}`) };
+  const explain = async (node: KubernetesNode): Promise<string> => {
+    if (!isReady(node))
+      return `the node is not Ready: ${findCondition(node.status, "Ready")?.message ?? "it says nothing"}`;
+    const pod = findPod(node);
+    if (pod !== undefined) return await explainPodFailure(namespace, pod);
+    return (await namespace.findLastWarning("daemonset/check")) ?? "Kubernetes has created no pod for it";
   };
-}
-
-async function explainNodeFailure(
-  namespace: TestNamespace,
-  node: KubernetesNode,
-  pod: TestPod | undefined,
-): Promise<string> {
-  if (!isReady(node))
-    return `the node is not Ready: ${findCondition(node.status, "Ready")?.message ?? "it says nothing"}`;
-  if (pod !== undefined) return await explainPodFailure(namespace, pod);
-  return (await namespace.findLastWarning("daemonset/check")) ?? "Kubernetes has created no pod for it";
+  const reasons = await Promise.all(failed.map(async (node) => [node.metadata.name, await explain(node)] as const));
+  const problems = groupProblems(reasons, (names, reason) => `no pod runs on ${names}: ${reason}`, suggestRemedy);
+  return { running, result: createAttentionResult("pods", problems) };
 }
 
 /** Why a pod does not run or has failed: what the scheduler or the kubelet says, or the last warning about it. */

@@ -22,12 +22,7 @@ const CINDER_REMEDY =
  * Claims a volume, writes to it, and reads that again on another node if one can have the volume. It does so for each StorageClass of the
  * cluster file, or else for the default one.
  */
-export async function checkVolumes(
-  namespace: TestNamespace,
-  config: ResolvedClusterConfig,
-  image: string,
-  end: number,
-): Promise<CheckResult> {
+export async function checkVolumes(namespace: TestNamespace, config: ResolvedClusterConfig): Promise<CheckResult> {
   const classes = await retryQuery(() => namespace.list<KubernetesObject>("storageclasses"));
   if (!classes.ok) return createResult("volumes", "unknown", classes.reason);
   const isDefault = ({ metadata }: KubernetesObject) => metadata.annotations?.[DEFAULT] === "true";
@@ -54,7 +49,7 @@ export async function checkVolumes(
   const taints = own === undefined ? [] : listPools(config).flatMap((pool) => pool.taints);
   const tolerations = [...new Set(taints.map(({ key }) => key))].map((key) => ({ key, operator: "Exists" }));
   const tried = await Promise.all(
-    names.map((name, i) => tryClass(namespace, { image, tolerations }, name, i === 0 ? "" : `-${i}`, end)),
+    names.map((name, i) => tryClass(namespace, tolerations, name, i === 0 ? "" : `-${i}`)),
   );
   const remedy = own === undefined ? REMEDY : CINDER_REMEDY;
   const failed = tried.flatMap((one) => (one.ok ? [] : [{ text: one.reason, remedy }]));
@@ -62,19 +57,12 @@ export async function checkVolumes(
   return createResult("volumes", "well", tried.flatMap((one) => (one.ok ? [one.value] : [])).join("; "));
 }
 
-/** What the pods of all classes have in common. */
-interface Pods {
-  readonly image: string;
-  readonly tolerations: readonly object[];
-}
-
 /** Says where a volume of a class was written and read; `suffix` is that of the names of its claim and its pods. */
 async function tryClass(
   namespace: TestNamespace,
-  pods: Pods,
+  tolerations: readonly object[],
   storage: string,
   suffix: string,
-  end: number,
 ): Promise<Result<string>> {
   const claim = `check${suffix}`;
   const spec = {
@@ -86,7 +74,7 @@ async function tryClass(
     { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: claim }, spec },
   ]);
   const run = (name: string, script: string, except?: string) =>
-    runPod(namespace, { ...pods, claim, name: `${name}${suffix}`, script }, end, except);
+    runPod(namespace, { tolerations, claim, name: `${name}${suffix}`, script }, except);
   const written = claimed.ok ? await run("write", 'echo "$ANSWER" >/data/check') : claimed;
   if (!written.ok) return err(`${storage}: no pod can write to a new volume: ${written.reason}`);
   const read = await run("read", 'busybox grep -x "$ANSWER" /data/check', written.value);
@@ -95,17 +83,18 @@ async function tryClass(
     : err(`${storage}: what was written on ${written.value} cannot be read: ${read.reason}`);
 }
 
+type VolumePod = Readonly<Record<"claim" | "name" | "script", string> & { tolerations: readonly object[] }>;
+
 /** Runs a pod with the volume to its end, if possible not on the node `except`; returns its node. */
 async function runPod(
   namespace: TestNamespace,
-  { image, tolerations, claim, name, script }: Pods & Readonly<Record<"claim" | "name" | "script", string>>,
-  end: number,
+  { tolerations, claim, name, script }: VolumePod,
   except?: string,
 ): Promise<Result<string>> {
   const preference = { matchFields: [{ key: "metadata.name", operator: "NotIn", values: [except] }] };
   const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] };
   const spec = {
-    ...buildPodSpec(namespace, image, script, { persistentVolumeClaim: { claimName: claim } }),
+    ...buildPodSpec(namespace, script, { persistentVolumeClaim: { claimName: claim } }),
     ...(except === undefined ? {} : { affinity: { nodeAffinity } }),
     tolerations,
     restartPolicy: "Never",
@@ -113,7 +102,7 @@ async function runPod(
   const added = await namespace.add([{ apiVersion: "v1", kind: "Pod", metadata: { name }, spec }]);
   if (!added.ok) return added;
   let pod: TestPod | undefined;
-  const ended = await pollUntil(end, async () => {
+  const ended = await pollUntil(namespace.end, async () => {
     const found = await namespace.find<TestPod>("pod", name);
     if (found.ok) pod = found.value;
     return found.ok && !["Succeeded", "Failed"].includes(pod?.status.phase ?? "") ? err("it has not ended") : found;

@@ -1,10 +1,3 @@
-/** Ignores EPIPE, which `head` causes when it exits early: the command still completes, with its own exit status. */
-export function ignoreBrokenPipe(): void {
-  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    if (error.code !== "EPIPE") throw error;
-  });
-}
-
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { parseArgs } from "node:util";
@@ -16,8 +9,14 @@ import { chooseClusterFile, getChosenClusterFile, getClusterFile } from "./clust
 import { PACKAGE } from "./commands";
 import { type CommandHelp, formatHelp } from "./help";
 
-/** Arguments of a call. */
-export interface Arguments {
+/** Ignores EPIPE, which `head` causes when it exits early: the command still completes, with its own exit status. */
+export function ignoreBrokenPipe(): void {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+  });
+}
+
+interface Arguments {
   readonly positionals: readonly string[];
   /** Values of an option, in order; none if it was not given. A flag has the value "true". */
   readonly option: (name: string) => readonly string[];
@@ -26,22 +25,19 @@ export interface Arguments {
 /** Options with a short form. */
 const SHORT: Readonly<Record<string, { short: string }>> = { file: { short: "f" }, help: { short: "h" } };
 
-/** Parses the command line; `values` are the names of options that take a value, `flags` of those that take none. */
-export function parseArguments(values: readonly string[], flags: readonly string[]): Arguments {
+function parseArguments(help: CommandHelp): Arguments {
+  const values = [...Object.keys(help.options ?? {}), ...(help.clusterFile === undefined ? [] : ["file"])];
+  const flags = [...Object.keys(help.flags ?? {}), "help"];
   const names = [...values, ...flags];
-  const getOptionType = (name: string) => (flags.includes(name) ? "boolean" : "string");
   const options = Object.fromEntries(
-    names.map((name) => [name, { type: getOptionType(name), ...SHORT[name] }] as const),
+    names.map((name) => [name, { type: flags.includes(name) ? "boolean" : "string", ...SHORT[name] }] as const),
   );
   const { tokens } = parseArgs({ args: process.argv.slice(2), strict: false, tokens: true, options });
   const optionTokens = tokens.filter((token) => token.kind === "option");
   for (const { name, rawName, value, inlineValue } of optionTokens) {
     if (!names.includes(name)) {
-      const suggestion = formatSuggestion(
-        rawName,
-        names.map((one) => `--${one}`),
-      );
-      throw new UsageError(`there is no option ${rawName}${suggestion}`);
+      const known = names.map((one) => `--${one}`);
+      throw new UsageError(`there is no option ${rawName}${formatSuggestion(rawName, known)}`);
     }
     // An argument that begins with a dash is the next option, not a value.
     const hasValue = value !== undefined && (inlineValue || !/^-./.test(value));
@@ -65,12 +61,9 @@ export async function command(
 ): Promise<void> {
   ignoreBrokenPipe();
   try {
-    const { positionals, option } = parseCommandLine(help);
-    if (option("help").length > 0) console.log(adaptCommands(formatHelp(help)));
-    else {
-      if (help.clusterFile !== undefined) requireClusterFile(help);
-      await run(positionals, option);
-    }
+    const parsed = parseArguments(help);
+    if (parsed.option("help").length > 0) console.log(adaptCommands(formatHelp(help)));
+    else await run(acceptArguments(help, parsed), parsed.option);
   } catch (error) {
     console.error(formatError(error, help));
     process.exitCode = error instanceof UsageError ? 2 : 1;
@@ -80,14 +73,9 @@ export async function command(
 /** A command's usage without its arguments. */
 const getInvocation = ({ usage }: CommandHelp): string => /^(np[mx] )?\S+ [\w:-]+/.exec(usage)?.[0] ?? usage;
 
-/** Parses the arguments, and sets the cluster file that they name. */
-function parseCommandLine(help: CommandHelp): Arguments {
-  const { takes = [0, 0], options = {}, flags = {}, clusterFile: from } = help;
-  const parsed = parseArguments(
-    [...Object.keys(options), ...(from === undefined ? [] : ["file"])],
-    [...Object.keys(flags), "help"],
-  );
-  if (parsed.option("help").length > 0) return parsed;
+/** Checks the number of arguments, and sets the cluster file that they name; returns the others. */
+function acceptArguments(help: CommandHelp, parsed: Arguments): readonly string[] {
+  const { takes = [0, 0], clusterFile: from } = help;
   const [files, positionals] = from === "argument" ? [parsed.positionals, []] : [[], parsed.positionals];
   const [min, max] = from === "argument" ? [0, 1] : takes;
   if (parsed.positionals.length > max) {
@@ -99,7 +87,8 @@ function parseCommandLine(help: CommandHelp): Arguments {
   if (others.length > 0) throw new UsageError(`takes one cluster file; got ${[file, ...others].join(" and ")}`);
   if (file === "") throw new UsageError("the name of the cluster file is empty");
   chooseClusterFile(file);
-  return { ...parsed, positionals };
+  if (from !== undefined) requireClusterFile(help);
+  return positionals;
 }
 
 /** Fails if the cluster file does not exist, and says how to create or name one. */
@@ -123,7 +112,6 @@ function requireClusterFile(help: CommandHelp): void {
   );
 }
 
-/** Message of an error, for the operator. */
 function formatError(error: unknown, help: CommandHelp): string {
   if (error instanceof ConfigError) return error.message;
   if (error instanceof UsageError) {

@@ -1,4 +1,5 @@
 import { EXIT_MEANINGS } from "./exit-status";
+import { formatTable } from "./format";
 
 /** Declaration of a command: its help, and the arguments that it takes. */
 export interface CommandHelp {
@@ -60,7 +61,6 @@ export function formatHelp({ usage, does, example, clusterFile, options, flags, 
 
 /** Lines of a table in a help text, with its title; none for an empty table. */
 export function formatHelpTable(title: string, texts: Readonly<Record<string, string>> = {}): string[] {
-  const width = Math.max(0, ...Object.keys(texts).map((name) => name.length));
-  const lines = Object.entries(texts).map(([name, text]) => `  ${name.padEnd(width)}  ${text}`);
-  return lines.length === 0 ? [] : ["", `${title}:`, ...lines];
+  const rows = Object.entries(texts).map((row) => ["", ...row]);
+  return rows.length === 0 ? [] : ["", `${title}:`, formatTable(rows)];
 }

@@ -50,12 +50,13 @@ export const createAttentionResult = (name: string, troubles: readonly Problem[]
 });
 
 /** Worst status of several checks; notes do not count. */
-export const findWorstStatus = (checks: readonly CheckResult[]): "well" | "unknown" | "attention" =>
+export const findWorstStatus = (checks: readonly Pick<CheckResult, "status">[]): "well" | "unknown" | "attention" =>
   (["attention", "unknown"] as const).find((status) => checks.some((check) => check.status === status)) ?? "well";
 
-/** Formats checks for the screen: problems with their remedies, unknown results, then the rest. */
+/** Formats checks for the screen: problems with their remedies, unknown results once for each reason, then the rest. */
 export function formatCheckTable(checks: readonly CheckResult[]): string {
   const filterByStatus = (selected: CheckResult["status"]) => checks.filter((check) => check.status === selected);
+  const unknown = filterByStatus("unknown");
   return formatTable([
     ...filterByStatus("attention").flatMap(({ name, troubles }) =>
       troubles.flatMap(({ text, remedy }) => [
@@ -63,17 +64,12 @@ export function formatCheckTable(checks: readonly CheckResult[]): string {
         ["", "", `-> ${remedy}`],
       ]),
     ),
-    ...groupByReason(filterByStatus("unknown")).map(([text, names]) =>
-      names.length === 1
-        ? ["unknown", names[0] ?? "", text]
-        : ["unknown", `${names.length} checks`, `${text}: ${names.join(", ")}`],
-    ),
+    ...[...new Set(unknown.map(({ text }) => text))].map((text) => {
+      const names = unknown.filter((check) => check.text === text).map(({ name }) => name);
+      return names.length === 1
+        ? ["unknown", ...names, text]
+        : ["unknown", `${names.length} checks`, `${text}: ${names.join(", ")}`];
+    }),
     ...[...filterByStatus("note"), ...filterByStatus("well")].map(({ name, status, text }) => [status, name, text]),
   ]);
-}
-
-/** Unknown checks by reason, so that each reason is printed once. */
-function groupByReason(checks: readonly CheckResult[]): readonly (readonly [text: string, names: readonly string[]])[] {
-  const texts = [...new Set(checks.map(({ text }) => text))];
-  return texts.map((text) => [text, checks.filter((check) => check.text === text).map(({ name }) => name)]);
 }

@@ -31,31 +31,38 @@ export interface EditResult {
 export function editClusterText(text: string, path: string, changes: readonly Change[]): EditResult {
   // Several problems may have the same remedy.
   const distinct = new Map(changes.map((change) => [formatPath(change.path), change]));
-  return [...distinct].reduce<EditResult>(
-    (before, [key, change]) => {
-      const after = applyChangeToText(before.text, change);
-      const reason = after === undefined ? NOT_EDITABLE : validateEdit(before.text, after, path, change);
-      if (after === undefined || reason !== undefined) {
-        return { ...before, refused: [...before.refused, `${key}: ${reason ?? ""}`] };
-      }
-      return { ...before, text: after, difference: [...before.difference, ...diffLines(before.text, after, path)] };
-    },
-    { text, difference: [], refused: [] },
-  );
+  let edited = text;
+  const difference: string[] = [];
+  const refused: string[] = [];
+  for (const [key, change] of distinct) {
+    const after = applyChangeToText(edited, change);
+    const reasons = after === undefined ? [NOT_EDITABLE] : validateEdit(edited, after, path, change);
+    if (after === undefined || reasons.length > 0) refused.push(`${key}: ${reasons.join("; ")}`);
+    else {
+      difference.push(...diffLines(edited, after, path));
+      edited = after;
+    }
+  }
+  return { text: edited, difference, refused };
 }
 
 const NOT_EDITABLE = "is written in a way that cannot be changed automatically; change it by hand";
 
-/** Reason against the changed text; undefined if there is none. */
-function validateEdit(before: string, after: string, path: string, change: Change): string | undefined {
+/** Reasons against the changed text. */
+function validateEdit(before: string, after: string, path: string, change: Change): readonly string[] {
   const [then, now] = [before, after].map((text) => readYaml(text, path).documents[0]);
-  if (!isDeepStrictEqual(now, applyChange(then, change))) return NOT_EDITABLE;
+  if (!isDeepStrictEqual(now, applyChange(then, change))) return [NOT_EDITABLE];
+  return findFileProblems(after, path).map(({ message }) => message);
+}
+
+/** Problems of a cluster file that a synth would refuse. */
+export function findFileProblems(text: string, path: string): ConfigError["problems"] {
   try {
-    loadText(after, path);
-    return undefined;
+    loadText(text, path);
+    return [];
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    return error.problems.map(({ message }) => message).join("; ");
+    return error.problems;
   }
 }
 

@@ -28,12 +28,11 @@ export function formatSummary({ config, settings: { state } }: ResolvedFile): st
 
 const formatCidrs = (cidrs: readonly string[]): string => (cidrs.length === 0 ? "no network" : cidrs.join(", "));
 
-/** Joins the defined parts. */
 const joinParts = (...parts: readonly (string | undefined)[]): string =>
   parts.filter((part) => part !== undefined).join(", ");
 
 function describePool({ nodes, flavor, rootVolume }: ResolvedPool): string {
-  const zones = [...new Set(nodes.flatMap(({ zone }) => (zone === undefined ? [] : [zone])))];
+  const zones = [...new Set(nodes.flatMap(({ zone }) => zone ?? []))];
   return joinParts(
     `${nodes.length} x ${flavor}`,
     rootVolume === undefined ? undefined : `root volume of ${rootVolume.sizeGiB} GiB`,
@@ -41,6 +40,7 @@ function describePool({ nodes, flavor, rootVolume }: ResolvedPool): string {
   );
 }
 
+/** The nodes' network, in parts that are separated by commas. */
 export function describeNetwork({ network }: ResolvedClusterConfig): string {
   if (network.kind === "create")
     return joinParts(

@@ -36,7 +36,8 @@ export interface Part {
 /** A part of the picture, laid out for a given width. */
 export type Block = (width: number) => Part;
 
-const translate = ({ boxes, lines }: Part, x: number, y: number): Omit<Part, "height"> => ({
+/** Boxes and lines of a part, moved to the right and down. */
+export const translate = ({ boxes, lines }: Part, x: number, y: number): Omit<Part, "height"> => ({
   boxes: boxes.map((box) => ({ ...box, x: box.x + x, y: box.y + y })),
   lines: lines.map((line) => ({ ...line, x: line.x + x, y: line.y + y })),
 });
@@ -95,11 +96,6 @@ export const inset =
     return { height: part.height, ...translate(part, left, 0) };
   };
 
-/** Empty space of a given height. */
-export const createSpacer =
-  (height: number): Block =>
-  () => ({ height, boxes: [], lines: [] });
-
 /** Text with line breaks where needed. */
 export const layOutText =
   (spans: readonly Span[], size = 13): Block =>
@@ -124,14 +120,12 @@ export const wrapInBox =
   };
 
 /** Two blocks beside each other, the first with a given width. */
-export const layOutSideBySide =
+const layOutSideBySide =
   (first: number, left: Block, right: Block): Block =>
   (width) => {
     const parts = [left(first - 8), right(width - first)] as const;
     return combine(Math.max(parts[0].height, parts[1].height), [parts[0], translate(parts[1], first, 0)]);
   };
-
-/** Tables of the allowed traffic. */
 
 /** Names of the boxes with outside networks; pools cannot have these names. */
 export const OUTSIDE = { front: "clients of the front", direct: "clients of nodes" } as const;
@@ -169,21 +163,13 @@ const measureSenderColumn = (traffic: readonly Traffic[]): number =>
     ...traffic.map(({ who, change }) => (isIpv6(who) ? measureText(toSignedSpan(who, "plain", change), 13) + 10 : 0)),
   );
 
-const buildIngressBox = (name: string, traffic: readonly Traffic[]): Block =>
-  wrapInBox(
-    { style: "outside", name },
-    10,
-    layOutColumn(
-      8,
-      ...[...new Set(traffic.map(({ to }) => to))].map((group) =>
-        buildTable(
-          TITLES[group],
-          measureSenderColumn(traffic),
-          traffic.filter(({ to }) => to === group).map((one) => [one.who, one]),
-        ),
-      ),
-    ),
-  );
+function buildIngressBox(name: string, traffic: readonly Traffic[]): Block {
+  const tables = [...new Set(traffic.map(({ to }) => to))].map((group) => {
+    const rows = traffic.filter(({ to }) => to === group);
+    return buildTable(TITLES[group], measureSenderColumn(traffic), rows);
+  });
+  return wrapInBox({ style: "outside", name }, 10, layOutColumn(8, ...tables));
+}
 
 /** Traffic within the cluster, except from the load balancer to nodes, which is shown by arrows. */
 export const buildInsideBlock = ({ traffic }: Diagram): Block =>
@@ -192,26 +178,18 @@ export const buildInsideBlock = ({ traffic }: Diagram): Block =>
     240,
     traffic
       .filter(({ from, to }) => from !== "outside" && (from !== "load-balancer" || to === from))
-      .map((one) => [`${one.who} → ${GROUP_LABELS[one.to]}`, one]),
+      .map((one) => ({ ...one, who: `${one.who} → ${GROUP_LABELS[one.to]}` })),
   );
 
 /** Rows of senders and their ports; `width` is that of the first column. */
-const buildTable = (title: string, width: number, rows: readonly (readonly [who: string, traffic: Traffic])[]): Block =>
+const buildTable = (title: string, width: number, rows: readonly Traffic[]): Block =>
   layOutColumn(
     4,
     layOutText([{ text: title, style: "strong" }], 14),
-    ...rows.map(([who, { ports, change }]) =>
+    ...rows.map(({ who, ports, change }) =>
       layOutSideBySide(width, layOutText([toSignedSpan(who, "plain", change)]), layOutText(toFactSpans(ports))),
     ),
   );
-
-/** Ports that the load balancer forwards to control planes. */
-export const buildForwardedPorts = ({ traffic }: Diagram): Block =>
-  layOutText(
-    toFactSpans(traffic.find(({ from, to }) => from === "load-balancer" && to === "control-plane")?.ports ?? []),
-  );
-
-/** Load balancers and pools, with their servers by zone. */
 
 /** Servers, or zones, beside each other. */
 const COLUMNS = 3;
@@ -221,48 +199,26 @@ const ROWS = { beside: 3, inZone: 6 };
 /** A group, with a column for each zone of the cluster if it uses zones. */
 export function buildGroupBlock(
   { key, facts, machines, change }: Group,
-  look: BoxStyle,
+  style: BoxStyle,
   zones: readonly string[],
 ): Block {
-  const isSpread = machines.some(({ zone }) => zone !== undefined);
+  const buildGrid = (zone: string | undefined, columns: number, rows: number): readonly Block[] => {
+    const here = machines.filter((machine) => machine.zone === zone);
+    return here.length === 0
+      ? []
+      : [layOutGrid(columns, 8, collapseMachines(here, columns * rows).map(buildMachineBlock))];
+  };
+  const buildZoneBlock = (zone: string) =>
+    wrapInBox({ style: "zone" }, 8, layOutColumn(6, layOutNote(zone), ...buildGrid(zone, 1, ROWS.inZone)));
   const title = layOutText([toSignedSpan(key, "strong", change), GAP, ...toFactSpans(facts)], 14);
-  return wrapInBox(
-    { style: look, name: key, change },
-    10,
-    layOutColumn(
-      8,
-      title,
-      ...(isSpread
-        ? [
-            layOutGrid(
-              Math.min(COLUMNS, Math.max(2, zones.length)),
-              8,
-              zones.map((zone) => buildZoneBlock(zone, machines)),
-            ),
-          ]
-        : []),
-      ...buildMachineGrid(
-        machines.filter(({ zone }) => zone === undefined),
-        COLUMNS,
-        ROWS.beside,
-      ),
-    ),
-  );
+  const byZone = machines.some(({ zone }) => zone !== undefined)
+    ? [layOutGrid(Math.min(COLUMNS, Math.max(2, zones.length)), 8, zones.map(buildZoneBlock))]
+    : [];
+  const content = layOutColumn(8, title, ...byZone, ...buildGrid(undefined, COLUMNS, ROWS.beside));
+  return wrapInBox({ style, name: key, change }, 10, content);
 }
 
-function buildZoneBlock(zone: string, machines: readonly Machine[]): Block {
-  const here = machines.filter((machine) => machine.zone === zone);
-  return wrapInBox(
-    { style: "zone" },
-    8,
-    layOutColumn(6, layOutText([{ text: zone, style: "muted" }]), ...buildMachineGrid(here, 1, ROWS.inZone)),
-  );
-}
-
-const buildMachineGrid = (machines: readonly Machine[], columns: number, rows: number): readonly Block[] =>
-  machines.length === 0
-    ? []
-    : [layOutGrid(columns, 8, collapseMachines(machines, columns * rows).map(buildMachineBlock))];
+const layOutNote = (text: string): Block => layOutText([{ text, style: "muted" }]);
 
 /** Shortens a long run of equal servers to the first ones and the last. */
 function collapseMachines(machines: readonly Machine[], max: number): readonly Machine[] {
@@ -279,13 +235,7 @@ function collapseMachines(machines: readonly Machine[], max: number): readonly M
 
 function buildMachineBlock({ key, text, was, change }: Machine): Block {
   const note = [text, ...(was === undefined ? [] : [`was ${was}`])].filter((part) => part !== "").join(", ");
-  return wrapInBox(
-    { style: "machine", change },
-    6,
-    layOutColumn(
-      0,
-      layOutText([toSignedSpan(key, "plain", change)]),
-      ...(note === "" ? [] : [layOutText([{ text: note, style: "muted" }])]),
-    ),
-  );
+  const name = layOutText([toSignedSpan(key, "plain", change)]);
+  const content = layOutColumn(0, name, ...(note === "" ? [] : [layOutNote(note)]));
+  return wrapInBox({ style: "machine", change }, 6, content);
 }

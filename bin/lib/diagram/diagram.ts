@@ -14,26 +14,26 @@ import { describeNetwork } from "../cluster/summary";
 /** Change of an element between two cluster files. */
 export type Change = "added" | "removed" | "changed";
 
-/** A piece of text, with a key that identifies it in a difference. */
-export interface Fact {
+/** An element with a key that identifies it in a difference, and the mark of its change. */
+interface Keyed {
   readonly key: string;
-  readonly text: string;
   readonly change?: Change;
+}
+
+/** A piece of text. */
+export interface Fact extends Keyed {
+  readonly text: string;
   /** Previous text of a changed fact. */
   readonly was?: string;
 }
 
-/** Allowed traffic between networks and groups of nodes, from the rules that Neutron gets. */
-
 /** Ports of a group that a sender may use. */
-export interface Traffic {
-  readonly key: string;
+export interface Traffic extends Keyed {
   readonly from: GroupName | "outside";
   /** Sender: a network, or the name of a group. */
   readonly who: string;
   readonly to: GroupName;
   readonly ports: readonly Fact[];
-  readonly change?: Change;
 }
 
 /** Names of groups in a picture. */
@@ -44,8 +44,8 @@ export const GROUP_LABELS: Readonly<Record<GroupName, string>> = {
   workers: "workers",
 };
 
-/** Allowed traffic of a cluster, by sender and receiver. */
-export function listTraffic(config: ResolvedClusterConfig): readonly Traffic[] {
+/** Allowed traffic by sender and receiver, from the rules that Neutron gets. */
+function listTraffic(config: ResolvedClusterConfig): readonly Traffic[] {
   const found = new Map<string, Traffic>();
   for (const rule of listDrawnRules(config)) {
     const { remote, group: to } = rule;
@@ -94,8 +94,6 @@ function toPortFact({ name, ...rule }: FirewallRule): Fact {
   return { key, text: port === purpose ? port : `${port} ${purpose}` };
 }
 
-/** Content of a diagram, without its layout. */
-
 /** A server: its key is its name, its text the address if the file has one. */
 export interface Machine extends Fact {
   /** Availability zone; undefined leaves the choice to Nova. */
@@ -103,14 +101,12 @@ export interface Machine extends Fact {
 }
 
 /** The load balancer, the control plane, or a pool of workers. */
-export interface Group {
-  readonly key: string;
+export interface Group extends Keyed {
   readonly facts: readonly Fact[];
   readonly machines: readonly Machine[];
-  readonly change?: Change;
 }
 
-/** Content of a cluster's picture. */
+/** Content of a cluster's picture, without its layout. */
 export interface Diagram {
   /** True for a difference of two clusters, with marks for changes. */
   readonly isDifference: boolean;
@@ -190,12 +186,6 @@ function buildPoolGroup(pool: ResolvedPool, { loadBalancer }: ResolvedClusterCon
     ],
     machines: nodes.map((node) => ({ key: node.name, text: node.address ?? "", zone: node.zone })),
   };
-}
-
-/** An element with a key, and the mark of its change. */
-interface Keyed {
-  readonly key: string;
-  readonly change?: Change;
 }
 
 /** Combines the diagrams of two clusters: the new one, with removed parts, and marks for all changes. */

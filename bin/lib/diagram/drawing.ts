@@ -1,36 +1,33 @@
-/** Arrows between boxes: on the left side from group to group, on the right side directly to nodes. */
 import {
   type Block,
   type Box,
-  type BoxStyle,
-  buildForwardedPorts,
   buildGroupBlock,
   buildInsideBlock,
   buildOutsideBlocks,
-  createSpacer,
   getFrontGroup,
   inset,
   layOutColumn,
   layOutGrid,
   layOutText,
-  type Line,
   listDirectTraffic,
   OUTSIDE,
+  type Part,
+  translate,
   wrapInBox,
 } from "./blocks";
-import type { Diagram } from "./diagram";
-import { GAP, toFactSpans, toSignedSpan } from "./text";
+import type { Diagram, Group } from "./diagram";
+import { GAP, type Span, toFactSpans, toSignedSpan } from "./text";
 
 /** Points of a line that ends with an arrowhead. */
 export type Arrow = readonly (readonly [x: number, y: number])[];
 
 /** Width of the space for arrows that pass by groups. */
-export const GUTTER = 20;
+const GUTTER = 20;
 /** Distance of an arrow from the left side of the box that it leaves, and from the top of the box that it enters from the side. */
 const OFFSET = 20;
 
-/** Arrows of a diagram whose boxes have been laid out. */
-export function buildArrows(diagram: Diagram, boxes: readonly Box[]): readonly Arrow[] {
+/** Arrows between boxes: on the left side from group to group, on the right side directly to nodes. */
+function buildArrows(diagram: Diagram, boxes: readonly Box[]): readonly Arrow[] {
   const find = (name: string) => boxes.filter((box) => box.name === name);
   const pools = diagram.pools.map(({ key }) => key);
   const [controlPlane = "", ...workers] = pools;
@@ -73,8 +70,6 @@ const routeRight = (from: Box, to: Box): Arrow => {
   ];
 };
 
-/** Layout of a diagram. */
-
 /** Width of a picture in pixels, chosen for a README on a forge. */
 const WIDTH = 900;
 const MARGIN = 20;
@@ -83,22 +78,16 @@ const FRAME = 12;
 const BESIDE_ARROW = 36;
 
 /** A picture, in pixels. */
-export interface Drawing {
+export interface Drawing extends Part {
   readonly width: number;
-  readonly height: number;
-  readonly boxes: readonly Box[];
-  readonly lines: readonly Line[];
   readonly arrows: readonly Arrow[];
 }
 
 /** Lays a diagram out. */
 export function layOutDiagram(diagram: Diagram): Drawing {
-  const { height, boxes, lines } = inset(
-    MARGIN,
-    MARGIN,
-    layOutColumn(0, createSpacer(MARGIN), buildContent(diagram), createSpacer(MARGIN)),
-  )(WIDTH);
-  return { width: WIDTH, height, boxes, lines, arrows: buildArrows(diagram, boxes) };
+  const content = buildContent(diagram)(WIDTH - 2 * MARGIN);
+  const { boxes, lines } = translate(content, MARGIN, MARGIN);
+  return { width: WIDTH, height: content.height + 2 * MARGIN, boxes, lines, arrows: buildArrows(diagram, boxes) };
 }
 
 function buildContent(diagram: Diagram): Block {
@@ -106,7 +95,13 @@ function buildContent(diagram: Diagram): Block {
   const right = listDirectTraffic(diagram).length === 0 ? 0 : GUTTER;
   const addGutters = (block: Block) => inset(left, right, block);
   const outside = buildOutsideBlocks(diagram);
-  const balancers = buildBalancerBlocks(diagram).map(addGutters);
+  const zones = listZones(diagram);
+  // In a difference, colours mark changes only.
+  const buildGroup = (group: Group, style: Box["style"]) =>
+    buildGroupBlock(group, diagram.isDifference ? "outside" : style, zones);
+  const balancers = diagram.loadBalancers.map((group) =>
+    addGutters(layOutColumn(10, buildGroup(group, "balancer"), indentPastArrow(toForwardedSpans(diagram)))),
+  );
   return layOutColumn(
     18,
     buildHeading(diagram),
@@ -119,7 +114,7 @@ function buildContent(diagram: Diagram): Block {
         10,
         addGutters(indentPastArrow([toSignedSpan("network", "strong"), GAP, ...toFactSpans(diagram.network)])),
         ...(diagram.isInside ? balancers : []),
-        ...buildPoolBlocks(diagram).map(addGutters),
+        ...diagram.pools.map((pool, i) => addGutters(buildGroup(pool, i === 0 ? "control-plane" : "worker"))),
       ),
     ),
     inset(FRAME, FRAME, buildInsideBlock(diagram)),
@@ -132,27 +127,14 @@ const LEGEND = (["added", "removed", "changed"] as const).flatMap((change) => [
   GAP,
 ]);
 
-const indentPastArrow = (spans: Parameters<typeof layOutText>[0]): Block => inset(BESIDE_ARROW, 0, layOutText(spans));
+const indentPastArrow = (spans: readonly Span[]): Block => inset(BESIDE_ARROW, 0, layOutText(spans));
 
 const buildHeading = ({ name, facts }: Diagram): Block =>
   layOutColumn(4, layOutText(toFactSpans([name], "strong"), 22), layOutText(toFactSpans(facts), 14));
 
-const buildBalancerBlocks = (diagram: Diagram): readonly Block[] =>
-  diagram.loadBalancers.map((group) =>
-    layOutColumn(
-      10,
-      buildGroupBlock(group, chooseStyle(diagram, "balancer"), listZones(diagram)),
-      inset(BESIDE_ARROW, 0, buildForwardedPorts(diagram)),
-    ),
-  );
-
-const buildPoolBlocks = (diagram: Diagram): readonly Block[] =>
-  diagram.pools.map((pool, i) =>
-    buildGroupBlock(pool, chooseStyle(diagram, i === 0 ? "control-plane" : "worker"), listZones(diagram)),
-  );
-
-/** Look of a box; in a difference, colours mark changes only. */
-const chooseStyle = ({ isDifference }: Diagram, look: BoxStyle): BoxStyle => (isDifference ? "outside" : look);
+/** Ports that the load balancer forwards to control planes. */
+const toForwardedSpans = ({ traffic }: Diagram): readonly Span[] =>
+  toFactSpans(traffic.find(({ from, to }) => from === "load-balancer" && to === "control-plane")?.ports ?? []);
 
 /** Every zone of the cluster, so that its columns stand below each other. */
 const listZones = ({ loadBalancers, pools }: Diagram): readonly string[] => [

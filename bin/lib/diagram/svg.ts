@@ -1,6 +1,6 @@
 import type { Box, Line } from "./blocks";
-import type { Diagram } from "./diagram";
-import { type Arrow, type Drawing, layOutDiagram } from "./drawing";
+import type { Change, Diagram } from "./diagram";
+import { type Arrow, layOutDiagram } from "./drawing";
 
 /** Fill and border of boxes, and the colour of text, by class: on white paper, and on black. */
 const COLOURS: readonly (readonly [selector: string, light: string, dark: string])[] = [
@@ -27,7 +27,7 @@ const COLOURS: readonly (readonly [selector: string, light: string, dark: string
 const renderRules = (theme: 1 | 2): string => COLOURS.map((row) => `${row[0]}{${row[theme]}}`).join("\n");
 
 /** Style sheet for light and dark mode. It loads no other resources. */
-export const STYLE = `text{font-family:system-ui,-apple-system,"Segoe UI",Roboto,Helvetica,Arial,sans-serif;white-space:pre}
+const STYLE = `text{font-family:system-ui,-apple-system,"Segoe UI",Roboto,Helvetica,Arial,sans-serif;white-space:pre}
 .strong{font-weight:600}
 .arrow{fill:none;stroke-width:1.5}
 .network{stroke-dasharray:5 4}
@@ -39,11 +39,12 @@ ${renderRules(1)}
 ${renderRules(2)}
 }`;
 
-/** Converts a drawing to an SVG file, which needs no fonts, no scripts and no other resources. */
-export const renderSvg = ({ width, height, boxes, lines, arrows }: Drawing, title: string): string =>
-  [
+/** A diagram as an SVG file, which needs no fonts, no scripts and no other resources. */
+export function renderDiagram(diagram: Diagram): string {
+  const { width, height, boxes, lines, arrows } = layOutDiagram(diagram);
+  return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" xml:space="preserve">`,
-    `<title>${escapeXml(title)}</title>`,
+    `<title>${escapeXml(formatTitle(diagram))}</title>`,
     `<style>\n${STYLE}\n</style>`,
     `<marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" markerUnits="userSpaceOnUse" orient="auto"><path class="tip" d="M0 0 8 4 0 8z"/></marker>`,
     `<rect class="paper" x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="8"/>`,
@@ -52,28 +53,25 @@ export const renderSvg = ({ width, height, boxes, lines, arrows }: Drawing, titl
     ...lines.map(renderText),
     "</svg>\n",
   ].join("\n");
+}
 
 /** Escapes text for XML; cluster files cannot contain characters that XML forbids. */
 const escapeXml = (text: string): string => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 const round = (pixels: number): string => String(Math.round(pixels * 10) / 10);
 
+const formatClass = (style: string, change?: Change): string => (change === undefined ? style : `${style} ${change}`);
+
 const renderBox = ({ x, y, width, height, style, change }: Box): string =>
-  `<rect class="${style}${change === undefined ? "" : ` ${change}`}" x="${round(x)}" y="${round(y)}" width="${round(width)}" height="${round(height)}" rx="5"/>`;
+  `<rect class="${formatClass(style, change)}" x="${round(x)}" y="${round(y)}" width="${round(width)}" height="${round(height)}" rx="5"/>`;
 
 const renderArrow = (arrow: Arrow): string =>
   `<path class="arrow" marker-end="url(#tip)" d="M${arrow.map(([x, y]) => `${round(x)} ${round(y)}`).join(" ")}"/>`;
 
 const renderText = ({ x, y, size, spans }: Line): string =>
   `<text x="${round(x)}" y="${round(y)}" font-size="${size}">${spans
-    .map(
-      ({ text: content, style, change }) =>
-        `<tspan class="${style}${change === undefined ? "" : ` ${change}`}">${escapeXml(content)}</tspan>`,
-    )
+    .map(({ text, style, change }) => `<tspan class="${formatClass(style, change)}">${escapeXml(text)}</tspan>`)
     .join("")}</text>`;
-
-/** A diagram as an SVG file. */
-export const renderDiagram = (diagram: Diagram): string => renderSvg(layOutDiagram(diagram), formatTitle(diagram));
 
 /** Title for screen readers. */
 const formatTitle = ({ name, isDifference, pools }: Diagram): string =>

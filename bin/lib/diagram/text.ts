@@ -48,7 +48,7 @@ function truncateToFit(span: Span, size: number, width: number): Span {
 export const GAP: Span = { text: "   ", style: "muted" };
 
 /** Separator of two pieces, which is dropped at the beginning and end of a line. */
-export const DOT = " · ";
+const DOT = " · ";
 
 /** Breaks pieces into lines of a maximum width: between pieces, and within those that are wider. */
 export function wrapSpans(spans: readonly Span[], size: number, width: number): readonly (readonly Span[])[] {
@@ -81,7 +81,7 @@ const mergeSpans = (words: readonly Span[]): readonly Span[] =>
   }, []);
 
 /** Signs of changes, as in a plan of OpenTofu. */
-export const SIGNS: Readonly<Record<Change, string>> = { added: "+", removed: "−", changed: "~" };
+const SIGNS: Readonly<Record<Change, string>> = { added: "+", removed: "−", changed: "~" };
 
 /** A text with the sign of its change. */
 export const toSignedSpan = (text: string, style: Span["style"], change?: Change): Span => ({

@@ -24,6 +24,9 @@ const FALLBACKS = { network: "public", flavor: "m1.large", small: "m1.small", im
 const applyFallback = (choices: readonly Choice[], fallback: string): readonly Choice[] =>
   choices.length > 0 ? choices : [createChoice(fallback)];
 
+const toChoices = (names: readonly string[], fallback: string): readonly Choice[] =>
+  (names.length > 0 ? names : [fallback]).map((name) => createChoice(name));
+
 /** Name of a network in a cluster file; its ID if another one has the same name. */
 export const getNetworkReference = ({ id, name }: OfferedNetwork, { networks = [] }: Offer): string =>
   name !== "" && networks.filter((network) => network.name === name).length === 1 ? name : id;
@@ -85,15 +88,9 @@ export function listImageChoices({ images = [] }: Offer): readonly Choice[] {
     images
       .filter((name) => detectDistribution(name) === system)
       .sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
-  return applyFallback(
-    // Images of Talos are for nodes.
-    [
-      ...filterByDistribution("debian"),
-      ...filterByDistribution("ubuntu"),
-      ...filterByDistribution("").filter((name) => !/talos/i.test(name)),
-    ].map((name) => createChoice(name)),
-    FALLBACKS.image,
-  );
+  // Images of Talos are for nodes.
+  const others = filterByDistribution("").filter((name) => !/talos/i.test(name));
+  return toChoices([...filterByDistribution("debian"), ...filterByDistribution("ubuntu"), ...others], FALLBACKS.image);
 }
 
 /** Distribution of an image by its name, which is also the user that its cloud-init creates; empty for others. */
@@ -101,10 +98,7 @@ export const detectDistribution = (image: string): string => /debian|ubuntu/.exe
 
 /** Key pairs of the user. */
 export const listKeyPairChoices = ({ keyPairs = [] }: Offer): readonly Choice[] =>
-  applyFallback(
-    keyPairs.map((name) => createChoice(name)),
-    FALLBACKS.keyPair,
-  );
+  toChoices(keyPairs, FALLBACKS.keyPair);
 
 /** Missing prerequisites of HAProxy, and how to create them. */
 export const findMissingForHaproxy = ({ images, keyPairs }: Offer): readonly string[] => [

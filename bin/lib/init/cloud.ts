@@ -9,7 +9,7 @@ import {
   resolveCredentials,
 } from "../../../runtime/openstack/clouds";
 import { Failure, getMessage } from "../../../runtime/result";
-import { createChoice, validateChoice } from "./choices";
+import { createChoice, findMissingForHaproxy, validateChoice } from "./choices";
 import { promptUntilValid } from "./interview";
 import { fetchOffer, type Offer } from "./offer";
 import type { Terminal } from "./terminal";
@@ -18,7 +18,7 @@ import type { Terminal } from "./terminal";
  * Address of this machine from the cloud's point of view, in CIDR notation; undefined behind NAT, where only an outside server could
  * tell it.
  */
-export async function detectOwnAddress(url: string): Promise<string | undefined> {
+async function detectOwnAddress(url: string): Promise<string | undefined> {
   const { address: cloud } = await lookup(new URL(url).hostname, 4);
   const own = await findSourceAddress(cloud);
   const isKnown = findReservedNetworks(`${own}/32`).length === 0 && (!isPrivate(own) || isPrivate(cloud));
@@ -44,36 +44,41 @@ export async function selectCloud(provided: string | undefined, terminal?: Termi
   if (provided !== undefined || isCloudSelected()) return provided;
   const names = listCloudNames();
   if (names.length < 2) return names[0];
-  if (terminal === undefined) {
-    throw new Failure(`clouds.yaml has several clouds: ${names.join(", ")}; select one with --cloud or OS_CLOUD`);
-  }
-  const choices = names.map((name) => createChoice(name));
-  return promptUntilValid(terminal, "Cloud", choices, (reply) => validateChoice(choices, reply));
+  const refusal = `clouds.yaml has several clouds: ${names.join(", ")}; select one with --cloud or OS_CLOUD`;
+  return selectOne(terminal, "Cloud", names, refusal);
 }
 
-/** Offer of a cloud, and the region for the cluster file. */
-export interface DiscoveredCloud {
-  readonly offer: Offer;
-  readonly region: string | undefined;
+/** Asks for one of several names; without a terminal, fails with `refusal`. */
+function selectOne(terminal: Terminal | undefined, question: string, names: readonly string[], refusal: string) {
+  if (terminal === undefined) throw new Failure(refusal);
+  const choices = names.map((name) => createChoice(name));
+  return promptUntilValid(terminal, question, choices, (reply) => validateChoice(choices, reply));
 }
 
 /**
- * Queries the offer of a cloud; `note` gets the failures.
+ * Queries the offer of a cloud, and the region for the cluster file. The offer is empty if there is no cloud to ask.
  *
  * @throws if the login fails, since a file without the cloud's names would be of little use.
  */
 export async function discoverCloud(
   selection: CloudChoice,
-  note: (text: string) => void,
+  isOffline: boolean,
   terminal?: Terminal,
-): Promise<DiscoveredCloud> {
+): Promise<{ readonly offer: Offer; readonly region: string | undefined }> {
+  if (isOffline || (selection.cloud === undefined && !isCloudSelected())) {
+    console.error(`${isOffline ? "No cloud is asked" : "There is no clouds.yaml, and neither OS_CLOUD nor OS_AUTH_URL is set"}.
+Names of flavors, networks and the like are examples: replace them with those of your cloud.`);
+    return { offer: {}, region: selection.region };
+  }
   const first = await login(selection);
   const region = selection.region ?? (await selectRegion(first, terminal));
   const openStack = region === selection.region ? first : await login({ ...selection, region });
   const [offer, address] = await Promise.all([
-    fetchOffer(openStack, note),
+    fetchOffer(openStack),
     detectOwnAddress(openStack.credentials.url).catch(() => undefined),
   ]);
+  for (const prerequisite of findMissingForHaproxy(offer))
+    console.error(`HAProxy needs something that the cloud does not have yet: ${prerequisite}`);
   return { offer: { ...offer, address }, region };
 }
 
@@ -92,9 +97,6 @@ async function login(selection: CloudChoice): Promise<OpenStack> {
 async function selectRegion(cloud: OpenStack, terminal?: Terminal): Promise<string | undefined> {
   const regions = cloud.region === undefined ? [...cloud.listRegions("compute")].sort() : [];
   if (regions.length < 2) return undefined;
-  if (terminal === undefined) {
-    throw new Failure(`the cloud has the regions ${regions.join(", ")}; select one with --region or OS_REGION_NAME`);
-  }
-  const choices = regions.map((name) => createChoice(name));
-  return promptUntilValid(terminal, "Region", choices, (reply) => validateChoice(choices, reply));
+  const refusal = `the cloud has the regions ${regions.join(", ")}; select one with --region or OS_REGION_NAME`;
+  return selectOne(terminal, "Region", regions, refusal);
 }

@@ -2,7 +2,7 @@ import { toPrintable } from "../../../constructs/config/reader/characters";
 import { formatTable } from "../cli/format";
 import { type Choice, validateChoice } from "./choices";
 import type { Offer } from "./offer";
-import { type Answers, complete, isOpen, QUESTIONS } from "./questions";
+import { type Answers, complete, isOpen, NAMES, QUESTIONS } from "./questions";
 import type { Terminal } from "./terminal";
 
 /** Number of choices shown; others can be entered by name. */
@@ -21,7 +21,7 @@ export async function interview(
   if (offer.project !== undefined) terminal.print(`The proposed values exist in ${toPrintable(offer.project)}.`);
   terminal.print("Enter accepts the value in brackets; nothing is written before the last answer.");
   let answers = provided;
-  for (const name of Object.keys(QUESTIONS) as (keyof Answers)[]) {
+  for (const name of NAMES) {
     const before = complete(answers, offer);
     const choices = QUESTIONS[name].choices(offer, before);
     const mayBeOther = isOpen(name, offer);

@@ -32,33 +32,23 @@ export interface OfferedNetwork extends Network {
   readonly cidrs: readonly string[];
 }
 
-/** Queries the complete offer of a cloud in parallel; `note` gets the failures. */
-export async function fetchOffer(cloud: OpenStack, note: (text: string) => void): Promise<Offer> {
+/** Queries the complete offer of a cloud in parallel, and prints the failures. */
+export async function fetchOffer(cloud: OpenStack): Promise<Offer> {
   const catchAndNote = <T>(what: string, pending: Promise<T>): Promise<T | undefined> =>
     pending.catch((error: unknown) => {
-      note(`the cloud did not list its ${what}: ${getMessage(error)}`);
+      console.error(`the cloud did not list its ${what}: ${getMessage(error)}`);
       return undefined;
     });
-  const listIfAvailable = <T>(service: string, query: () => Promise<readonly T[]>) =>
-    cloud.has(service) ? query() : Promise.resolve([]);
+  const listProviders = async () => (await listOffers(cloud, "providers", "providers")) ?? [];
   const [flavors, networks, images, keyPairs, zones, volumeZones, balancers, domains] = await Promise.all([
     catchAndNote("flavors", listFlavors(cloud)),
     catchAndNote("networks", listOfferedNetworks(cloud)),
     catchAndNote("images", cloud.list<{ name: string | null }>("image", "/v2/images?status=active", "images")),
     catchAndNote("key pairs", cloud.list<{ keypair: { name: string } }>("compute", "/os-keypairs", "keypairs")),
     catchAndNote("zones", listZones(cloud, "compute")),
-    catchAndNote(
-      "volume zones",
-      listIfAvailable("volumev3", () => listZones(cloud, "volumev3")),
-    ),
-    catchAndNote(
-      "load balancers",
-      listIfAvailable("load-balancer", async () => (await listOffers(cloud, "providers", "providers")) ?? []),
-    ),
-    catchAndNote(
-      "DNS zones",
-      listIfAvailable("dns", () => cloud.list<{ name: string }>("dns", "/v2/zones", "zones")),
-    ),
+    cloud.has("volumev3") ? catchAndNote("volume zones", listZones(cloud, "volumev3")) : [],
+    cloud.has("load-balancer") ? catchAndNote("load balancers", listProviders()) : [],
+    cloud.has("dns") ? catchAndNote("DNS zones", cloud.list<{ name: string }>("dns", "/v2/zones", "zones")) : [],
   ]);
   return {
     project: `project ${cloud.project.name}${cloud.region === undefined ? "" : ` in region ${cloud.region}`}`,

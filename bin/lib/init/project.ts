@@ -27,16 +27,14 @@ const SCRIPTS = Object.fromEntries(
     .map((name) => [name, `${PACKAGE} ${name}`]),
 );
 
-const isInstalledHere = (): boolean => existsSync(join("node_modules", PACKAGE));
+/** True if the package must be installed first. */
+export const isNew = (): boolean => !isClone() && !existsSync(join("node_modules", PACKAGE));
 
 /**
  * Directory in which a cluster's commands are run: the current one if the package is installed here, otherwise that of the cluster
  * file, which becomes a new npm project.
  */
-export const resolveProjectDirectory = (file: string): string => (isClone() || isInstalledHere() ? "." : dirname(file));
-
-/** True if the package must be installed first. */
-export const isNew = (): boolean => !isClone() && !isInstalledHere();
+export const resolveProjectDirectory = (file: string): string => (isNew() ? dirname(file) : ".");
 
 /** Path of the package from a cluster file. */
 export function resolvePackagePath(file: string): string {

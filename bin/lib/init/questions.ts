@@ -16,7 +16,7 @@ import {
 import type { Offer } from "./offer";
 
 /** Questions, each also an option of the command. */
-const NAMES = [
+export const NAMES = [
   "name",
   "network",
   "load-balancer",

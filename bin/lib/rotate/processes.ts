@@ -1,17 +1,9 @@
 /** The processes of a rotation, recorded beside secrets.yaml, so that no two of them work at once. */
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { type Command, type ExecResult, programs } from "../../../runtime/exec";
+import { readIfExists } from "../../../runtime/files";
 import { getStartTime } from "../../../runtime/process";
 import { err, Failure, OK, unwrap } from "../../../runtime/result";
 import { waitFor } from "../../../runtime/wait";
@@ -77,8 +69,8 @@ export async function runTracked(directory: string, call: Command): Promise<Exec
 /** Waits for the talosctl of an interrupted command, if there is one. */
 export async function awaitTracked(directory: string, timeoutSeconds: number): Promise<void> {
   const pidFile = join(directory, PID_FILE);
-  if (!existsSync(pidFile)) return;
-  const name = readFileSync(pidFile, "utf8");
+  const name = readIfExists(pidFile);
+  if (name === undefined) return;
   unwrap(
     await waitFor(timeoutSeconds, "the talosctl of an interrupted rotation", () => {
       const pid = findRunningPid(name, pidFile);

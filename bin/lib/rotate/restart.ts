@@ -111,14 +111,11 @@ async function isRunning({ kubernetes }: Cluster, one: Workload): Promise<boolea
   return false;
 }
 
+type CaConfigMap = KubernetesObject & { readonly data?: { readonly "ca.crt"?: string } };
+
 /** Check that new pods of a namespace trust the new CA, and not the old one. */
 async function hasNewCa({ kubernetes }: Cluster, namespace: string, { old, now }: Certificates): Promise<Check> {
-  const found = await kubernetes.find<KubernetesObject & { readonly data?: { readonly "ca.crt"?: string } }>([
-    "configmap",
-    "kube-root-ca.crt",
-    "--namespace",
-    namespace,
-  ]);
+  const found = await kubernetes.find<CaConfigMap>(["configmap", "kube-root-ca.crt", "--namespace", namespace]);
   if (!found.ok) return found;
   const trusted = found.value?.data?.["ca.crt"] ?? "";
   return trusted.includes(now.trim()) && !trusted.includes(old.trim())

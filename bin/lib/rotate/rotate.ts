@@ -8,12 +8,13 @@ import { Talos } from "../../../runtime/cluster/talos";
 import { exec, getLastLine, programs } from "../../../runtime/exec";
 import { copyPrivate, writePrivate } from "../../../runtime/files";
 import { log } from "../../../runtime/log";
-import { checkAll, err, Failure, ok, type Result, unwrap } from "../../../runtime/result";
+import { checkAll, Failure, ok, unwrap } from "../../../runtime/result";
 import { parseSecretYaml } from "../../../runtime/secret-yaml";
 import { waitFor } from "../../../runtime/wait";
 import { awaitTracked, lockRotation, runTracked } from "./processes";
 import { type Addon, restartInstalled } from "./restart";
 
+/** Input of a rotation. */
 export interface RotationInput extends AccessInput {
   /** Add-ons that the cluster file does not install, and that are not restarted. */
   readonly without?: readonly Addon[];
@@ -52,11 +53,6 @@ async function rotateCluster(cluster: Cluster, input: RotationInput): Promise<vo
   const [first] = cluster.controlPlanes;
   if (first === undefined) throw new Failure("the cluster has no control plane");
   const own = join(cluster.workDir, "talosconfig");
-  const rotate = async (talosconfig: string, ...options: readonly string[]) =>
-    unwrap(
-      await runRotateCa(cluster, logFile, talosconfig, options),
-      (reason) => `the rotation has failed: ${reason}. ${RESUME_HINT}`,
-    );
   const lock = new Lock(cluster, computeTimeout(cluster));
   const printed = findPrintedTalosconfig(logFile);
   if (!existsSync(rotated) && printed !== undefined) {
@@ -80,14 +76,14 @@ async function rotateCluster(cluster: Cluster, input: RotationInput): Promise<vo
     unwrap(await lock.acquireIfIdle({ name: "all nodes" }, "rotation"), (reason) => `nothing is rotated: ${reason}`);
     copyPrivate(before, secrets);
     log.info("rotating the CA of the Talos API; do not interrupt this");
-    await rotate(own, "--kubernetes=false", "--output", rotated);
+    await runRotateCa(cluster, logFile, own, "--kubernetes=false", "--output", rotated);
   }
   // The cluster's own talosconfig comes from secrets.yaml, which may still have the old CA.
   const talos = new Talos(rotated, cluster.talosEndpoints);
   const old = readCaCertificates(before);
   if (!existsSync(kubernetesMarker) && !(await hasRotatedKubernetes(cluster, talos, logFile, old))) {
     log.info("rotating the CA of the Kubernetes API; do not interrupt this");
-    await rotate(rotated, "--talos=false");
+    await runRotateCa(cluster, logFile, rotated, "--talos=false");
   }
   writeFileSync(kubernetesMarker, "");
   await regenerateSecrets(cluster, await readMachineConfig(talos, first.address));
@@ -155,10 +151,8 @@ const readMachineConfig = async (talos: Talos, address: string): Promise<string>
 
 /** Fails if a node still accepts what the old CAs have signed. */
 async function requireOldCasRefused(cluster: Cluster, address: string, file: string): Promise<void> {
-  const [old, now] = [file, cluster.secrets.file].map((path) => readCaCertificates(path)) as [
-    CaCertificates,
-    CaCertificates,
-  ];
+  const old = readCaCertificates(file);
+  const now = readCaCertificates(cluster.secrets.file);
   const again = "Then run this again";
   for (const node of cluster.nodes) {
     const config = unwrap(
@@ -206,12 +200,7 @@ async function regenerateSecrets({ workDir, secrets }: Cluster, config: string):
 }
 
 /** Output goes into a log so that the rotation continues if this program ends: a partial rotation is worse than none. */
-async function runRotateCa(
-  cluster: Cluster,
-  logFile: string,
-  talosconfig: string,
-  options: readonly string[],
-): Promise<Result<true>> {
+async function runRotateCa(cluster: Cluster, logFile: string, talosconfig: string, ...options: readonly string[]) {
   const { endpoint, talosEndpoints, controlPlanes, workers } = cluster;
   const joinAddresses = (nodes: Cluster["nodes"]) => nodes.map(({ address }) => address).join(",");
   const before = readFileSync(logFile, "utf8").length;
@@ -230,7 +219,6 @@ async function runRotateCa(
       joinAddresses(controlPlanes),
       "--worker-nodes",
       joinAddresses(workers),
-
       "--k8s-endpoint",
       `https://${endpoint}:6443`,
       "--with-docs=false",
@@ -242,5 +230,5 @@ async function runRotateCa(
   });
   const output = readFileSync(logFile, "utf8").slice(before);
   for (const line of output.split("\n").filter((one) => /^(> | {2}- )/.test(one))) log.info(line);
-  return status === 0 ? ok(true) : err(getLastLine(output));
+  if (status !== 0) throw new Failure(`the rotation has failed: ${getLastLine(output)}. ${RESUME_HINT}`);
 }

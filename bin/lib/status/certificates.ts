@@ -31,13 +31,11 @@ export function readKubernetesCa({ directories }: ResolvedClusterConfig): string
 /** Certificates in files of this machine: the administrator's, and those of the CAs. */
 export function listCertificates({ name, fqdn, directories }: ResolvedClusterConfig): readonly ExpiringCertificate[] {
   const { talosconfig, kubeconfigs } = directories;
+  const readClient = (what: string, file: string, parse: (text: string) => Date) =>
+    read(file, (text) => [{ name: what, ends: parse(text), renew: "npm run access makes a new one" }]);
   return [
-    ...read(join(talosconfig, "talosconfig"), (text) => [
-      createEntry("talosconfig", parseTalosconfigExpiry(text), "npm run access makes a new one"),
-    ]),
-    ...read(join(kubeconfigs, `kubeconfig-${fqdn}`), (text) => [
-      createEntry("kubeconfig", parseKubeconfigExpiry(text), "npm run access makes a new one"),
-    ]),
+    ...readClient("talosconfig", join(talosconfig, "talosconfig"), parseTalosconfigExpiry),
+    ...readClient("kubeconfig", join(kubeconfigs, `kubeconfig-${fqdn}`), parseKubeconfigExpiry),
     ...read(join(talosconfig, "secrets.yaml"), (text) => {
       const { certs } = parseSecretYaml(text, "secrets.yaml") as Secrets;
       return Object.entries(CAS).flatMap(([ca, what]) => {
@@ -45,13 +43,13 @@ export function listCertificates({ name, fqdn, directories }: ResolvedClusterCon
         const renew = ROTATED.includes(ca)
           ? `npm run rotate -- ${name} makes a new one`
           : "only a new cluster replaces it";
-        return certificate === undefined ? [] : [createEntry(`CA of ${what}`, parseEncodedExpiry(certificate), renew)];
+        return certificate === undefined
+          ? []
+          : [{ name: `CA of ${what}`, ends: parseEncodedExpiry(certificate), renew }];
       });
     }),
   ];
 }
-
-const createEntry = (name: string, ends: Date, renew: string): ExpiringCertificate => ({ name, ends, renew });
 
 /** Entries of a file; none if it is missing or malformed, which other commands report. */
 function read<T>(file: string, find: (text: string) => readonly T[]): readonly T[] {

@@ -1,7 +1,7 @@
 import type { ApiProbeResult } from "./api";
 import type { ExpiringCertificate } from "./certificates";
 import { FREE_SPACE } from "./etcd-quota";
-import { createFindingFactory, describeExpiry, expiresSoon, type Finding } from "./finding";
+import { createFindings, describeExpiry, expiresSoon, type Finding, type Remark } from "./finding";
 import type { Sources } from "./node";
 
 /** Sources of the findings about a cluster as a whole. */
@@ -18,66 +18,38 @@ export interface ClusterSources extends Sources {
 }
 
 /** All findings about a cluster as a whole. */
-export function collectClusterFindings(sources: ClusterSources): Finding[] {
-  const { config, directory, stateError, isCreated, answers, servers, turn, queryError, certificates } = sources;
-  const createFinding = createFindingFactory(config.name);
-  const found: Finding[] = [];
+export const collectClusterFindings = (sources: ClusterSources): Finding[] => [
+  ...createFindings(sources.config.name, [...checkSources(sources), ...checkAlarm(sources), ...checkApi(sources)]),
+  ...checkLoadBalancers(sources),
+  ...createFindings(sources.config.name, [...checkBackups(sources), ...checkPendingWork(sources)]),
+];
+
+function* checkSources({ directory, stateError, isCreated, queryError, servers }: ClusterSources): Iterable<Remark> {
   if (stateError !== undefined) {
     const remedy = `run npm run synth and tofu -chdir=${directory} init, with access to the state`;
-    found.push(
-      createFinding("unknown", `the state cannot be read, so the nodes are not known: ${stateError}; ${remedy}`),
-    );
-  } else if (!isCreated) found.push(createFinding("attention", "no apply has created it yet"));
-  if (queryError !== undefined) found.push(createFinding("unknown", `the nodes could not be queried: ${queryError}`));
-  if (servers !== undefined && "reason" in servers) {
-    found.push(createFinding("note", `the status of its servers is unknown: ${servers.reason}`));
-  }
-  const { alarm = "" } = answers;
-  if (alarm !== "") {
-    const remedy = alarm.includes("CORRUPT")
-      ? 'see "The data of etcd is corrupt" in docs/backup.md'
-      : `run npm run defragment; if that does not help, ${FREE_SPACE}`;
-    found.push(createFinding("attention", `etcd has the alarm ${alarm} and refuses every change; ${remedy}`));
-  }
-  found.push(...checkApi(sources), ...checkLoadBalancers(sources), ...checkBackups(sources));
-  const { manifests } = answers;
-  if (manifests?.ok === true) found.push(...manifests.value.map((text) => createFinding("attention", text)));
-  if (manifests?.ok === false)
-    found.push(createFinding("unknown", `its manifests are not checked: ${manifests.reason}`));
-  found.push(...checkPlan(sources));
-  if (answers.changed.some(({ isRotation }) => isRotation === true)) {
-    const text =
-      "a rotation of the CAs is running or was interrupted, and no apply can change a node; finish it: npm run rotate";
-    found.push(createFinding("attention", text));
-  } else if (turn?.failed === true) {
-    found.push(
-      createFinding("attention", `a change of ${turn.node} has failed; the next apply continues with that node`),
-    );
-  } else if (turn !== null) {
-    found.push(createFinding("note", `an apply is changing ${turn.node}, or was killed during the change`));
-  }
-  for (const { name, ends: end, renew } of certificates) {
-    if (expiresSoon(end)) found.push(createFinding("attention", `the ${name} ${describeExpiry(end)}; ${renew}`));
-  }
-  return found;
+    yield ["unknown", `the state cannot be read, so the nodes are not known: ${stateError}; ${remedy}`];
+  } else if (!isCreated) yield ["attention", "no apply has created it yet"];
+  if (queryError !== undefined) yield ["unknown", `the nodes could not be queried: ${queryError}`];
+  if (servers && "reason" in servers) yield ["note", `the status of its servers is unknown: ${servers.reason}`];
 }
 
-function checkApi({ config, stored: { host }, api, answers }: ClusterSources): Finding[] {
-  const createFinding = createFindingFactory(config.name);
+function checkAlarm({ answers: { alarm = "" } }: ClusterSources): Remark[] {
+  const remedy = alarm.includes("CORRUPT")
+    ? 'see "The data of etcd is corrupt" in docs/backup.md'
+    : `run npm run defragment; if that does not help, ${FREE_SPACE}`;
+  return alarm === "" ? [] : [["attention", `etcd has the alarm ${alarm} and refuses every change; ${remedy}`]];
+}
+
+function checkApi({ stored: { host }, api, answers: { kubernetes } }: ClusterSources): Remark[] {
   if (api !== undefined && "reason" in api) {
     const hint = "check the load balancer and the control planes, and that access.kubernetesApi allows this machine";
-    return [createFinding("attention", `the Kubernetes API at ${host}:6443 does not answer: ${api.reason}; ${hint}`)];
+    return [["attention", `the Kubernetes API at ${host}:6443 does not answer: ${api.reason}; ${hint}`]];
   }
   if (api !== undefined && expiresSoon(api.certificateEnds)) {
-    return [
-      createFinding(
-        "attention",
-        `the certificate of the Kubernetes API ${describeExpiry(api.certificateEnds)}, and was not renewed`,
-      ),
-    ];
+    const expiry = describeExpiry(api.certificateEnds);
+    return [["attention", `the certificate of the Kubernetes API ${expiry}, and was not renewed`]];
   }
-  const { kubernetes } = answers;
-  return kubernetes === undefined ? [] : [createFinding("attention", `Kubernetes could not be queried: ${kubernetes}`)];
+  return kubernetes === undefined ? [] : [["attention", `Kubernetes could not be queried: ${kubernetes}`]];
 }
 
 /** Reports each missing load balancer: the cluster works without one of them, but not if the next one fails too. */
@@ -88,7 +60,7 @@ function checkLoadBalancers({ config: { loadBalancer }, stored, servers }: Clust
     const server = stored.findServer(name);
     const status = server === undefined ? "ACTIVE" : (servers.findById.get(server.id) ?? "gone");
     const text = `this load balancer is ${status}; the next apply restores it`;
-    return status === "ACTIVE" ? [] : [createFindingFactory(name)("attention", text)];
+    return status === "ACTIVE" ? [] : createFindings(name, [["attention", text]]);
   });
 }
 
@@ -96,25 +68,35 @@ function checkLoadBalancers({ config: { loadBalancer }, stored, servers }: Clust
 const BACKUP_TIMEOUT_MS = 3_600_000;
 
 /** Reports missing backups, which would otherwise be noticed only when one is needed. */
-function checkBackups({ config, answers }: ClusterSources): Finding[] {
-  const { backup } = answers;
+function checkBackups({ config, answers: { backup } }: ClusterSources): Remark[] {
   if (config.backup.etcd === undefined || backup === undefined) return [];
-  const createFinding = createFindingFactory(config.name);
   if (backup === null)
-    return [createFinding("attention", "it takes no backups of etcd, although the file has backup.etcd: apply it")];
+    return [["attention", "it takes no backups of etcd, although the file has backup.etcd: apply it"]];
   const { due = "", succeeded = "" } = backup;
   if (due === "" || due <= succeeded || Date.now() - Date.parse(due) < BACKUP_TIMEOUT_MS) return [];
   const last = succeeded === "" ? "and none has before" : `the last successful one is of ${succeeded}`;
   const hint = "see kubectl -n etcd-backup get jobs";
-  return [createFinding("attention", `the backup of etcd that was due at ${due} has not succeeded, ${last}; ${hint}`)];
+  return [["attention", `the backup of etcd that was due at ${due} has not succeeded, ${last}; ${hint}`]];
 }
 
-function checkPlan({ config, directory, next }: ClusterSources): Finding[] {
-  const createFinding = createFindingFactory(config.name);
-  if (next === undefined) return [];
-  if ("reason" in next) return [createFinding("note", `the changes of the next apply are unknown: ${next.reason}`)];
-  const { add, change, destroy } = next;
-  if (add + change + destroy === 0) return [];
-  const sum = `${add} to add, ${change} to change, ${destroy} to destroy`;
-  return [createFinding("attention", `an apply is due: ${sum}; to see them: tofu -chdir=${directory} plan`)];
+/** Manifests, applies, rotations and renewals that are due or unfinished. */
+function* checkPendingWork({ directory, next, answers, turn, certificates }: ClusterSources): Iterable<Remark> {
+  const { manifests } = answers;
+  if (manifests?.ok === true) for (const text of manifests.value) yield ["attention", text];
+  if (manifests?.ok === false) yield ["unknown", `its manifests are not checked: ${manifests.reason}`];
+  if (next && "reason" in next) yield ["note", `the changes of the next apply are unknown: ${next.reason}`];
+  else if (next && next.add + next.change + next.destroy > 0) {
+    const sum = `${next.add} to add, ${next.change} to change, ${next.destroy} to destroy`;
+    yield ["attention", `an apply is due: ${sum}; to see them: tofu -chdir=${directory} plan`];
+  }
+  if (answers.changed.some(({ isRotation }) => isRotation === true)) {
+    const text =
+      "a rotation of the CAs is running or was interrupted, and no apply can change a node; finish it: npm run rotate";
+    yield ["attention", text];
+  } else if (turn?.failed === true) {
+    yield ["attention", `a change of ${turn.node} has failed; the next apply continues with that node`];
+  } else if (turn !== null) yield ["note", `an apply is changing ${turn.node}, or was killed during the change`];
+  for (const { name, ends, renew } of certificates) {
+    if (expiresSoon(ends)) yield ["attention", `the ${name} ${describeExpiry(ends)}; ${renew}`];
+  }
 }

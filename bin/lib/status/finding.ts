@@ -11,10 +11,12 @@ export interface Finding {
   readonly text: string;
 }
 
+/** A finding without its subject. */
+export type Remark = readonly [level: Finding["level"], text: string];
+
 /** Creates findings about a node or the cluster. */
-export const createFindingFactory =
-  (about: string) =>
-  (level: Finding["level"], text: string): Finding => ({ level, about, text });
+export const createFindings = (about: string, remarks: Iterable<Remark>): Finding[] =>
+  Array.from(remarks, ([level, text]) => ({ level, about, text }));
 
 /**
  * Days before its expiry from which a certificate is reported. Talos and the kubelet renew theirs earlier, so a reported one was
@@ -27,6 +29,4 @@ export const expiresSoon = (end: Date): boolean => countDaysUntil(end) < EXPIRY_
 
 /** Describes the expiry of a certificate. */
 export const describeExpiry = (end: Date): string =>
-  countDaysUntil(end) < 0 ? `expired on ${formatDay(end)}` : `expires in ${countDaysUntil(end)} days`;
-
-const formatDay = (date: Date) => date.toISOString().slice(0, 10);
+  countDaysUntil(end) < 0 ? `expired on ${end.toISOString().slice(0, 10)}` : `expires in ${countDaysUntil(end)} days`;

@@ -11,7 +11,7 @@ import {
 import { adviseReplace, getMinor } from "../../../runtime/cluster/versions";
 import { formatList } from "../cli/format";
 import { formatQuotaWarning } from "./etcd-quota";
-import { createFindingFactory, describeExpiry, expiresSoon, type Finding } from "./finding";
+import { createFindings, describeExpiry, expiresSoon, type Finding, type Remark } from "./finding";
 import type { NodeStatus, Sources } from "./node";
 import { ROLLOUT } from "./stored-cluster";
 
@@ -21,52 +21,37 @@ export const collectNodeFindings = (
   pool: ResolvedPool,
   node: ResolvedNode,
   sources: Sources,
-): readonly Finding[] => [
-  ...findProblems(status, node, sources),
-  ...findVersionDrift(status, pool, sources),
-  ...findRetainedSettings(status, pool, node, sources.config),
-  ...(sources.answers.nodes.get(node.name)?.retained ?? []).map((key) =>
-    createFindingFactory(status.name)("note", `keeps the disks of its first boot; the file says ${key} for new nodes`),
-  ),
-];
+): readonly Finding[] =>
+  createFindings(status.name, [
+    ...findProblems(status, node, sources),
+    ...findVersionDrift(status, pool, sources),
+    ...findRetainedSettings(status, pool, node, sources),
+  ]);
 
 /** Findings that need attention, or that say what is unknown. */
-function findProblems(status: NodeStatus, node: ResolvedNode, sources: Sources): Finding[] {
+function* findProblems(status: NodeStatus, node: ResolvedNode, sources: Sources): Iterable<Remark> {
   const { unreachableReason, health, renderError, database } = sources.answers.nodes.get(node.name) ?? {};
-  const createFinding = createFindingFactory(status.name);
-  const found: Finding[] = [];
-  const { server, configDiffers: differing, etcd, certificateEnds } = status;
-  if (status.address === null) found.push(createFinding("attention", "no apply has created it yet"));
-  const isOff = server?.status != null && server.status !== "ACTIVE";
-  if (isOff) found.push(createFinding("attention", `its server is ${server.status}`));
-  if (unreachableReason !== undefined)
-    found.push(createFinding("attention", `its Talos API does not answer: ${unreachableReason}`));
-  if (health?.ok === false) found.push(createFinding("attention", `is not healthy: ${health.reason}`));
+  const { server, configDiffers, etcd, certificateEnds } = status;
+  if (status.address === null) yield ["attention", "no apply has created it yet"];
+  if (server?.status != null && server.status !== "ACTIVE") yield ["attention", `its server is ${server.status}`];
+  if (unreachableReason !== undefined) yield ["attention", `its Talos API does not answer: ${unreachableReason}`];
+  if (health?.ok === false) yield ["attention", `is not healthy: ${health.reason}`];
   if (etcd !== null && etcd !== "voter" && unreachableReason === undefined) {
-    found.push(createFinding("attention", `is ${etcd === "learner" ? "still a learner" : "not a member"} of etcd`));
+    yield ["attention", `is ${etcd === "learner" ? "still a learner" : "not a member"} of etcd`];
   }
   if (etcd === null && status.machineType === "controlplane" && health !== undefined) {
-    found.push(createFinding("unknown", "its membership in etcd is unknown: no control plane has listed the members"));
+    yield ["unknown", "its membership in etcd is unknown: no control plane has listed the members"];
   }
   const quotaWarning = database === undefined ? undefined : formatQuotaWarning(database);
-  if (quotaWarning !== undefined) found.push(createFinding("attention", quotaWarning));
-  if (differing !== null && differing.length > 0) {
+  if (quotaWarning !== undefined) yield ["attention", quotaWarning];
+  if (configDiffers !== null && configDiffers.length > 0) {
     const remedy = suggestRollout(sources, "it was changed on the node; ");
-    found.push(
-      createFinding("attention", `its machine config differs from the file in ${formatList(differing)}; ${remedy}`),
-    );
+    yield ["attention", `its machine config differs from the file in ${formatList(configDiffers)}; ${remedy}`];
   }
-  if (renderError !== undefined)
-    found.push(createFinding("unknown", `its machine config is not compared: ${renderError}`));
+  if (renderError !== undefined) yield ["unknown", `its machine config is not compared: ${renderError}`];
   if (certificateEnds !== null && expiresSoon(new Date(certificateEnds))) {
-    found.push(
-      createFinding(
-        "attention",
-        `its kubelet's certificate ${describeExpiry(new Date(certificateEnds))}, and was not renewed`,
-      ),
-    );
+    yield ["attention", `its kubelet's certificate ${describeExpiry(new Date(certificateEnds))}, and was not renewed`];
   }
-  return found;
 }
 
 /** Remedy for a node that differs. A plan does not read running nodes, so it misses changes made there by hand. */
@@ -84,7 +69,7 @@ function getDesiredVersions(pool: ResolvedPool, config: ResolvedClusterConfig) {
 }
 
 /** Versions that differ from those that the file names. A cloud can send a node back to its first image, which no plan shows. */
-function findVersionDrift(status: NodeStatus, pool: ResolvedPool, sources: Sources): Finding[] {
+function* findVersionDrift(status: NodeStatus, pool: ResolvedPool, sources: Sources): Iterable<Remark> {
   const desired = getDesiredVersions(pool, sources.config);
   const all = [...sources.answers.nodes.values()];
   const rows = [
@@ -92,16 +77,11 @@ function findVersionDrift(status: NodeStatus, pool: ResolvedPool, sources: Sourc
     ["schematic", status.schematic?.slice(0, 8) ?? null, desired.schematic.slice(0, 8), []],
     ["Kubernetes", status.kubernetes, desired.kubernetes, all.map(({ kubelet }) => kubelet)],
   ] as const;
-  return rows.flatMap(([what, running, configured, others]) => {
-    if (running === null || configured === "" || running === configured) return [];
+  for (const [what, running, configured, others] of rows) {
+    if (running === null || configured === "" || running === configured) continue;
     const remedy = suggestUpgradePath(status.name, running, configured, others) ?? suggestRollout(sources);
-    return [
-      createFindingFactory(status.name)(
-        "attention",
-        `runs ${what} ${running}, but the file says ${configured}; ${remedy}`,
-      ),
-    ];
-  });
+    yield ["attention", `runs ${what} ${running}, but the file says ${configured}; ${remedy}`];
+  }
 }
 
 /** Remedy for a version that an apply refuses to change; undefined for the others. */
@@ -121,12 +101,12 @@ function suggestUpgradePath(
 }
 
 /** Settings that differ from the file, and change only with a new server. */
-function findRetainedSettings(
-  { name, talos, kubernetes, schematic, server }: NodeStatus,
+function* findRetainedSettings(
+  { talos, kubernetes, schematic, server }: NodeStatus,
   pool: ResolvedPool,
   node: ResolvedNode,
-  config: ResolvedClusterConfig,
-): Finding[] {
+  { config, answers }: Sources,
+): Iterable<Remark> {
   const image = getPoolImage(pool, config);
   const desiredSchematic = image.kind === "factory" ? schematicId(image.schematic) : undefined;
   const configured = getDesiredVersions(pool, config);
@@ -136,5 +116,8 @@ function findRetainedSettings(
     ["Kubernetes", configured.kubernetes === "" ? kubernetes : null, config.kubernetes.version],
     ...(server ? compareSettings(server, pool, node) : []),
   ];
-  return describeSettingDifferences(rows).map((text) => createFindingFactory(name)("note", text));
+  for (const text of describeSettingDifferences(rows)) yield ["note", text];
+  for (const key of answers.nodes.get(node.name)?.retained ?? []) {
+    yield ["note", `keeps the disks of its first boot; the file says ${key} for new nodes`];
+  }
 }

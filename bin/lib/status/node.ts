@@ -5,7 +5,6 @@ import { diffConfigs, listNewNodeKeys } from "../../../runtime/node/differences"
 import { parseExpiry } from "../cluster/certificate";
 import type { NextApply } from "./next-apply";
 import type { ObservedCluster } from "./query";
-import type { Servers } from "./servers";
 import type { StoredCluster, StoredServer } from "./stored-cluster";
 
 /** A node in the output of `npm run status -- --json`; unknown values are null. */
@@ -30,6 +29,9 @@ export interface NodeStatus {
   readonly certificateEnds: string | null;
   readonly server: (StoredServer & { readonly status: string | null }) | null;
 }
+
+/** Status of the project's servers by ID, or the reason why it is unknown. */
+export type Servers = { readonly findById: ReadonlyMap<string, string> } | { readonly reason: string };
 
 /** Sources of a node's status. */
 export interface Sources {

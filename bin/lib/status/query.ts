@@ -60,6 +60,7 @@ export interface ObservedCluster {
   readonly services?: Result<readonly KubernetesObject[]> | undefined;
 }
 
+/** Input of the queries: the cluster, and what its file says about each node. */
 export interface StatusInput extends ClusterInput {
   readonly desired: readonly NodeSpec[];
   /** @default false */
@@ -131,7 +132,6 @@ async function findManifestProblems(cluster: Cluster, node: ClusterNode): Promis
   ]);
 }
 
-/** Removes the gRPC prefix from a reason. */
 const stripGrpcPrefix = (reason: string): string => reason.replace(/^.*desc = "?/, "").replace(/"$/, "");
 
 async function queryNode(

@@ -11,7 +11,7 @@ export function formatStatus(status: ClusterStatus): string {
   const { cluster, api, turn, nextApply, etcd, certificates, nodes, madeByKubernetes, findings } = status;
   const answers = api.answers === null ? "unknown" : api.answers ? "answers" : "does not answer";
   const head = [
-    [cluster, status.status === "well" ? "well" : status.status === "unknown" ? "unknown" : "needs attention"],
+    [cluster, status.status === "attention" ? "needs attention" : status.status],
     [
       "API",
       `${api.host === null ? "" : `https://${api.host}:6443 `}${answers}${formatDaysLeft(api.certificateEnds, ", certificate ")}`,
@@ -25,10 +25,7 @@ export function formatStatus(status: ClusterStatus): string {
     ],
   ];
   const resourceRows = madeByKubernetes === null ? [] : toResourceRows(madeByKubernetes);
-  const findingRows = groupFindings(findings).map(([{ level, text }, about]) => [
-    level,
-    `${formatList(about)}: ${text}`,
-  ]);
+  const findingRows = toFindingRows(findings);
   return [
     formatTable(head),
     ...(nodes.length > 0 ? [formatTable([HEAD, ...nodes.map(toNodeRow)])] : []),
@@ -66,15 +63,13 @@ function toResourceRows({ loadBalancers, floatingIps, volumes, snapshots }: Kube
   return [...rows.slice(0, MAX_ROWS), [`and ${rows.length - MAX_ROWS} more, see --json`]];
 }
 
-/** Groups equal findings of several nodes. */
-function groupFindings(findings: readonly Finding[]): readonly (readonly [Finding, readonly string[]])[] {
-  const groups = new Map<string, [Finding, string[]]>();
-  for (const finding of findings) {
-    const key = `${finding.level} ${finding.text}`;
-    const [, about] = groups.get(key) ?? [finding, []];
-    groups.set(key, [finding, [...about, finding.about]]);
-  }
-  return [...groups.values()];
+/** One row for equal findings of several nodes. */
+function toFindingRows(findings: readonly Finding[]): readonly string[][] {
+  const distinct = new Map(findings.map((one) => [`${one.level} ${one.text}`, one]));
+  return [...distinct.values()].map(({ level, text }) => {
+    const equal = findings.filter((one) => one.level === level && one.text === text);
+    return [level, `${formatList(equal.map(({ about }) => about))}: ${text}`];
+  });
 }
 
 const describePlan = ({ add, change, destroy }: NonNullable<ClusterStatus["nextApply"]>): string =>

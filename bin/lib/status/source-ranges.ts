@@ -4,11 +4,10 @@ import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
 import type { Result } from "../../../runtime/result";
 import { formatList } from "../cli/format";
 import { listAllowedNetworks } from "../cluster/admitted";
-import { createFindingFactory, type Finding } from "./finding";
+import { createFindings, type Finding } from "./finding";
 
 /** Fields of a Service that say who may use it. */
 export interface RangedService extends KubernetesObject {
-  readonly metadata: KubernetesObject["metadata"] & { readonly namespace?: string };
   readonly spec?: {
     readonly type?: string;
     readonly loadBalancerClass?: string;
@@ -33,15 +32,10 @@ export function checkSourceRanges(
   config: ResolvedClusterConfig,
   services: Result<readonly RangedService[]> | undefined,
 ): readonly Finding[] {
-  const createFinding = createFindingFactory(config.name);
   if (services === undefined || !ignoresSourceRanges(config)) return [];
   if (!services.ok) {
-    return [
-      createFinding(
-        "unknown",
-        `Services may rely on loadBalancerSourceRanges, and cannot be listed: ${services.reason}`,
-      ),
-    ];
+    const text = `Services may rely on loadBalancerSourceRanges, and cannot be listed: ${services.reason}`;
+    return createFindings(config.name, [["unknown", text]]);
   }
   // The nodes' network reaches node ports with every provider.
   const inside = config.cloudProvider.loadBalancers?.sources ?? [];
@@ -58,7 +52,7 @@ export function checkSourceRanges(
       (cidr) => ![...ranges, ...inside].some((range) => contains(range, cidr)),
     );
     const text = `the Service ${namespace}/${name} is open to ${formatList(others)}, since the provider ovn ignores its loadBalancerSourceRanges: narrow access.nodePorts, or remove the ranges and check the callers in its pods`;
-    return others.length === 0 ? [] : [createFinding("attention", text)];
+    return others.length === 0 ? [] : createFindings(config.name, [["attention", text]]);
   });
 }
 

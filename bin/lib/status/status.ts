@@ -1,9 +1,10 @@
-import type { ResolvedClusterConfig, ResolvedFile } from "../../../constructs/config/cluster";
+import type { ResolvedFile } from "../../../constructs/config/cluster";
 import { listPools } from "../../../constructs/config/nodes";
 import { OpenStack } from "../../../runtime/openstack/client";
 import { resolveCredentials } from "../../../runtime/openstack/clouds";
 import { getMessage } from "../../../runtime/result";
 import { runTofu } from "../../../runtime/tofu";
+import { findWorstStatus } from "../cluster/checks";
 import type { State } from "../tofu/stack";
 import { StackDirectory } from "../tofu/stack-directory";
 import { probeApi } from "./api";
@@ -14,10 +15,9 @@ import type { Finding } from "./finding";
 import { buildStatusInput } from "./input";
 import { type KubernetesResources, listKubernetesResources } from "./made-by-kubernetes";
 import { planNextApply } from "./next-apply";
-import { buildNodeStatus, type NodeStatus } from "./node";
+import { buildNodeStatus, type NodeStatus, type Servers } from "./node";
 import { collectNodeFindings } from "./node-findings";
 import { type ObservedCluster, queryCluster } from "./query";
-import { queryServers } from "./servers";
 import { checkSourceRanges } from "./source-ranges";
 import { StoredCluster } from "./stored-cluster";
 
@@ -70,32 +70,22 @@ export async function queryClusterStatus(resolved: ResolvedFile): Promise<Cluste
     cloud === undefined ? null : listKubernetesResources(cloud, config.name),
     pulled.reason === undefined ? planNextApply(resolved, directory) : undefined,
   ]);
-  const [first, ...others] = answers.changed;
+  const { changed } = answers;
   const turn =
-    first === undefined
+    changed.length === 0
       ? null
-      : {
-          node: [first, ...others].map(({ node }) => node).join(", "),
-          failed: [first, ...others].some(({ hasFailed }) => hasFailed),
-        };
+      : { node: changed.map(({ node }) => node).join(", "), failed: changed.some(({ hasFailed }) => hasFailed) };
   const certificates = listCertificates(config);
+  const stateError = pulled.reason;
   const sources = { config, directory, stored, answers, servers, next };
-  const nodes = isCreated
-    ? listPoolNodes(config).map(([pool, node]) => {
-        const status = buildNodeStatus(pool, node, sources);
-        return { status, findings: collectNodeFindings(status, pool, node, sources) };
-      })
-    : [];
-  const findings = [
-    ...collectClusterFindings({
-      ...sources,
-      stateError: pulled.reason,
-      isCreated,
-      api,
-      turn,
-      queryError,
-      certificates,
+  const nodes = (isCreated ? listPools(config) : []).flatMap((pool) =>
+    pool.nodes.map((node) => {
+      const status = buildNodeStatus(pool, node, sources);
+      return { status, findings: collectNodeFindings(status, pool, node, sources) };
     }),
+  );
+  const findings = [
+    ...collectClusterFindings({ ...sources, stateError, isCreated, api, turn, queryError, certificates }),
     ...nodes.flatMap((node) => node.findings),
     ...checkSourceRanges(config, answers.services),
   ];
@@ -103,7 +93,7 @@ export async function queryClusterStatus(resolved: ResolvedFile): Promise<Cluste
   return {
     format: 1,
     cluster: config.name,
-    status: findWorstLevel(findings),
+    status: findWorstStatus(findings.map(({ level }) => ({ status: level }))),
     api: { host: stored.host || null, answers: api === undefined ? null : apiEnds !== null, certificateEnds: apiEnds },
     turn,
     nextApply:
@@ -122,13 +112,17 @@ const CLOUD_TIMEOUT = 10;
 const login = async (settings: ResolvedFile["settings"]): Promise<OpenStack> =>
   OpenStack.login(resolveCredentials(settings), CLOUD_TIMEOUT);
 
+async function queryServers(pending: Promise<OpenStack>): Promise<Servers> {
+  try {
+    const cloud = await pending;
+    const servers = await cloud.list<{ id: string; status: string }>("compute", "/servers/detail", "servers");
+    return { findById: new Map(servers.map(({ id, status }) => [id, status])) };
+  } catch (error) {
+    return { reason: getMessage(error) };
+  }
+}
+
 /** Replaces the state before the first apply, or if it cannot be read. */
 const EMPTY_STATE: State = { version: 4, serial: 0, lineage: "", resources: [] };
 
 const NOTHING_OBSERVED: ObservedCluster = { changed: [], nodes: new Map() };
-
-const listPoolNodes = (config: ResolvedClusterConfig) =>
-  listPools(config).flatMap((pool) => pool.nodes.map((node) => [pool, node] as const));
-
-const findWorstLevel = (findings: readonly Finding[]): ClusterStatus["status"] =>
-  (["attention", "unknown"] as const).find((level) => findings.some((finding) => finding.level === level)) ?? "well";

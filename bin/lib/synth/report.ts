@@ -52,12 +52,13 @@ function readVersions(file: string): string {
  * clusters' directories, which may hold saved plans and an `errored.tfstate`, the only copy of a state that OpenTofu could not store.
  * So they are listed in the manifest too. Without the CLI, nothing is deleted.
  */
-export function keepOtherStacks(manifest: Manifest): string[] {
+function keepOtherStacks(manifest: Manifest): string[] {
   const [own] = Object.values(manifest.stacks);
   if (own === undefined) return [];
-  const others = listDirectories(join(manifest.outdir, Manifest.stacksFolder)).filter(
-    (name) => !(name in manifest.stacks),
-  );
+  const others = readdirSync(join(manifest.outdir, Manifest.stacksFolder), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && !(entry.name in manifest.stacks))
+    .map(({ name }) => name)
+    .sort();
   for (const name of others) {
     const workingDirectory = join(Manifest.stacksFolder, name);
     const json = join(workingDirectory, manifest.stackFileName);
@@ -78,12 +79,6 @@ export function keepOtherStacks(manifest: Manifest): string[] {
   return others;
 }
 
-const listDirectories = (path: string): string[] =>
-  readdirSync(path, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => name)
-    .sort();
-
 /** Set by the cdktf CLI, which prints annotations itself. */
 const BY_CLI = "CDKTF_CONTINUE_SYNTH_ON_ERROR_ANNOTATIONS";
 
@@ -101,12 +96,10 @@ export function reportSynth(file: string, resolved: ResolvedFile, manifest: Mani
     for (const { message } of warnings) console.error(`warning: ${message}`);
   }
   const others = keepOtherStacks(manifest);
-  const locked = lockProviders(file, join(manifest.outdir, stack.workingDirectory));
-  const resolveOutputPath = (part: string) => join(manifest.outdir, part);
-  const directory = resolveOutputPath(stack.workingDirectory);
-  console.log(
-    `${resolveOutputPath(stack.synthesizedStackPath)} is written from ${file}:\n\n${formatSummary(resolved)}\n`,
-  );
+  const directory = join(manifest.outdir, stack.workingDirectory);
+  const locked = lockProviders(file, directory);
+  const json = join(manifest.outdir, stack.synthesizedStackPath);
+  console.log(`${json} is written from ${file}:\n\n${formatSummary(resolved)}\n`);
   if (others.length > 0) {
     const kept = others.map((name) => join(manifest.outdir, "stacks", name)).join(" ");
     console.log(`Other clusters, unchanged: ${kept}\n`);

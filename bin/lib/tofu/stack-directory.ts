@@ -5,16 +5,6 @@ import { Failure } from "../../../runtime/result";
 import { runTofu } from "../../../runtime/tofu";
 import type { Stack, State } from "./stack";
 
-/** Runs tofu in a directory and returns its output; errors contain its messages. */
-export async function runTofuIn(directory: string, args: readonly string[], input = ""): Promise<string> {
-  const all = [`-chdir=${directory}`, ...args];
-  const { status, stdout, stderr, reason } = await runTofu({ args: all, input, timeoutSeconds: Infinity });
-  if (reason === undefined) return stdout;
-  if (status === "missing") throw new Failure(`${reason}: https://opentofu.org/docs/intro/install/`);
-  const output = [stderr, summarizeErrors(stdout), reason].find(Boolean) ?? "";
-  throw new Failure(`tofu ${all.join(" ")} failed: ${output.trim()}`);
-}
-
 /** A line of OpenTofu's JSON output. https://opentofu.org/docs/internals/machine-readable-ui/ */
 interface Message {
   readonly type?: string;
@@ -104,8 +94,14 @@ export class StackDirectory {
     return text;
   }
 
-  private runTofu(args: readonly string[], input?: string): Promise<string> {
-    return runTofuIn(this.path, args, input);
+  /** Runs tofu here and returns its output; errors contain its messages. */
+  private async runTofu(args: readonly string[], input = ""): Promise<string> {
+    const all = [`-chdir=${this.path}`, ...args];
+    const { status, stdout, stderr, reason } = await runTofu({ args: all, input, timeoutSeconds: Infinity });
+    if (reason === undefined) return stdout;
+    if (status === "missing") throw new Failure(`${reason}: https://opentofu.org/docs/intro/install/`);
+    const output = [stderr, summarizeErrors(stdout), reason].find(Boolean) ?? "";
+    throw new Failure(`tofu ${all.join(" ")} failed: ${output.trim()}`);
   }
 
   private get hint(): string {
