@@ -1,26 +1,35 @@
 import { dirname, resolve } from "node:path";
 import { formatPath, getValueAt, type KeyPath } from "../runtime/common/json";
-import { findViolations } from "./config/check";
 import {
+  ALL_SECTIONS,
   type ClusterConfig,
   type ClusterFile,
   resolveCluster,
   type ResolvedClusterConfig,
   type ResolvedFile,
   resolveStack,
+  type SectionName,
   STACK_KEYS,
+  type WrittenFile,
 } from "./config/cluster";
 import { findPastedCharacters, findTemplates } from "./config/file-texts";
 import { parseWritten, type Reading } from "./config/parse";
 import { toPrintable } from "./config/reader/characters";
-import { ConfigError, createProblem, type Finding, intersectProblems, type Problem } from "./config/reader/errors";
+import {
+  ConfigError,
+  createProblem,
+  type Finding,
+  intersectProblems,
+  prefixPaths,
+  type Problem,
+} from "./config/reader/errors";
 import { readText, resolveFilePath } from "./config/reader/files";
 import { findInvalidText } from "./config/reader/invalid-text";
-import { type Origin, PatchReader } from "./config/reader/patches";
+import { createPatchProblem, locateFinding, type Origin, PatchReader } from "./config/reader/patches";
 import { readYaml } from "./config/reader/yaml";
 import { FILE_RULES, RULES } from "./config/rules";
 import { fitPatches } from "./config/rules/patch-fitting";
-import type { Rule } from "./config/rules/rule";
+import type { Rule, Violation } from "./config/rules/rule";
 import { manifestNames } from "./machine/manifest-names";
 import { createClusterLiteralResolver, patchSchema, resolvePatchLiteral } from "./machine/patch-schema";
 import { userDataSize } from "./machine/user-data";
@@ -72,18 +81,11 @@ export function loadText(text: string, path: string): ResolvedFile {
     problems.push(createProblem(path, { line: 1, column: 1 }, [], "is empty; a cluster needs at least a name"));
   }
   if (yaml.documents.length > 1) {
-    problems.push(
-      createProblem(
-        path,
-        yaml.locate([], 1),
-        [],
-        'contains several documents, but a file describes one cluster; remove "---"',
-      ),
-    );
+    const message = 'contains several documents, but a file describes one cluster; remove "---"';
+    problems.push(createProblem(path, yaml.locate([], 1), [], message));
   }
   if (!yaml.readable) throw new ConfigError(path, problems);
-  const origin: Origin = { ...yaml, locate: (p) => yaml.locate(p) };
-  return check(yaml.documents[0], dirname(path), origin, FILE_RULES, problems, remarks);
+  return check(yaml.documents[0], dirname(path), yaml, FILE_RULES, problems, remarks);
 }
 
 /**
@@ -91,14 +93,8 @@ export function loadText(text: string, path: string): ResolvedFile {
  *
  * @throws ConfigError with every problem of the cluster and of its patches.
  */
-export function parseFile(raw: ClusterFile, { directory = ".", source = "config" }: ParseOptions = {}): ResolvedFile {
-  return check(
-    raw,
-    directory,
-    { name: source, locate: () => undefined },
-    FILE_RULES,
-    findInvalidTextProblems(raw, source),
-  );
+export function parseFile(raw: ClusterFile, options: ParseOptions = {}): ResolvedFile {
+  return checkComposed(raw, options, FILE_RULES, [...findInvalidText(raw)]);
 }
 
 /**
@@ -107,23 +103,25 @@ export function parseFile(raw: ClusterFile, { directory = ".", source = "config"
  * @throws ConfigError with every problem of the cluster and of its patches.
  */
 export function parseConfig(raw: ClusterConfig, options: ParseOptions = {}): ResolvedClusterConfig {
-  const { directory = ".", source = "config" } = options;
-  const stackKeyProblems = STACK_KEYS.filter((key) => getValueAt(raw, key) !== undefined).map((key) =>
-    createProblem(source, undefined, key, "belongs to your own stack, not to the cluster in it; remove it"),
-  );
+  const message = "belongs to your own stack, not to the cluster in it; remove it";
+  const stackKeys = STACK_KEYS.filter((path) => getValueAt(raw, path) !== undefined).map((path) => ({ path, message }));
   // The construct may get a network instead.
-  return check(
-    { ...raw, network: raw.network ?? {} },
-    directory,
-    { name: source, locate: () => undefined },
-    [],
-    [...findInvalidTextProblems(raw, source), ...stackKeyProblems],
-  ).config;
+  const file = { ...raw, network: raw.network ?? {} };
+  return checkComposed(file, options, [], [...findInvalidText(raw), ...stackKeys]).config;
 }
 
-/** Problems that the YAML reader finds in a file, for a cluster that was composed in TypeScript. */
-const findInvalidTextProblems = (raw: unknown, source: string): Problem[] =>
-  Array.from(findInvalidText(raw), ({ path, message }) => createProblem(source, undefined, path, message));
+/** Checks a cluster that was composed in TypeScript: no YAML reader has found its invalid texts, or its positions. */
+function checkComposed(
+  raw: unknown,
+  options: ParseOptions,
+  rules: readonly Rule[],
+  earlier: readonly Finding[],
+): ResolvedFile {
+  const { directory = ".", source = "config" } = options;
+  const origin: Origin = { name: source, locate: () => undefined };
+  const problems = earlier.map((finding) => locateFinding(origin, finding));
+  return check(raw, directory, origin, rules, problems);
+}
 
 function check(
   raw: unknown,
@@ -133,14 +131,14 @@ function check(
   earlier: readonly Problem[],
   earlierRemarks: readonly Finding[] = [],
 ): ResolvedFile {
-  const toProblem = ({ path, message }: Finding) => createProblem(origin.name, origin.locate(path), path, message);
+  const toProblem = (finding: Finding) => locateFinding(origin, finding);
   const { findings, readings } = parseWritten(raw, origin.getNumberText);
   const checked = readings.map((reading) => checkReading(reading, directory, origin, [...CLUSTER_RULES, ...rules]));
   const found = [
     ...earlier,
     ...findings.map(toProblem),
-    ...checked.slice(0, 1).flatMap(({ resolved }) => findOverwriteProblems(resolved, origin)),
-    ...intersectProblems(checked.map((one, i) => [...(readings[i]?.findings ?? []).map(toProblem), ...one.problems])),
+    ...checked.slice(0, 1).flatMap(({ resolved }) => findOverwrites(resolved, origin.name).map(toProblem)),
+    ...intersectProblems(checked.map(({ problems }) => problems)),
   ];
   // One problem for each text is enough.
   const paths = new Set(found.map(({ path }) => path));
@@ -153,23 +151,20 @@ function check(
   return remarks.length === 0 ? first.resolved : { ...first.resolved, remarks };
 }
 
-/** Problems with paths at which the apply would overwrite the cluster file itself. */
-function findOverwriteProblems(
-  { config, settings: { state } }: ResolvedFile,
-  { name, locate }: Origin,
-): readonly Problem[] {
+/** Paths at which the apply would overwrite the cluster file itself. */
+function findOverwrites({ config, settings: { state } }: ResolvedFile, clusterFile: string): readonly Finding[] {
   const places: readonly (readonly [string, KeyPath])[] = [
     ...(state.kind === "local" ? [[state.path, ["state", "path"]] as const] : []),
     [config.directories.talosconfig, ["directories", "talosconfig"]],
     [config.directories.kubeconfigs, ["directories", "kubeconfigs"]],
   ];
   return places
-    .filter(([path]) => resolve(path) === resolve(name))
-    .map(([path, key]) => createProblem(name, locate(key), key, `is this file itself; got ${path}; use another path`));
+    .filter(([target]) => resolve(target) === resolve(clusterFile))
+    .map(([target, path]) => ({ path, message: `is this file itself; got ${target}; use another path` }));
 }
 
 /** Resolved cluster from one reading of its file, with the violations of the cluster and its patches. */
-function checkReading({ written }: Reading, directory: string, origin: Origin, rules: readonly Rule[]) {
+function checkReading({ written, findings }: Reading, directory: string, origin: Origin, rules: readonly Rule[]) {
   const reader = new PatchReader(directory, origin, resolvePatchLiteral);
   const fileAccess = {
     path: (path: string) => resolveFilePath(directory, path),
@@ -182,10 +177,19 @@ function checkReading({ written }: Reading, directory: string, origin: Origin, r
   };
   // Pools and nodes share these objects, and how a patch fits depends on all others.
   for (const [patch, fitted] of fitPatches(resolved.config)) Object.assign(patch, { fitted });
-  const violations = findViolations(resolved, written, rules).map(({ path, message, inPatch }) =>
+  const toProblem = ({ inPatch, ...finding }: Violation) =>
     inPatch === undefined
-      ? createProblem(origin.name, origin.locate(path), path, message)
-      : reader.createPatchProblem(inPatch.patch, inPatch.document, path, message),
+      ? locateFinding(origin, finding)
+      : createPatchProblem(inPatch.patch, inPatch.document, finding.path, finding.message);
+  const violations = findViolations(resolved, written, rules);
+  return { resolved, problems: [...findings.map(toProblem), ...reader.problems, ...violations.map(toProblem)] };
+}
+
+/** Violations of rules within a section, then of rules across sections. */
+function findViolations({ config, settings }: ResolvedFile, written: WrittenFile, rules: readonly Rule[]): Violation[] {
+  const resolved: Readonly<Record<SectionName, unknown>> = { ...config, ...settings };
+  const sectionViolations = ALL_SECTIONS.flatMap(([key, { rules: own = [] }]) =>
+    own.flatMap((rule) => prefixPaths([key], rule.check(resolved[key], written[key]))),
   );
-  return { resolved, problems: [...reader.problems, ...violations] };
+  return [...sectionViolations, ...rules.flatMap((rule) => [...rule.check(config, written)])];
 }

@@ -34,8 +34,7 @@ export const listPoolZones = (pools: Pools): readonly string[] => [
 export const stripHost = (zone: string): string => zone.replace(/:.*/, "");
 
 /** Number of nodes. */
-export const countNodes = (pools: Pools): number =>
-  listPools(pools).reduce((count, { nodes }) => count + nodes.length, 0);
+export const countNodes = (pools: Pools): number => listNodes(pools).length;
 
 /** Names of all nodes, in the order of `listNodes`. */
 export const listNodeNames = (pools: Pools): readonly string[] => listNodes(pools).map(({ name }) => name);

@@ -58,9 +58,9 @@ const UPGRADE_NOTES: readonly UpgradeNotes[] = [
 
 /** Notes about an upgrade, for each minor version that it reaches or passes. */
 export const listUpgradeNotes = (what: UpgradeNotes["of"], before: string, after: string): readonly string[] =>
-  UPGRADE_NOTES.filter(({ of, minor }) => of === what && isNewer(minor, before) && !isNewer(minor, after)).flatMap(
-    ({ minor, notes }) => notes.map((note) => `${what} ${minor}: ${note}`),
-  );
+  UPGRADE_NOTES.filter(
+    ({ of, minor }) => of === what && isNewerThan(minor, before) && !isNewerThan(minor, after),
+  ).flatMap(({ minor, notes }) => notes.map((note) => `${what} ${minor}: ${note}`));
 
 /**
  * First and last Kubernetes minor of each Talos minor that the shipped patches support, oldest first.
@@ -115,28 +115,28 @@ export function getVersionContract(talos: string): string {
 }
 
 /** True if the shipped patches do not support a Talos version because it is too old. */
-export const isTooOldTalos = (talos: string): boolean => isNewer(TALOS_MINORS[0] ?? "", talos);
+export const isTooOldTalos = (talos: string): boolean => isNewerThan(TALOS_MINORS[0] ?? "", talos);
 
 /**
  * True if a Talos version can block routes with `kind: BlackholeRouteConfig`.
  *
  * https://github.com/siderolabs/talos/blob/v1.13.0/pkg/machinery/config/types/network/blackhole_route.go
  */
-export const canBlockRoutes = (talos: string): boolean => !isNewer("1.13", talos);
+export const canBlockRoutes = (talos: string): boolean => !isNewerThan("1.13", talos);
 
 /**
  * True if a Talos version supports a separate volume for etcd: `kind: VolumeConfig` with the name ETCD.
  *
  * https://docs.siderolabs.com/talos/v1.14/getting-started/what's-new-in-talos
  */
-export const canMoveEtcd = (talos: string): boolean => !isNewer("1.14", talos);
+export const canMoveEtcd = (talos: string): boolean => !isNewerThan("1.14", talos);
 
 /** True for a Talos version newer than all known ones. */
-export const isUnknownTalos = (talos: string): boolean => isNewer(talos, NEWEST_TALOS);
+export const isUnknownTalos = (talos: string): boolean => isNewerThan(talos, NEWEST_TALOS);
 
 /** True for an unknown, newer Kubernetes version that the Talos version may support. */
 export const isUnknownKubernetes = (talos: string, kubernetes: string): boolean =>
-  parseKubernetesMinor(kubernetes) > NEWEST_KUBERNETES && !isNewer(NEWEST_TALOS, talos);
+  parseKubernetesMinor(kubernetes) > NEWEST_KUBERNETES && !isNewerThan(NEWEST_TALOS, talos);
 
 /**
  * Supported range of Kubernetes minors if a Kubernetes version is outside of it; otherwise undefined.
@@ -157,16 +157,12 @@ export const getOldestKubernetes = (talos: string): number => MATRIX.get(toMinor
 
 /** State of a feature gate in a Kubernetes version; undefined if both values are allowed or the gate is unknown. */
 export function findGateFate(gate: string, kubernetes: string): GateFate | undefined {
-  const findFirstMinor = (what: keyof (typeof FEATURE_GATES)[number]) =>
-    Object.entries(FEATURE_GATES)
-      .filter(([since]) => Number(since) <= parseKubernetesMinor(kubernetes))
-      .find(([, changes]) => changes[what]?.split(" ").includes(gate))?.[0];
-  const fates = [
-    ["gone", findFirstMinor("gone")],
-    ["locked to true", findFirstMinor("lockedOn")],
-    ["locked to false", findFirstMinor("lockedOff")],
-  ] as const;
-  return fates.flatMap(([fate, since]) => (since === undefined ? [] : [{ fate, since: Number(since) }]))[0];
+  const minors = Object.entries(FEATURE_GATES).filter(([since]) => Number(since) <= parseKubernetesMinor(kubernetes));
+  const findFate = (list: keyof (typeof FEATURE_GATES)[number], fate: GateFate["fate"]): GateFate | undefined => {
+    const first = minors.find(([, changes]) => changes[list]?.split(" ").includes(gate));
+    return first && { fate, since: Number(first[0]) };
+  };
+  return findFate("gone", "gone") ?? findFate("lockedOn", "locked to true") ?? findFate("lockedOff", "locked to false");
 }
 
 /** `1.13` of `v1.13.9`. */
@@ -175,10 +171,9 @@ export function toMinorVersion(version: string): string {
   return v === null ? version : `${v.major}.${v.minor}`;
 }
 
-/** True if the minor of the first Talos version is newer. */
-export const isNewerThan = (a: string, b: string): boolean => isNewer(toMinorVersion(a), toMinorVersion(b));
-
-const isNewer = (a: string, b: string): boolean => compare(`${toMinorVersion(a)}.0`, `${toMinorVersion(b)}.0`) > 0;
+/** True if the minor of the first version is newer. */
+export const isNewerThan = (a: string, b: string): boolean =>
+  compare(`${toMinorVersion(a)}.0`, `${toMinorVersion(b)}.0`) > 0;
 
 /** Minor of a Kubernetes version; each further major version adds 1000. */
 function parseKubernetesMinor(version: string): number {

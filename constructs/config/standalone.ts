@@ -1,8 +1,7 @@
 import type { z } from "zod";
-import { prefixSection } from "./check";
 import type { SectionName } from "./cluster";
 import { findTemplates } from "./file-texts";
-import { ConfigError, createProblem, type Finding } from "./reader/errors";
+import { ConfigError, createProblem, type Finding, prefixPaths } from "./reader/errors";
 import { findInvalidText } from "./reader/invalid-text";
 import { explain, formatIssue } from "./reader/schema-problems";
 import type { Context, Section } from "./section";
@@ -36,6 +35,6 @@ export function parseSection<S extends z.ZodType, R, C extends Context>(
   const written = data as z.output<S>;
   const resolved = section.resolve(written, context);
   const found = (section.rules ?? []).flatMap((rule) => [...rule.check(resolved, written)]);
-  refuse(found.map(prefixSection(key)));
+  refuse(prefixPaths([key], found));
   return resolved;
 }

@@ -1,7 +1,7 @@
 import { formatPath } from "../../runtime/common/json";
-import { prefixSection } from "./check";
 import { ALL_SECTIONS, type ResolvedClusterConfig, type StackSettings } from "./cluster";
 import { isWithin } from "./ip";
+import { prefixPaths } from "./reader/errors";
 import { listEtcdDiskWarnings, listReplacedSettingWarnings } from "./rules/conflicts";
 import { listConsoleWarnings } from "./rules/extensions";
 import { listIpv6Warnings } from "./rules/ipv6";
@@ -49,7 +49,7 @@ export const stackWarnings = (settings: StackSettings): string[] => listSectionW
 /** Warnings of single sections. */
 const listSectionWarnings = (resolved: Readonly<Record<string, unknown>>): string[] =>
   ALL_SECTIONS.filter(([key]) => key in resolved).flatMap(([key, section]) =>
-    Array.from(section.warnings?.(resolved[key]) ?? [], prefixSection(key)).map(
+    prefixPaths([key], section.warnings?.(resolved[key]) ?? []).map(
       ({ path, message }) => `${formatPath(path)}: ${message}`,
     ),
   );

@@ -16,6 +16,10 @@ export interface Finding {
   readonly message: string;
 }
 
+/** Findings with their paths from the top of the file, for findings with paths below a place. */
+export const prefixPaths = (place: KeyPath, findings: Iterable<Finding>): Finding[] =>
+  Array.from(findings, ({ path, message }) => ({ path: [...place, ...path], message }));
+
 /** Problem in a cluster, with its location. */
 export interface Problem {
   /** Path of the cluster file or patch file, as passed to the reader. */

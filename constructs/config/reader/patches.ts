@@ -1,5 +1,5 @@
 import { formatPath, isMapping, type Json, type KeyPath } from "../../../runtime/common/json";
-import { createProblem, type Position, type Problem } from "./errors";
+import { createProblem, type Finding, type Position, type Problem } from "./errors";
 import { readText, resolveFilePath } from "./files";
 import type { LiteralResolver } from "./literals";
 import { readYaml } from "./yaml";
@@ -16,11 +16,18 @@ export interface ResolvedPatch {
   readonly fitted?: readonly (readonly Json[])[];
 }
 
-const places = new WeakMap<ResolvedPatch, (document: number) => Problem>();
+/** Creates a problem for a place inside a patch. */
+type ProblemFactory = (document: number, path: KeyPath, message: string) => Problem;
+
+const origins = new WeakMap<ResolvedPatch, ProblemFactory>();
+
+/** Problem inside a document of a patch. */
+export const createPatchProblem = (patch: ResolvedPatch, document: number, path: KeyPath, message: string): Problem =>
+  origins.get(patch)?.(document, path, message) ?? createProblem(patch.source, undefined, path, message);
 
 /** File and line of a document of a patch, for messages. */
 export function formatPatchLocation(patch: ResolvedPatch, document: number): string {
-  const { source = patch.source, line, path = "" } = places.get(patch)?.(document) ?? {};
+  const { source, line, path } = createPatchProblem(patch, document, [], "");
   return `${source}${line === undefined ? "" : `:${line}`}${path === "" ? "" : ` (${path})`}`;
 }
 
@@ -33,8 +40,9 @@ export interface Origin {
   readonly getNumberText?: (path: KeyPath) => string | undefined;
 }
 
-/** Creates a problem for a place inside a patch. */
-type ProblemFactory = (document: number, path: KeyPath, message: string) => Problem;
+/** Problem of a finding, with its position in the cluster file. */
+export const locateFinding = ({ name, locate }: Origin, { path, message }: Finding): Problem =>
+  createProblem(name, locate(path), path, message);
 
 /** Parsed patch file, or the reason why it cannot be read. */
 type Yaml = ReturnType<typeof readYaml> | { readonly problem: string };
@@ -42,13 +50,12 @@ type Yaml = ReturnType<typeof readYaml> | { readonly problem: string };
 /** Reads the patches and other files of a cluster, and remembers their sources for messages. */
 export class PatchReader {
   public readonly problems: Problem[] = [];
-  private readonly origins = new Map<ResolvedPatch, ProblemFactory>();
   private readonly files = new Map<string, Yaml>();
 
   public constructor(
     private readonly directory: string,
     private readonly clusterFile: Origin,
-    private readonly literalResolver?: LiteralResolver,
+    private readonly literalResolver: LiteralResolver,
   ) {}
 
   /** Reads a list of patches, which are paths or inline documents. */
@@ -63,19 +70,14 @@ export class PatchReader {
     const result = readText(resolveFilePath(this.directory, path));
     if ("text" in result) return result.text;
     const message = `${result.problem}; paths are relative to the cluster file`;
-    this.problems.push(createProblem(this.clusterFile.name, this.clusterFile.locate(place), place, message));
+    this.problems.push(locateFinding(this.clusterFile, { path: place, message }));
     return "";
-  }
-
-  /** Problem inside a patch that this reader has parsed. */
-  public createPatchProblem(patch: ResolvedPatch, document: number, path: KeyPath, message: string): Problem {
-    return this.origins.get(patch)?.(document, path, message) ?? createProblem(patch.source, undefined, path, message);
   }
 
   private readFile(path: string, place: KeyPath): ResolvedPatch {
     const file = resolveFilePath(this.directory, path);
     const fail = (message: string) => {
-      this.problems.push(createProblem(this.clusterFile.name, this.clusterFile.locate(place), place, message));
+      this.problems.push(locateFinding(this.clusterFile, { path: place, message }));
       return { source: file, documents: [] };
     };
     if (path.includes("\n")) return fail('must be a path or a mapping; drop the "|" to write the patch here');
@@ -102,7 +104,7 @@ export class PatchReader {
     const several = Array.isArray(patch) && !isJson6902(patch);
     return this.register(formatPath(place), several ? patch : [patch], (document, inner, message) => {
       const path = [...place, ...(several ? [document] : []), ...inner];
-      return createProblem(this.clusterFile.name, this.clusterFile.locate(path), path, message);
+      return locateFinding(this.clusterFile, { path, message });
     });
   }
 
@@ -111,8 +113,7 @@ export class PatchReader {
     const patch = { source, documents: documents.filter((_, i) => messages[i] === undefined) as Json[] };
     messages.forEach((message, i) => message !== undefined && this.problems.push(toProblem(i, [], message)));
     // Invalid documents are removed, which shifts the indexes, so positions are looked up by document.
-    this.origins.set(patch, (i, path, message) => toProblem(documents.indexOf(patch.documents[i]), path, message));
-    places.set(patch, (i) => this.createPatchProblem(patch, i, [], ""));
+    origins.set(patch, (i, path, message) => toProblem(documents.indexOf(patch.documents[i]), path, message));
     return patch;
   }
 }

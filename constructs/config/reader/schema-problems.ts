@@ -101,19 +101,13 @@ function formatAdvice(issue: z.core.$ZodIssue, value: unknown): string {
     if (network !== undefined && issue.message.includes(`IPv${getFamily(value)}`))
       return `; for one address ${network}`;
   }
-  if (issue.code === "invalid_type" && issue.expected === "record" && Array.isArray(value))
-    return formatMappingHint(value);
-  const scalar = typeof value === "number" || typeof value === "boolean";
-  if (issue.code === "invalid_type" && issue.expected === "string" && scalar && !issue.message.includes("quotes")) {
-    return "; put it in quotes";
-  }
-  if (
-    issue.code === "invalid_type" &&
-    typeof value === "string" &&
-    ["number", "int", "boolean"].includes(issue.expected) &&
-    /^(-?\d+(\.\d+)?|true|false)$/.test(value)
-  ) {
-    return "; write it without quotes";
+  if (issue.code === "invalid_type") {
+    const { expected, message } = issue;
+    if (expected === "record" && Array.isArray(value)) return formatMappingHint(value);
+    const isScalar = typeof value === "number" || typeof value === "boolean";
+    if (expected === "string" && isScalar && !message.includes("quotes")) return "; put it in quotes";
+    const isQuoted = typeof value === "string" && /^(-?\d+(\.\d+)?|true|false)$/.test(value);
+    if (["number", "int", "boolean"].includes(expected) && isQuoted) return "; write it without quotes";
   }
   if (issue.code === "invalid_value" && typeof value === "string")
     return formatSuggestion(value, issue.values.map(String));

@@ -43,22 +43,21 @@ export function readYaml(text: string, name: string, literalResolver?: LiteralRe
     return { line: Math.max(line, 1), column: Math.max(col, 1) };
   };
   const issues: YamlIssue[] = [];
-  const report = (more: readonly YamlIssue[]) => issues.push(...more);
   const isReadable = () => issues.every((issue) => issue.readable);
   const resolveLiteral: LiteralResolver = (literal, document, path) => {
     const resolved = literalResolver?.(literal, document, path);
     const value = resolved ?? literal.value;
     const message = checkNumber(value, resolved === undefined ? literal.text : "");
     if (message !== undefined && issues.length < MAX_ISSUES)
-      report([{ offset: literal.offset, message, readable: true }]);
+      issues.push({ offset: literal.offset, message, readable: true });
     return value;
   };
   const usage = { aliases: 0, size: 0 };
-  const read = parse(text, lines, report).flatMap((document) => {
+  const read = parse(text, lines, issues).flatMap((document) => {
     const syntax = findSyntaxIssues(document, text);
-    report(syntax);
+    issues.push(...syntax);
     // After a syntax error the data is unreliable, and may be too large.
-    if (syntax.every((issue) => issue.readable)) report(findValueIssues(document, usage));
+    if (syntax.every((issue) => issue.readable)) issues.push(...findValueIssues(document, usage));
     const data: unknown = isReadable() ? toData(document, resolveLiteral) : undefined;
     return data === null || data === undefined ? [] : [{ data, placeOf: createPlaceFinder(document) }];
   });
@@ -75,10 +74,10 @@ export function readYaml(text: string, name: string, literalResolver?: LiteralRe
       ),
     ),
     // Unescaped characters are reported above, with their exact positions.
-    ...read.flatMap(({ data, placeOf: at }) =>
+    ...read.flatMap(({ data, placeOf }) =>
       Array.from(findInvalidText(data))
         .filter(({ message }) => !reported.has(message))
-        .map(({ path, message }) => createProblem(name, toPosition(at(path).offset), path, message)),
+        .map(({ path, message }) => createProblem(name, toPosition(placeOf(path).offset), path, message)),
     ),
   ];
   const findPlace = (path: KeyPath, index: number) => read[index]?.placeOf(path) ?? { offset: 0, node: undefined };
@@ -134,14 +133,14 @@ interface YamlIssue {
   readonly readable: boolean;
 }
 
-function parse(text: string, lineCounter: LineCounter, report: (issues: readonly YamlIssue[]) => unknown) {
+function parse(text: string, lineCounter: LineCounter, issues: YamlIssue[]) {
   try {
     // uniqueKeys and prettyErrors take quadratic time, so findValueIssues finds duplicate keys instead.
     const options = { lineCounter, merge: true, stringKeys: true, uniqueKeys: false, prettyErrors: false } as const;
     return Array.from(parseAllDocuments(text, options));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    report([{ offset: 0, message: TOO_DEEP, readable: false }]);
+    issues.push({ offset: 0, message: TOO_DEEP, readable: false });
     return [];
   }
 }
@@ -258,8 +257,6 @@ interface Usage {
   size: number;
 }
 
-const isOverLimit = ({ aliases, size }: Usage): boolean => aliases > MAX_ALIASES || size > MAX_VALUES;
-
 /** Node with an anchor, and its number of values; undefined while they are counted. */
 interface Anchored {
   readonly node: Node;
@@ -271,7 +268,7 @@ interface Anchored {
  * expand to too many values.
  */
 function findValueIssues({ contents }: Document.Parsed, usage: Usage): readonly YamlIssue[] {
-  if (isOverLimit(usage)) return [];
+  if (usage.aliases > MAX_ALIASES || usage.size > MAX_VALUES) return [];
   const issues: YamlIssue[] = [];
   const anchors = new Map<string, Anchored>();
   const addIssue = (node: Node | null, message: string, readable = false) =>
@@ -367,7 +364,7 @@ interface Place {
 function createPlaceFinder(document: Document.Parsed): (path: KeyPath) => Place {
   const indexes = new WeakMap<YAMLMap, ReadonlyMap<string, Pair>>();
   const getIndex = (map: YAMLMap): ReadonlyMap<string, Pair> => {
-    const known = indexes.get(map) ?? new Map(map.items.flatMap((pair) => toEntries(pair)));
+    const known = indexes.get(map) ?? new Map(map.items.flatMap(toEntries));
     indexes.set(map, known);
     return known;
   };

@@ -2,15 +2,13 @@
 import { getValueAt, type KeyPath } from "../../../runtime/common/json";
 import { findLastSetter, listDocumentsByNode } from "./patch-order";
 import { getCiliumPort, KUBE_PRISM, usesKubePrism } from "./patch-values";
-import { PATCH_SECTIONS } from "./patches";
-import { rule } from "./rule";
+import type { Rule } from "./rule";
 
 const NO_RANGE = "Cilium would wait for an IPv6 range of pods, which nodes never get here";
 
 /** Refuses values with which no agent of Cilium becomes ready. */
-export const ciliumValues = rule({
+export const ciliumValues: Rule = {
   id: "cilium-values",
-  needs: [...PATCH_SECTIONS, "cni"],
   *check(config) {
     const { kind, cilium } = config.cni;
     if (kind !== "cilium" || !cilium.install) return;
@@ -39,4 +37,4 @@ export const ciliumValues = rule({
       );
     }
   },
-});
+};

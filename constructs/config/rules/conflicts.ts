@@ -2,8 +2,8 @@
 import { formatPath, getValueAt, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { getPoolPath, listPools } from "../nodes";
-import { createViolation, definePatchRule, listPatchDocuments, PATCH_SECTIONS, type PatchDocument } from "./patches";
-import { type Rule, rule } from "./rule";
+import { createViolation, definePatchRule, listPatchDocuments, type PatchDocument } from "./patches";
+import type { Rule } from "./rule";
 
 /** Place in a machine config that a key of the cluster file sets. */
 interface FileSetting {
@@ -108,9 +108,8 @@ export const listEtcdDiskWarnings = (config: ResolvedClusterConfig): readonly st
         `${patch.source}: a VolumeConfig ETCD without a diskSelector keeps etcd off controlPlane.etcdVolume; keep one of them`,
     );
 
-const proxyNetwork = rule({
+const proxyNetwork: Rule = {
   id: "proxy-network",
-  needs: ["talos", "network"],
   *check({ talos, network }) {
     if (talos.proxy === undefined || network.cidr !== undefined) return;
     yield {
@@ -118,11 +117,10 @@ const proxyNetwork = rule({
       message: "nodes would use the proxy to reach each other; set network.cidr, so that their addresses bypass it",
     };
   },
-});
+};
 
-const registryPassword = rule({
+const registryPassword: Rule = {
   id: "registry-password",
-  needs: [...PATCH_SECTIONS, "registries"],
   *check(config) {
     const parseHosts = (urls: readonly string[]) => urls.flatMap((url) => (URL.canParse(url) ? new URL(url).host : []));
     const mirrorHosts = parseHosts(config.registries.flatMap(({ mirrors }) => mirrors));
@@ -143,7 +141,7 @@ const registryPassword = rule({
       }
     }
   },
-});
+};
 
 /** Rules about keys of the cluster file that become settings of the nodes. */
 export const SYSTEM_RULES: readonly Rule[] = [conflictingSettings, proxyNetwork, registryPassword];

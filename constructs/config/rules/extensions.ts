@@ -4,7 +4,7 @@ import type { ResolvedClusterConfig } from "../cluster";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY, isTrueForNova } from "../guest-agent";
 import { getPoolImage, getPoolPath, listPools, type ResolvedPool } from "../nodes";
 import { deletes, findLastSetter, listPatchedNodes } from "./patch-order";
-import { type Rule, rule } from "./rule";
+import type { Rule } from "./rule";
 
 /** Extensions whose service of the same name has `configuration: true` in https://github.com/siderolabs/extensions/tree/v1.13.9 */
 const NEED_CONFIG = "bird2 cloudflared lldpd nebula netbird newt nut-client tailscale zerotier".split(" ");
@@ -12,9 +12,9 @@ const NEED_CONFIG = "bird2 cloudflared lldpd nebula netbird newt nut-client tail
 const getImagePath = (pool: ResolvedPool): KeyPath =>
   pool.image === undefined ? ["image"] : [...getPoolPath(pool), "image"];
 
-const extensionNeeds = rule({
+/** Refuses an extension whose service would wait for ever. */
+export const extensionNeeds: Rule = {
   id: "extension-needs",
-  needs: ["name", "image", "controlPlane", "workers", "patches"],
   *check(config) {
     const reported = new Set<string>();
     for (const pool of listPools(config)) {
@@ -48,7 +48,7 @@ const extensionNeeds = rule({
       }
     }
   },
-});
+};
 
 /** A `console=` of a schematic replaces Talos' own, `tty1` and `ttyS0`: `buildCmdline` in pkg/imager/imager.go of Talos. */
 export function listConsoleWarnings(config: ResolvedClusterConfig): readonly string[] {
@@ -64,6 +64,3 @@ export function listConsoleWarnings(config: ResolvedClusterConfig): readonly str
   });
   return [...new Set(warnings)];
 }
-
-/** Rules about extensions. */
-export const EXTENSION_RULES: readonly Rule[] = [extensionNeeds];

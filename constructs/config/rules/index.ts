@@ -1,6 +1,6 @@
 import { ciliumValues } from "./cilium-values";
 import { SYSTEM_RULES } from "./conflicts";
-import { EXTENSION_RULES } from "./extensions";
+import { extensionNeeds } from "./extensions";
 import { IPV6_RULES } from "./ipv6";
 import { LOAD_BALANCER_RULES } from "./load-balancer";
 import { OWNED_RULES } from "./machine-config";
@@ -15,14 +15,14 @@ import { PATCH_RULES } from "./patches";
 import { POOL_RULES } from "./pools";
 import type { Rule } from "./rule";
 import { SERVICE_ADDRESS_RULES } from "./service-addresses";
-import { VERSION_RULES } from "./versions";
+import { kubernetesVersion } from "./versions";
 
 /** Rules about a cluster that need more than one section. */
 export const RULES: readonly Rule[] = [
   ...NAME_RULES,
   ...POOL_RULES,
   ...ADDRESS_RULES,
-  ...VERSION_RULES,
+  kubernetesVersion,
   ...NETWORK_RULES,
   ...LOAD_BALANCER_RULES,
   ...IPV6_RULES,
@@ -35,7 +35,7 @@ export const RULES: readonly Rule[] = [
   ...PATCH_REACH_RULES,
   ciliumValues,
   ...SYSTEM_RULES,
-  ...EXTENSION_RULES,
+  extensionNeeds,
 ];
 
 /** Rules for cluster files only, not for clusters composed in TypeScript. */

@@ -1,12 +1,11 @@
 /** Rules about IPv6, which ends at the load balancer. */
-import { prefixSection } from "../check";
 import type { ResolvedClusterConfig } from "../cluster";
 import { resolveFamilies, servesIpv6 } from "../families";
 import { isIpv6 } from "../ip";
-import type { Finding } from "../reader/errors";
+import { type Finding, prefixPaths } from "../reader/errors";
 import { listAccessNetworks, type WrittenAccess } from "../sections/access";
 import type { ResolvedLoadBalancer } from "../sections/load-balancer";
-import { type Rule, rule } from "./rule";
+import type { Rule } from "./rule";
 
 /** Keys of a load balancer that conflict with IPv6, with paths below `loadBalancer`. */
 export function* findConflictingKeys(settings: ResolvedLoadBalancer): Iterable<Finding> {
@@ -24,11 +23,10 @@ export function* findConflictingKeys(settings: ResolvedLoadBalancer): Iterable<F
   }
 }
 
-const keys = rule({
+const keys: Rule = {
   id: "ipv6-keys",
-  needs: ["loadBalancer"],
-  check: ({ loadBalancer }) => Array.from(findConflictingKeys(loadBalancer), prefixSection("loadBalancer")),
-});
+  check: ({ loadBalancer }) => prefixPaths(["loadBalancer"], findConflictingKeys(loadBalancer)),
+};
 
 const REMEDIES = {
   haproxy: "set loadBalancer.ipv6: true, or remove it",
@@ -39,33 +37,28 @@ const REMEDIES = {
 
 /** IPv6 networks that would have no effect, with paths below `access`. */
 export function* findUnservedNetworks(loadBalancer: ResolvedLoadBalancer, written: WrittenAccess): Iterable<Finding> {
-  for (const { path, cidrs } of listAccessNetworks(written)) {
-    for (const [i, network] of cidrs.entries()) {
-      if (!isIpv6(network)) continue;
-      if (!servesIpv6(loadBalancer)) {
-        const message = `${network} is an IPv6 network, but the load balancer has no IPv6 address`;
-        yield { path: [...path, i], message: `${message}; ${REMEDIES[loadBalancer.kind]}` };
-      } else if (path[0] === "ingress" && loadBalancer.ingress === undefined) {
-        const message = `${network} is an IPv6 network, but Services have IPv4 addresses only`;
-        yield { path: [...path, i], message: `${message}; add loadBalancer.ingress, or remove it` };
-      }
+  for (const { path, network } of listAccessNetworks(written)) {
+    if (!isIpv6(network)) continue;
+    if (!servesIpv6(loadBalancer)) {
+      const message = `${network} is an IPv6 network, but the load balancer has no IPv6 address`;
+      yield { path, message: `${message}; ${REMEDIES[loadBalancer.kind]}` };
+    } else if (path[0] === "ingress" && loadBalancer.ingress === undefined) {
+      const message = `${network} is an IPv6 network, but Services have IPv4 addresses only`;
+      yield { path, message: `${message}; add loadBalancer.ingress, or remove it` };
     }
   }
 }
 
-const clients = rule({
+const clients: Rule = {
   id: "ipv6-clients",
-  needs: ["loadBalancer", "access"],
-  check: ({ loadBalancer }, { access }) =>
-    Array.from(findUnservedNetworks(loadBalancer, access), prefixSection("access")),
-});
+  check: ({ loadBalancer }, { access }) => prefixPaths(["access"], findUnservedNetworks(loadBalancer, access)),
+};
 
 const getIpv6Key = ({ kind }: ResolvedLoadBalancer): string => (kind === "external" ? "addresses" : "ipv6");
 
 /** Certificates have no IPv6 address, so that IPv6 can be turned on and off without changing the nodes. */
-const name = rule({
+const name: Rule = {
   id: "ipv6-name",
-  needs: ["loadBalancer", "dns"],
   *check({ loadBalancer, dns }) {
     if (!servesIpv6(loadBalancer) || dns.hasName) return;
     yield {
@@ -74,11 +67,10 @@ const name = rule({
         "clients reach IPv6 by the cluster's name only; got dns.kind: none; do without IPv6, or give a new cluster a name",
     };
   },
-});
+};
 
-const network = rule({
+const network: Rule = {
   id: "ipv6-network",
-  needs: ["loadBalancer", "network"],
   *check({ loadBalancer, network: { kind } }) {
     if (loadBalancer.kind !== "haproxy" || !servesIpv6(loadBalancer)) return;
     if (kind !== "create" || loadBalancer.network !== undefined) return;
@@ -88,7 +80,7 @@ const network = rule({
         "needs an existing network with both families, but that of network.create has IPv4 only; remove it, or use such a network in a new cluster",
     };
   },
-});
+};
 
 /** Rules about IPv6. */
 export const IPV6_RULES: readonly Rule[] = [keys, clients, name, network];

@@ -1,12 +1,13 @@
 /** Rules about the load balancer, its network, and ports 80 and 443. */
+import type { KeyPath } from "../../../runtime/common/json";
 import { formatSuggestion } from "../../../runtime/common/nearest";
 import { isShared } from "../sections/load-balancer";
+import type { ResolvedNetwork } from "../sections/network";
 import { isUuid } from "../texts";
-import { type Rule, rule } from "./rule";
+import type { Rule, Violation } from "./rule";
 
-const ingressPool = rule({
+const ingressPool: Rule = {
   id: "ingress-pool",
-  needs: ["loadBalancer", "workers"],
   *check({ loadBalancer: { ingress }, workers }) {
     const pools = workers.map(({ name }) => name);
     if (ingress === undefined || pools.includes(ingress.pool)) return;
@@ -18,11 +19,10 @@ const ingressPool = rule({
         (pools.length > 0 ? `; pools: ${pools.join(", ")}` : "; add one to workers"),
     };
   },
-});
+};
 
-const ingressAccess = rule({
+const ingressAccess: Rule = {
   id: "ingress-access",
-  needs: ["loadBalancer", "access"],
   *check({ loadBalancer: { ingress } }, { access }) {
     if (ingress !== undefined && (access.ingress ?? []).length === 0) {
       yield {
@@ -31,11 +31,10 @@ const ingressAccess = rule({
       };
     }
   },
-});
+};
 
-const ingressUnused = rule({
+const ingressUnused: Rule = {
   id: "ingress-unused",
-  needs: ["loadBalancer", "cloudProvider", "access"],
   *check({ loadBalancer: { ingress }, cloudProvider: { serviceAddresses } }, { access }) {
     if (ingress === undefined && serviceAddresses === undefined && access.ingress !== undefined) {
       yield {
@@ -44,29 +43,34 @@ const ingressUnused = rule({
       };
     }
   },
-});
+};
 
-const floatingIpPool = rule({
+/** Violation if the router of a new network cannot pass on the floating IPs of a pool; `path` is that of its section. */
+export function* checkFloatingIpPool(
+  path: KeyPath,
+  pool: string | undefined,
+  network: ResolvedNetwork,
+): Iterable<Violation> {
+  if (network.kind !== "create" || pool === undefined || pool === network.externalNetwork) return;
+  // A name and an ID can belong to the same network.
+  if (isUuid(pool) !== isUuid(network.externalNetwork)) return;
+  yield {
+    path: [...path, "floatingIpPool"],
+    message: `must be network.create.externalNetwork (${network.externalNetwork}), the only external network of the router; got ${JSON.stringify(pool)}; remove it`,
+  };
+}
+
+const floatingIpPool: Rule = {
   id: "floating-ip-pool",
-  needs: ["loadBalancer", "network"],
   *check({ loadBalancer, network }) {
-    if (network.kind !== "create" || !("floatingIpPool" in loadBalancer)) return;
+    if (!("floatingIpPool" in loadBalancer)) return;
     if ("network" in loadBalancer && loadBalancer.network !== undefined) return;
-    const { floatingIpPool: pool } = loadBalancer;
-    // A name and an ID can belong to the same network.
-    if (pool === undefined || pool === network.externalNetwork || isUuid(pool) !== isUuid(network.externalNetwork)) {
-      return;
-    }
-    yield {
-      path: ["loadBalancer", "floatingIpPool"],
-      message: `must be network.create.externalNetwork (${network.externalNetwork}), the only external network of the router; got ${JSON.stringify(pool)}; remove it`,
-    };
+    yield* checkFloatingIpPool(["loadBalancer"], loadBalancer.floatingIpPool, network);
   },
-});
+};
 
-const loadBalancerNetwork = rule({
+const loadBalancerNetwork: Rule = {
   id: "load-balancer-network",
-  needs: ["loadBalancer", "network"],
   *check({ loadBalancer, network }) {
     if (!("network" in loadBalancer) || loadBalancer.network === undefined) return;
     if (network.kind !== "create" || network.router !== undefined) return;
@@ -75,11 +79,10 @@ const loadBalancerNetwork = rule({
       message: `${JSON.stringify(loadBalancer.network)} has no route to a new private network; remove it, or set network.create.router to a router of both networks`,
     };
   },
-});
+};
 
-const octaviaNetwork = rule({
+const octaviaNetwork: Rule = {
   id: "octavia-network",
-  needs: ["loadBalancer", "network"],
   *check({ loadBalancer }) {
     if (loadBalancer.kind !== "octavia" || loadBalancer.sources.length > 0) return;
     yield {
@@ -88,11 +91,10 @@ const octaviaNetwork = rule({
         "needs its address range: Octavia connects to the nodes from there, and they accept only known networks; add network.cidr",
     };
   },
-});
+};
 
-const noLoadBalancer = rule({
+const noLoadBalancer: Rule = {
   id: "no-load-balancer",
-  needs: ["loadBalancer", "controlPlane"],
   *check({ loadBalancer, controlPlane: { nodes } }) {
     if (loadBalancer.kind !== "none" || loadBalancer.virtualAddress || nodes.length === 1) return;
     yield {
@@ -100,12 +102,11 @@ const noLoadBalancer = rule({
       message: `must not be none with ${nodes.length} control planes, since the APIs would have the address of a single one; use virtualAddress: true, another kind, or controlPlane.count: 1`,
     };
   },
-});
+};
 
 /** Talos assigns the shared address only when etcd runs, so the bootstrap needs the address of each control plane. */
-const sharedAddressRoute = rule({
+const sharedAddressRoute: Rule = {
   id: "shared-address-way",
-  needs: ["loadBalancer", "network"],
   *check({ loadBalancer, network }) {
     if (!isShared(loadBalancer) || network.kind !== "create" || network.router !== undefined) return;
     yield {
@@ -114,12 +115,11 @@ const sharedAddressRoute = rule({
         "the machine that runs the apply must reach each control plane, and it has no route to a new private network; use another kind, an existing network, or a router with such a route in network.create.router",
     };
   },
-});
+};
 
 /** Clients that use an address instead of a name reach only one server. */
-const addressesWithoutName = rule({
+const addressesWithoutName: Rule = {
   id: "load-balancer-without-name",
-  needs: ["loadBalancer", "dns"],
   *check({ loadBalancer, dns }) {
     if (!("servers" in loadBalancer) || loadBalancer.virtualAddress || loadBalancer.servers.length === 1) return;
     if (dns.hasName) return;
@@ -129,11 +129,10 @@ const addressesWithoutName = rule({
         "must be true with dns.kind: none, since clients then use a single address and would never reach the other servers; got false; remove it, or give the cluster a name",
     };
   },
-});
+};
 
-const cloudProviderClients = rule({
+const cloudProviderClients: Rule = {
   id: "cloud-provider-clients",
-  needs: ["cloudProvider", "network", "access"],
   *check({ cloudProvider: { loadBalancers }, access: { nodePorts, rules } }) {
     if (loadBalancers === undefined || nodePorts.length + rules.length > 0) return;
     const path = ["cloudProvider", "loadBalancers"];
@@ -146,7 +145,7 @@ const cloudProviderClients = rule({
       yield { path, message: "connect to the nodes from network.cidr, which is missing; set it, or access.nodePorts" };
     }
   },
-});
+};
 
 /** Rules about the load balancer. */
 export const LOAD_BALANCER_RULES: readonly Rule[] = [

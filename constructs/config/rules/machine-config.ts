@@ -5,9 +5,9 @@
  */
 import { getValueAt, isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { isPrefix } from "./patch-forms";
+import { isDeletion, isPrefix } from "./patch-forms";
 import { findLastSetter, listDocumentsByNode, type Patched } from "./patch-order";
-import { createViolation, definePatchRule, findDirectives, getPatchValue } from "./patches";
+import { createViolation, definePatchRule, findPaths, getPatchValue } from "./patches";
 import type { Rule } from "./rule";
 
 /** Key that patches can neither set nor delete, with the alternative. */
@@ -330,9 +330,8 @@ const patchDeletesOwned = definePatchRule(
   "patch-deletes-owned",
   function* (document, config: Pick<ResolvedClusterConfig, "cni">) {
     const owned = document.isMain ? [["machine", "type"], ...listOwnedKeys(config).map(([path]) => path)] : [];
-    for (const { path, value } of findDirectives(document.content)) {
+    for (const path of findPaths(document.content, isDeletion)) {
       const lost = owned.find((place) => isPrefix(path, place) || isPrefix(place, path));
-      if (value !== "delete") continue;
       if (lost !== undefined) {
         yield createViolation(
           document,

@@ -1,16 +1,15 @@
 /** Rules about names in OpenStack, Kubernetes and DNS that depend on several sections. */
-import { formatFqdn, formatNodeName, isInZone } from "../names";
+import { formatNodeName, isInZone } from "../names";
 import { getPoolPath, listPools } from "../nodes";
-import { type Rule, rule } from "./rule";
+import type { Rule } from "./rule";
 
 /** Longest host name and DNS label; a server's name becomes the name of its Kubernetes node. */
 const MAX_LABEL = 63;
 const MAX_FQDN = 253;
 
 // The control planes' names are longer than the load balancer's, so this rule covers both.
-const serverNameLength = rule({
+const serverNameLength: Rule = {
   id: "server-name-length",
-  needs: ["name", "controlPlane", "workers"],
   *check(config) {
     for (const pool of listPools(config)) {
       const longest = pool.nodes.at(-1)?.name ?? formatNodeName(config.name, pool.name, 0);
@@ -25,24 +24,20 @@ const serverNameLength = rule({
       }
     }
   },
-});
+};
 
-const domainRequired = rule({
+const domainRequired: Rule = {
   id: "domain-required",
-  needs: ["domain", "dns"],
   *check({ domain, dns }) {
     if (domain === undefined && dns.hasName) {
       yield { path: ["domain"], message: `is required: the API is called <name>.<domain> with dns.kind: ${dns.kind}` };
     }
   },
-});
+};
 
-const fqdnLength = rule({
+const fqdnLength: Rule = {
   id: "fqdn-length",
-  needs: ["name", "domain"],
-  *check(config) {
-    const { domain = "" } = config;
-    const fqdn = formatFqdn(config);
+  *check({ domain = "", fqdn }) {
     const label = domain.split(".").find((part) => part.length > MAX_LABEL);
     if (label !== undefined) {
       yield {
@@ -57,14 +52,11 @@ const fqdnLength = rule({
       };
     }
   },
-});
+};
 
-const dnsZone = rule({
+const dnsZone: Rule = {
   id: "dns-zone",
-  needs: ["name", "domain", "dns"],
-  *check(config) {
-    const { dns, domain } = config;
-    const fqdn = formatFqdn(config);
+  *check({ dns, domain, fqdn }) {
     if (domain === undefined) return;
     // Kinds without a zone create no records.
     if (!("zone" in dns) || isInZone(fqdn, dns.zone)) return;
@@ -73,21 +65,19 @@ const dnsZone = rule({
       message: `must contain ${fqdn}; got "${dns.zone}"; use ${domain} or a parent of it`,
     };
   },
-});
+};
 
-const dnsNames = rule({
+const dnsNames: Rule = {
   id: "dns-names",
-  needs: ["name", "domain", "dns"],
-  *check(config) {
-    const { names } = config.dns;
+  *check({ dns: { names }, fqdn }) {
     for (const [i, name] of names.entries()) {
-      const twice = name === formatFqdn(config) ? "is the cluster's own name" : "is given twice";
-      if (name === formatFqdn(config) || names.indexOf(name) < i) {
+      const twice = name === fqdn ? "is the cluster's own name" : "is given twice";
+      if (name === fqdn || names.indexOf(name) < i) {
         yield { path: ["dns", "names", i], message: `${name} ${twice}; remove it` };
       }
     }
   },
-});
+};
 
 /** Rules about names. */
 export const NAME_RULES: readonly Rule[] = [serverNameLength, domainRequired, fqdnLength, dnsZone, dnsNames];

@@ -5,7 +5,7 @@ import { countAddresses, findReservedNetworks, getFamily, getPrefixLength, overl
 import { countNodes } from "../nodes";
 import { listAccessNetworks } from "../sections/access";
 import { NETWORK_SOURCES } from "../sections/network";
-import { type Rule, rule } from "./rule";
+import type { Rule } from "./rule";
 
 interface Range {
   readonly path: KeyPath;
@@ -13,29 +13,25 @@ interface Range {
 }
 
 /** Address range of the nodes, if the file has it. */
-function listNodeRanges({ network }: Pick<ResolvedClusterConfig, "network">): readonly Range[] {
+function listNodeRanges({ network }: ResolvedClusterConfig): readonly Range[] {
   if (network.kind === "create") return [{ path: ["network", "create", "cidr"], cidr: network.cidr }];
   return network.cidr === undefined ? [] : [{ path: ["network", "cidr"], cidr: network.cidr }];
 }
 
 /** The nodes' range is last: an overlap is reported at the later one, and this one is most often in the file. */
-const listClusterRanges = (config: Pick<ResolvedClusterConfig, "kubernetes" | "network">): readonly Range[] => [
+const listClusterRanges = (config: ResolvedClusterConfig): readonly Range[] => [
   { path: ["kubernetes", "podCidr"], cidr: config.kubernetes.podCidr },
   { path: ["kubernetes", "serviceCidr"], cidr: config.kubernetes.serviceCidr },
   ...listNodeRanges(config),
 ];
 
-const listAccessRanges = ({ access }: Pick<ResolvedClusterConfig, "access">): readonly Range[] =>
-  listAccessNetworks(access).flatMap(({ path, cidrs }) =>
-    cidrs.map((cidr, i) => ({ path: ["access", ...path, i], cidr })),
-  );
-
-const cidrHostBits = rule({
+const cidrHostBits: Rule = {
   id: "cidr-host-bits",
-  needs: ["network", "kubernetes", "access"],
   *check(config, file) {
     // Without access.ssh, its networks are those of talosApi, which are reported there.
-    const written = listAccessRanges(config).filter(({ path }) => path[1] !== "ssh" || file.access.ssh !== undefined);
+    const written = listAccessNetworks(config.access)
+      .filter(({ path }) => path[0] !== "ssh" || file.access.ssh !== undefined)
+      .map(({ path, network }) => ({ path: ["access", ...path], cidr: network }));
     for (const { path, cidr } of [...listClusterRanges(config), ...written]) {
       if (toNetworkCidr(cidr) !== cidr) {
         const single = path[0] === "access" ? `, or /${getFamily(cidr) === 4 ? 32 : 128} for one address` : "";
@@ -46,11 +42,10 @@ const cidrHostBits = rule({
       }
     }
   },
-});
+};
 
-const cidrOverlap = rule({
+const cidrOverlap: Rule = {
   id: "cidr-overlap",
-  needs: ["network", "kubernetes"],
   *check(config) {
     const ranges = listClusterRanges(config);
     for (const [i, a] of ranges.entries()) {
@@ -64,11 +59,10 @@ const cidrOverlap = rule({
       }
     }
   },
-});
+};
 
-const cidrReserved = rule({
+const cidrReserved: Rule = {
   id: "cidr-reserved",
-  needs: ["network", "kubernetes"],
   *check(config) {
     for (const { path, cidr } of listClusterRanges(config)) {
       for (const { network, purpose } of findReservedNetworks(cidr)) {
@@ -79,14 +73,13 @@ const cidrReserved = rule({
       }
     }
   },
-});
+};
 
 /** Network, broadcast, router, and two DHCP ports. */
 const RESERVED_ADDRESSES = 5;
 
-const networkSize = rule({
+const networkSize: Rule = {
   id: "network-size",
-  needs: ["network", "controlPlane", "workers", "loadBalancer", "cloudProvider"],
   *check(config) {
     const serviceAddressCount = config.cloudProvider.serviceAddresses?.names.length ?? 0;
     const machines = countNodes(config) + config.loadBalancer.machines + serviceAddressCount;
@@ -100,14 +93,13 @@ const networkSize = rule({
       }
     }
   },
-});
+};
 
 /** Prefix of each node's part of the pod network, whose own prefix may be at most 16 bits shorter. */
 const NODE_PREFIX = 24;
 
-const podCidrSize = rule({
+const podCidrSize: Rule = {
   id: "pod-cidr-size",
-  needs: ["kubernetes", "controlPlane", "workers"],
   *check(config) {
     const { podCidr } = config.kubernetes;
     const nodes = countNodes(config);
@@ -121,17 +113,16 @@ const podCidrSize = rule({
       };
     }
   },
-});
+};
 
 /** A cluster file needs a network; a cluster composed in TypeScript may get one as a construct. */
-export const networkSource = rule({
+export const networkSource: Rule = {
   id: "network-source",
-  needs: ["network"],
   *check({ network }) {
     if (network.kind !== "given") return;
     yield { path: ["network"], message: `must have exactly one of ${NETWORK_SOURCES.join(", ")}; got none` };
   },
-});
+};
 
 /** Rules about address ranges. */
 export const NETWORK_RULES: readonly Rule[] = [cidrHostBits, cidrOverlap, cidrReserved, networkSize, podCidrSize];

@@ -2,7 +2,7 @@
 import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import { getRouterAddress, isHostIn } from "../ip";
 import { getPoolPath, listPools, type Pools } from "../nodes";
-import { type Rule, rule } from "./rule";
+import type { Rule } from "./rule";
 
 interface FixedAddress {
   readonly path: KeyPath;
@@ -16,9 +16,8 @@ const findFixedAddresses = (pools: Pools): readonly FixedAddress[] =>
     ),
   );
 
-const addressesNetwork = rule({
+const addressesNetwork: Rule = {
   id: "addresses-network",
-  needs: ["network", "controlPlane", "workers"],
   *check({ network, ...pools }) {
     const { cidr } = network;
     // Only Neutron knows the addresses of this network.
@@ -34,22 +33,20 @@ const addressesNetwork = rule({
       }
     }
   },
-});
+};
 
-const addressesSubnet = rule({
+const addressesSubnet: Rule = {
   id: "addresses-subnet",
-  needs: ["network", "controlPlane", "workers"],
   *check({ network, ...pools }) {
     if (!("subnet" in network) || network.subnet !== undefined) return;
     for (const { path } of findFixedAddresses(pools).slice(0, 1)) {
       yield { path, message: "needs the subnet of the address; set network.subnet" };
     }
   },
-});
+};
 
-const duplicateAddresses = rule({
+const duplicateAddresses: Rule = {
   id: "addresses-twice",
-  needs: ["loadBalancer", "controlPlane", "workers"],
   *check({ loadBalancer, ...pools }) {
     const taken = new Map<string, KeyPath>();
     if (loadBalancer.kind === "external") {
@@ -64,7 +61,7 @@ const duplicateAddresses = rule({
       taken.set(address, path);
     }
   },
-});
+};
 
 /** Rules about fixed addresses of nodes. */
 export const ADDRESS_RULES: readonly Rule[] = [addressesNetwork, addressesSubnet, duplicateAddresses];

@@ -38,7 +38,7 @@ const DELETE = { $patch: "delete" };
 export const isDeletion = (value: unknown): boolean => getValueAt(value, ["$patch"]) === "delete";
 
 /** Talos' decoder also accepts the booleans of YAML 1.1. */
-const isTrue = (value: unknown): boolean => /^(true|yes|on|y)$/i.test(String(value));
+export const isTrue = (value: unknown): boolean => /^(true|yes|on|y)$/i.test(String(value));
 
 const mapKeysUnder = (place: string, ...keys: readonly string[]) =>
   Object.fromEntries(keys.map((key) => [key, `${place}.${key}`]));

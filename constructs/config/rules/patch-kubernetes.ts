@@ -3,6 +3,7 @@ import { isMapping, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import { checkNodeRestriction } from "../kubernetes-names";
 import { findGateFate, isNewerThan, toMinorVersion } from "../releases";
+import { isTrue } from "./patch-forms";
 import { type Patched, reachesComponent } from "./patch-order";
 import { createViolation, definePatchRule, getPatchValue, listPatchDocuments, type PatchDocument } from "./patches";
 import type { Rule } from "./rule";
@@ -202,8 +203,6 @@ const patchArguments = definePatchRule(
   ["talos", "kubernetes"],
 );
 
-const KUBELET_CONFIG = ["machine", "kubelet", "extraConfig"];
-
 const patchNodeLabels = definePatchRule("patch-node-labels", function* (document) {
   const labels = getPatchValue(document, ["machine", "nodeLabels"]);
   if (!isMapping(labels) || !document.machineTypes.includes("worker")) return;
@@ -239,7 +238,7 @@ const patchKubeletLabels = definePatchRule("patch-kubelet-labels", function* (do
 
 /** Places of feature gates, as a mapping or as text of arguments. */
 const GATES: readonly KeyPath[] = [
-  [...KUBELET_CONFIG, "featureGates"],
+  ["machine", "kubelet", "extraConfig", "featureGates"],
   ["machine", "kubelet", "extraArgs", "feature-gates"],
   ["cluster", "apiServer", "extraArgs", "feature-gates"],
   ["cluster", "controllerManager", "extraArgs", "feature-gates"],
@@ -249,10 +248,13 @@ const GATES: readonly KeyPath[] = [
 const patchFeatureGates = definePatchRule(
   "patch-feature-gates",
   function* (document, config) {
+    const { version } = config.kubernetes;
     for (const { path, gate, on } of listGates(document)) {
-      const message = checkGate({ path, gate, on }, config);
-      if (message !== undefined && reachesComponent(document, path, config))
-        yield createViolation(document, path, message);
+      const known = findGateFate(gate, version);
+      if (known === undefined || known.fate === `locked to ${on}`) continue;
+      if ((known.fate !== "gone" && isEmulating(path, config)) || !reachesComponent(document, path, config)) continue;
+      const message = `feature gate ${gate} is ${known.fate} since Kubernetes 1.${known.since}; Kubernetes ${version} would not start; remove it`;
+      yield createViolation(document, path, message);
     }
   },
   ["kubernetes"],
@@ -263,14 +265,6 @@ const isEmulating = (path: KeyPath, config: Patched): boolean =>
   listPatchDocuments(config).some(
     (one) => getPatchValue(one, [...path.slice(0, 2), "extraArgs", "emulated-version"]) !== undefined,
   );
-
-function checkGate({ path, gate, on }: Gate, config: Patched & WithKubernetes): string | undefined {
-  const { kubernetes } = config;
-  const known = findGateFate(gate, kubernetes.version);
-  if (known === undefined || known.fate === `locked to ${on}`) return undefined;
-  if (known.fate !== "gone" && isEmulating(path, config)) return undefined;
-  return `feature gate ${gate} is ${known.fate} since Kubernetes 1.${known.since}; Kubernetes ${kubernetes.version} would not start; remove it`;
-}
 
 /** Warnings about gates that still work but that a later Kubernetes version refuses. */
 export const listGateWarnings = (config: ResolvedClusterConfig): readonly string[] => [
@@ -298,11 +292,7 @@ const listGates = (document: PatchDocument): readonly Gate[] =>
   GATES.flatMap((path): readonly Gate[] => {
     const value = getPatchValue(document, path);
     if (isMapping(value)) {
-      return Object.entries(value).map(([gate, on]) => ({
-        path: [...path, gate],
-        gate,
-        on: /^(true|yes|on|y)$/i.test(String(on)),
-      }));
+      return Object.entries(value).map(([gate, on]) => ({ path: [...path, gate], gate, on: isTrue(on) }));
     }
     return splitArgument(value).map((pair) => {
       const [gate = "", on = ""] = pair.split("=").map((part) => part.trim());

@@ -8,9 +8,6 @@ import { defineNodeRule } from "./patch-results";
 import { createViolation, type PatchDocument } from "./patches";
 import type { Rule } from "./rule";
 
-const SECTIONS = ["network", "loadBalancer", "access", "cni"] as const;
-type Sections = Pick<ResolvedClusterConfig, (typeof SECTIONS)[number] | "controlPlane" | "workers">;
-
 const ANYWHERE = "0.0.0.0/0";
 
 /** IPv4 network of a text with a network or an address; undefined for anything else. */
@@ -22,7 +19,7 @@ function parseIpv4Network(text: unknown): string | undefined {
 /** Traffic that a node must accept from some address in one of the networks. */
 type RequiredTraffic = readonly [port: number, protocol: "tcp" | "udp", from: readonly string[]];
 
-function getTunnelPort({ cni }: Sections): number | undefined {
+function getTunnelPort({ cni }: ResolvedClusterConfig): number | undefined {
   if (cni.kind === "flannel") return 4789;
   const { routingMode, tunnelProtocol, tunnelPort: port } = cni.cilium.values;
   if (cni.kind === "none" || !cni.cilium.install || routingMode === "native") return undefined;
@@ -30,7 +27,10 @@ function getTunnelPort({ cni }: Sections): number | undefined {
 }
 
 /** https://docs.siderolabs.com/talos/v1.14/networking/ingress-firewall */
-function* listRequiredTraffic({ pool, documents }: PatchedNode, config: Sections): Iterable<RequiredTraffic> {
+function* listRequiredTraffic(
+  { pool, documents }: PatchedNode,
+  config: ResolvedClusterConfig,
+): Iterable<RequiredTraffic> {
   const { loadBalancer, access, network, controlPlane } = config;
   const nodes = [network.cidr ?? ANYWHERE];
   const isControlPlane = pool.machineType === "controlplane";
@@ -82,44 +82,38 @@ const findFirewallRules = (documents: readonly PatchDocument[], [port, protocol,
 const formatPorts = (needs: readonly RequiredTraffic[]): string =>
   [...new Set(needs.map(([port, protocol]) => `${port}/${protocol}`))].join(", ");
 
-const patchFirewall = defineNodeRule(
-  "patch-firewall",
-  function* (node, config) {
-    const { documents, pool } = node;
-    const action = findLastSetter(documents, ["ingress"], { kind: "NetworkDefaultActionConfig" });
-    if (action === undefined && listDocumentsOfKind(documents, "NetworkRuleConfig").length === 0) return;
-    const needs = [...listRequiredTraffic(node, config)];
-    const role = pool.machineType === "worker" ? "workers" : "control planes";
-    const from = config.network.cidr ?? "the network of the nodes";
-    if (action?.content["ingress"] === "block") {
-      const closed = needs.filter((need) => !findFirewallRules(documents, need).some(({ admits }) => admits));
-      const advice = `add a NetworkRuleConfig that opens these ports to ${from}`;
-      if (closed.length > 0)
-        yield createViolation(
-          action,
-          ["ingress"],
-          `closes ${formatPorts(closed)} on ${role}, which cuts them off; ${advice}`,
-        );
-      return;
-    }
-    // By default, each rule closes its ports to all other sources.
-    for (const { index, patch } of listDocumentsOfKind(documents, "NetworkRuleConfig")) {
-      const findClosingRule = (need: RequiredTraffic) =>
-        findFirewallRules(documents, need).find(
-          ({ document, admits }) => !admits && document.patch === patch && document.index === index,
-        );
-      const closed = needs.filter(findClosingRule);
-      const [first] = closed.map(findClosingRule);
-      if (first === undefined) continue;
+const patchFirewall = defineNodeRule("patch-firewall", function* (node, config) {
+  const { documents, pool } = node;
+  const action = findLastSetter(documents, ["ingress"], { kind: "NetworkDefaultActionConfig" });
+  const firewallRules = listDocumentsOfKind(documents, "NetworkRuleConfig");
+  if (action === undefined && firewallRules.length === 0) return;
+  const needs = [...listRequiredTraffic(node, config)];
+  const role = pool.machineType === "worker" ? "workers" : "control planes";
+  const from = config.network.cidr ?? "the network of the nodes";
+  if (action?.content["ingress"] === "block") {
+    const closed = needs.filter((need) => !findFirewallRules(documents, need).some(({ admits }) => admits));
+    const advice = `add a NetworkRuleConfig that opens these ports to ${from}`;
+    if (closed.length > 0)
       yield createViolation(
-        first.document,
+        action,
         ["ingress"],
-        `closes ${formatPorts(closed)} to the other machines of the cluster; add ${from} as a subnet`,
+        `closes ${formatPorts(closed)} on ${role}, which cuts them off; ${advice}`,
       );
-    }
-  },
-  SECTIONS,
-);
+    return;
+  }
+  // By default, each rule closes its ports to all other sources.
+  for (const document of firewallRules) {
+    const isClosed = (need: RequiredTraffic) =>
+      findFirewallRules(documents, need).some((one) => one.document === document && !one.admits);
+    const closed = needs.filter(isClosed);
+    if (closed.length === 0) continue;
+    yield createViolation(
+      document,
+      ["ingress"],
+      `closes ${formatPorts(closed)} to the other machines of the cluster; add ${from} as a subnet`,
+    );
+  }
+});
 
 const SUBNETS = [
   ["the kubelet", ["machine", "kubelet", "nodeIP", "validSubnets"]],
@@ -133,31 +127,27 @@ const hasOwnAddresses = (documents: readonly PatchDocument[]): boolean =>
     /"(addresses|vlans)":|"kind":"(ExtensionService|VLAN|Container)Config"/.test(JSON.stringify(content)),
   );
 
-const patchSubnets = defineNodeRule(
-  "patch-subnets",
-  function* ({ pool, documents }, { network: { cidr } }) {
-    if (cidr === undefined || pool.networks.length > 0) return;
-    for (const [component, path] of SUBNETS) {
-      const items = listMergedItems(documents, path);
-      const texts = items.map(({ value }) => String(value));
-      // Each entry adds addresses, or removes them if it begins with "!".
-      const isFound = texts.reduce((found, text) => {
-        const subnet = parseIpv4Network(text.replace(/^!/, ""));
-        if (subnet === undefined) return found;
-        return text.startsWith("!") ? found && !isWithin(cidr, subnet) : found || overlaps(cidr, subnet);
-      }, false);
-      const last = items.at(-1);
-      const isOpen = texts.every((text) => text.startsWith("!"));
-      if (last === undefined || isFound || isOpen || hasOwnAddresses(documents)) continue;
-      yield createViolation(
-        last.document,
-        path,
-        `${component} would find no address, since the nodes are in ${cidr}; remove it, or use that network`,
-      );
-    }
-  },
-  ["network"],
-);
+const patchSubnets = defineNodeRule("patch-subnets", function* ({ pool, documents }, { network: { cidr } }) {
+  if (cidr === undefined || pool.networks.length > 0) return;
+  for (const [component, path] of SUBNETS) {
+    const items = listMergedItems(documents, path);
+    const texts = items.map(({ value }) => String(value));
+    // Each entry adds addresses, or removes them if it begins with "!".
+    const isFound = texts.reduce((found, text) => {
+      const subnet = parseIpv4Network(text.replace(/^!/, ""));
+      if (subnet === undefined) return found;
+      return text.startsWith("!") ? found && !isWithin(cidr, subnet) : found || overlaps(cidr, subnet);
+    }, false);
+    const last = items.at(-1);
+    const isOpen = texts.every((text) => text.startsWith("!"));
+    if (last === undefined || isFound || isOpen || hasOwnAddresses(documents)) continue;
+    yield createViolation(
+      last.document,
+      path,
+      `${component} would find no address, since the nodes are in ${cidr}; remove it, or use that network`,
+    );
+  }
+});
 
 /** Rules about patches that cut a node off. */
 export const PATCH_REACH_RULES: readonly Rule[] = [patchFirewall, patchSubnets];

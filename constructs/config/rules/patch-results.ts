@@ -1,6 +1,6 @@
 /** Rules about what a node ends up with, where talosctl accepts a config that does not work, or a patch without an effect. */
 import { getValueAt, type KeyPath } from "../../../runtime/common/json";
-import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
+import type { ResolvedClusterConfig } from "../cluster";
 import { getPrefixLength } from "../ip";
 import { countNodes } from "../nodes";
 import { parseForeign } from "../reader/yaml";
@@ -24,27 +24,14 @@ import {
   listPatchedNodes,
   type PatchedNode,
 } from "./patch-order";
-import {
-  createViolation,
-  definePatchRule,
-  getPatchValue,
-  PATCH_SECTIONS,
-  type PatchDocument,
-  type PatchSection,
-} from "./patches";
-import { type Rule, rule, type Violation } from "./rule";
+import { createViolation, definePatchRule, getPatchValue, type PatchDocument } from "./patches";
+import type { Rule, Violation } from "./rule";
 
 /** Rule about the merged patches of each node. */
-export const defineNodeRule = <const S extends ClusterSection = never>(
+export const defineNodeRule = (
   id: string,
-  check: (node: PatchedNode, config: Pick<ResolvedClusterConfig, PatchSection | S>) => Iterable<Violation>,
-  more: readonly S[] = [],
-): Rule =>
-  rule<PatchSection | S>({
-    id,
-    needs: [...PATCH_SECTIONS, ...more],
-    check: (config) => listPatchedNodes(config).flatMap((node) => [...check(node, config)]),
-  });
+  check: (node: PatchedNode, config: ResolvedClusterConfig) => Iterable<Violation>,
+): Rule => ({ id, check: (config) => listPatchedNodes(config).flatMap((node) => [...check(node, config)]) });
 
 const patchForm = definePatchRule("patch-form", function* (document, config) {
   const { translation, patch, index, machineTypes } = document;
@@ -58,101 +45,88 @@ const patchForm = definePatchRule("patch-form", function* (document, config) {
 });
 
 /** Talos validates the size in its document only, not as an argument. */
-const patchNodeRange = defineNodeRule(
-  "patch-node-range",
-  function* ({ pool, documents }, config) {
-    const path = ["cluster", "controllerManager", "extraArgs", "node-cidr-mask-size-ipv4"];
-    const document = findLastSetter(documents, path);
-    if (pool.machineType === "worker" || document === undefined || getDocumentKind(document) !== "KubeNetworkConfig")
-      return;
-    const [{ podCidr }, nodes, size] = [config.kubernetes, countNodes(config), Number(getMergedValue(documents, path))];
-    const [min, max] = [
-      getPrefixLength(podCidr) + Math.ceil(Math.log2(nodes)),
-      Math.min(32, getPrefixLength(podCidr) + 16),
-    ];
-    if (size < min || size > max) {
-      const message = `must be from ${min} to ${max} for ${nodes} nodes in ${podCidr} of kubernetes.podCidr; got ${size}; correct or remove it`;
-      yield createViolation(document, path, message);
-    }
-  },
-  ["kubernetes"],
-);
+const patchNodeRange = defineNodeRule("patch-node-range", function* ({ pool, documents }, config) {
+  const path = ["cluster", "controllerManager", "extraArgs", "node-cidr-mask-size-ipv4"];
+  const document = findLastSetter(documents, path);
+  if (pool.machineType === "worker" || document === undefined || getDocumentKind(document) !== "KubeNetworkConfig")
+    return;
+  const [{ podCidr }, nodes, size] = [config.kubernetes, countNodes(config), Number(getMergedValue(documents, path))];
+  const [min, max] = [
+    getPrefixLength(podCidr) + Math.ceil(Math.log2(nodes)),
+    Math.min(32, getPrefixLength(podCidr) + 16),
+  ];
+  if (size < min || size > max) {
+    const message = `must be from ${min} to ${max} for ${nodes} nodes in ${podCidr} of kubernetes.podCidr; got ${size}; correct or remove it`;
+    yield createViolation(document, path, message);
+  }
+});
 
 /** The API server does not start with both a file and arguments for the same thing. */
-const patchAuthentication = defineNodeRule(
-  "patch-authentication",
-  function* ({ pool, documents }, config) {
-    const [document] = listDocumentsOfKind(documents, "KubeAuthenticationConfig");
-    if (pool.machineType === "worker" || document === undefined || isDeleted(documents, ["cluster", "apiServer"]))
-      return;
-    const isFitted = documents.some(
-      (one) => one.patch === document.patch && one.index === document.index && !standsAlone(one, config),
+const patchAuthentication = defineNodeRule("patch-authentication", function* ({ pool, documents }, config) {
+  const [document] = listDocumentsOfKind(documents, "KubeAuthenticationConfig");
+  if (pool.machineType === "worker" || document === undefined || isDeleted(documents, ["cluster", "apiServer"])) return;
+  const isFitted = documents.some(
+    (one) => one.patch === document.patch && one.index === document.index && !standsAlone(one, config),
+  );
+  /** Text of an argument that a patch names; empty if that removes it from the API server. */
+  const getNamedArgument = (name: string): string | undefined => {
+    const last = findLastArgumentSetter(documents, name);
+    const value = getValueAt(last?.content, [...API_ARGUMENTS, name]);
+    return value === undefined || isDeletion(value) ? undefined : [value].flat().map(String).join(",");
+  };
+  const place = API_ARGUMENTS.join(".");
+  const oidc = documents
+    .flatMap((one) => Object.keys(Object(getPatchValue(one, API_ARGUMENTS)) as object))
+    .find((name) => name.startsWith("oidc-") && (getNamedArgument(name) ?? "") !== "");
+  if (!isFitted && getNamedArgument("authentication-config") !== AUTHENTICATION_FILE) {
+    const message = `has no effect unless ${place}.authentication-config is ${AUTHENTICATION_FILE}; set that, or remove the document`;
+    yield createViolation(document, ["kind"], message);
+  } else if (config.kubernetes.oidc !== undefined || oidc !== undefined) {
+    const other = oidc === undefined ? "kubernetes.oidc" : `${place}.${oidc}`;
+    yield createViolation(
+      document,
+      ["kind"],
+      `the API server does not start with both this and ${other}; keep one of them`,
     );
-    /** Text of an argument that a patch names; empty if that removes it from the API server. */
-    const getNamedArgument = (name: string): string | undefined => {
-      const last = findLastArgumentSetter(documents, name);
-      const value = getValueAt(last?.content, [...API_ARGUMENTS, name]);
-      return value === undefined || isDeletion(value) ? undefined : [value].flat().map(String).join(",");
-    };
-    const place = API_ARGUMENTS.join(".");
-    const oidc = documents
-      .flatMap((one) => Object.keys(Object(getPatchValue(one, API_ARGUMENTS)) as object))
-      .find((name) => name.startsWith("oidc-") && (getNamedArgument(name) ?? "") !== "");
-    if (!isFitted && getNamedArgument("authentication-config") !== AUTHENTICATION_FILE) {
-      const message = `has no effect unless ${place}.authentication-config is ${AUTHENTICATION_FILE}; set that, or remove the document`;
-      yield createViolation(document, ["kind"], message);
-    } else if (config.kubernetes.oidc !== undefined || oidc !== undefined) {
-      const other = oidc === undefined ? "kubernetes.oidc" : `${place}.${oidc}`;
-      yield createViolation(
-        document,
-        ["kind"],
-        `the API server does not start with both this and ${other}; keep one of them`,
-      );
-    } else if (
-      setsAnonymous(document.content["configuration"]) &&
-      (getNamedArgument("anonymous-auth") ?? (isFitted ? "" : "false")) !== ""
-    ) {
-      const message = `the API server does not start with both this and --anonymous-auth; remove it, or set ${place}.anonymous-auth to []`;
-      yield createViolation(document, ["configuration", "anonymous"], message);
-    }
-  },
-  ["kubernetes"],
-);
+  } else if (
+    setsAnonymous(document.content["configuration"]) &&
+    (getNamedArgument("anonymous-auth") ?? (isFitted ? "" : "false")) !== ""
+  ) {
+    const message = `the API server does not start with both this and --anonymous-auth; remove it, or set ${place}.anonymous-auth to []`;
+    yield createViolation(document, ["configuration", "anonymous"], message);
+  }
+});
 
-const patchNoEffect = defineNodeRule(
-  "patch-no-effect",
-  function* ({ pool, documents }, config) {
-    const { cni } = config;
-    function* refuse(path: KeyPath, message: string): Iterable<Violation> {
-      const [document, value] = [findLastSetter(documents, path), getMergedValue(documents, path) ?? ""];
-      if (document !== undefined && !/^(""|\[]|{})$/.test(JSON.stringify(value)))
-        yield createViolation(document, path, message);
-    }
-    for (const key of ["extensions", "extraKernelArgs"]) {
-      yield* refuse(
-        ["machine", "install", key],
-        "has no effect, since servers boot from an installed image; remove it, and put it into image.schematic",
-      );
-    }
-    if (pool.machineType === "worker") return;
-    if (cni.kind === "cilium" && getMergedValue(documents, ["cluster", "network", "cni", "name"]) !== "flannel") {
-      yield* refuse(
-        ["cluster", "network", "cni", "flannel"],
-        "has no effect with Cilium; remove it, or set cni.kind: flannel",
-      );
-    }
-    const disabled = ["cluster", "proxy", "disabled"];
-    const isOff =
-      findLastSetter(documents, disabled) === undefined ? cni.kind === "cilium" : getMergedValue(documents, disabled);
-    // Talos installs what any control plane has.
-    const runsSomewhere = () =>
-      listDocumentsByNode(config, "controlplane").some((all) => getMergedValue(all, disabled) === false);
-    for (const key of isOff === true && !runsSomewhere() ? ["mode", "extraArgs"] : []) {
-      yield* refuse(["cluster", "proxy", key], "has no effect, since this cluster runs no kube-proxy; remove it");
-    }
-  },
-  ["cni"],
-);
+const patchNoEffect = defineNodeRule("patch-no-effect", function* ({ pool, documents }, config) {
+  const { cni } = config;
+  function* refuse(path: KeyPath, message: string): Iterable<Violation> {
+    const [document, value] = [findLastSetter(documents, path), getMergedValue(documents, path) ?? ""];
+    if (document !== undefined && !/^(""|\[]|{})$/.test(JSON.stringify(value)))
+      yield createViolation(document, path, message);
+  }
+  for (const key of ["extensions", "extraKernelArgs"]) {
+    yield* refuse(
+      ["machine", "install", key],
+      "has no effect, since servers boot from an installed image; remove it, and put it into image.schematic",
+    );
+  }
+  if (pool.machineType === "worker") return;
+  if (cni.kind === "cilium" && getMergedValue(documents, ["cluster", "network", "cni", "name"]) !== "flannel") {
+    yield* refuse(
+      ["cluster", "network", "cni", "flannel"],
+      "has no effect with Cilium; remove it, or set cni.kind: flannel",
+    );
+  }
+  const disabled = ["cluster", "proxy", "disabled"];
+  const isOff =
+    findLastSetter(documents, disabled) === undefined ? cni.kind === "cilium" : getMergedValue(documents, disabled);
+  // Talos installs what any control plane has.
+  const runsSomewhere = () =>
+    listDocumentsByNode(config, "controlplane").some((all) => getMergedValue(all, disabled) === false);
+  for (const key of isOff === true && !runsSomewhere() ? ["mode", "extraArgs"] : []) {
+    yield* refuse(["cluster", "proxy", key], "has no effect, since this cluster runs no kube-proxy; remove it");
+  }
+});
 
 /** Where Talos creates files: see WriteUserFiles in its v1alpha1_sequencer_tasks.go. */
 const CREATED = /^\/*var\/|^\/etc\/kubernetes\/manifests\/[^/]+$|^\/etc\/cri\/conf\.d\/20-customization\.part$/;

@@ -1,7 +1,7 @@
 /** Secrets in patches, which would be readable in the JSON and in saved plans. */
-import { formatPath, isMapping, type KeyPath } from "../../../runtime/common/json";
+import { formatPath, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
-import { listPatchDocuments } from "./patches";
+import { findPaths, listPatchDocuments } from "./patches";
 
 /**
  * Keys of Talos' machine config whose values are secrets.
@@ -31,7 +31,7 @@ const SECRET_TEXT =
 export function findPatchSecrets(config: ResolvedClusterConfig): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const { patch, content } of listPatchDocuments(config)) {
-    const path = findSecretPath(content, []);
+    const [path] = findPaths(content, isSecret);
     if (path !== undefined && !found.has(patch.source)) found.set(patch.source, formatPath(path));
   }
   return found;
@@ -45,16 +45,5 @@ export const listSecretWarnings = (config: ResolvedClusterConfig): string[] =>
       `${source}: ${path} looks like a secret, which would be readable in cdktf.out and in saved plans; move it to a file in patches.secret, which only the apply reads`,
   );
 
-/** Path of the first secret in a value. */
-function findSecretPath(value: unknown, path: KeyPath): KeyPath | undefined {
-  if (typeof value === "string") return isSecret(value, path) ? path : undefined;
-  const entries = Array.isArray(value) ? value.entries() : isMapping(value) ? Object.entries(value) : [];
-  for (const [key, inner] of entries) {
-    const found = findSecretPath(inner, [...path, key]);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
-const isSecret = (value: string, path: KeyPath): boolean =>
-  value !== "" && (SECRET_KEYS.has(String(path.at(-1))) || SECRET_TEXT.test(value));
+const isSecret = (value: unknown, path: KeyPath): boolean =>
+  typeof value === "string" && value !== "" && (SECRET_KEYS.has(String(path.at(-1))) || SECRET_TEXT.test(value));

@@ -2,7 +2,7 @@
 import { getValueAt, type KeyPath } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../cluster";
 import type { MachineType } from "../sections/pool";
-import { isPrefix } from "./patch-forms";
+import { isDeletion, isPrefix } from "./patch-forms";
 import { deletes, takesEffect } from "./patch-order";
 import { createViolation, definePatchRule, findDirectives, listPatchDocuments } from "./patches";
 
@@ -49,21 +49,14 @@ const API_ACCESS = ["machine", "features", "kubernetesTalosAPIAccess"];
 const BACKUP = "the backup gets its snapshots from the Talos API; remove it, or backup.etcd";
 
 const NO_DISCOVERY = "KubeSpan finds its peers by discovery, which talos.discovery disables; remove one of them";
-const STATIC_POD = "every control plane must run it, and the apply waits until it does; remove it";
 
 const LIMITS: readonly Limit[] = [
-  {
-    path: ["machine", "controlPlane", "controllerManager", "disabled"],
+  ...["controllerManager", "scheduler"].map((component): Limit => ({
+    path: ["machine", "controlPlane", component, "disabled"],
     only: "controlplane",
     isWrong: equals(true),
-    message: STATIC_POD,
-  },
-  {
-    path: ["machine", "controlPlane", "scheduler", "disabled"],
-    only: "controlplane",
-    isWrong: equals(true),
-    message: STATIC_POD,
-  },
+    message: "every control plane must run it, and the apply waits until it does; remove it",
+  })),
   {
     path: ["machine", "kubelet", "skipNodeRegistration"],
     isWrong: equals(true),
@@ -117,9 +110,7 @@ export const patchValue = definePatchRule(
       const isDeleted = deletes(document, path);
       const isBroken = isDeleted ? isNeeded : value !== undefined && value !== null && isWrong(value, config);
       if (isBroken && when(config) && takesEffect(document, path, config, only)) {
-        const [deletion = path] = [...findDirectives(document.content)]
-          .map((one) => one.path)
-          .filter((one) => isPrefix(one, path));
+        const [deletion = path] = [...findDirectives(document)].filter((one) => isPrefix(one, path));
         yield createViolation(
           document,
           isDeleted ? [...deletion, "$patch"] : path,
@@ -138,7 +129,7 @@ export function listPodAccessWarnings(config: ResolvedClusterConfig): readonly s
     value: getValueAt(content, API_ACCESS),
   }));
   // An earlier patch can delete the shipped list. With a backup the access cannot be restricted.
-  const isDeleted = accessSettings.some(({ value }) => getValueAt(value, ["$patch"]) === "delete");
+  const isDeleted = accessSettings.some(({ value }) => isDeletion(value));
   if (isDeleted || hasEtcdBackup(config)) return [];
   return accessSettings
     .filter(({ value }) => {

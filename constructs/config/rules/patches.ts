@@ -6,7 +6,7 @@ import { listNodeNames, listPools } from "../nodes";
 import type { ResolvedPatch } from "../reader/patches";
 import { formatValue } from "../reader/schema-problems";
 import type { MachineType, ResolvedNode } from "../sections/pool";
-import { translate, type Translation } from "./patch-forms";
+import { isDeletion, translate, type Translation } from "./patch-forms";
 import { type Rule, rule, type Violation } from "./rule";
 
 /** Document of a patch, and the nodes that it is merged into. */
@@ -24,7 +24,7 @@ export interface PatchDocument {
 }
 
 /** Sections that define patches and the nodes that they apply to. */
-export const PATCH_SECTIONS = ["name", "controlPlane", "workers", "patches"] as const;
+const PATCH_SECTIONS = ["name", "controlPlane", "workers", "patches"] as const;
 /** Name of one of them. */
 export type PatchSection = (typeof PATCH_SECTIONS)[number];
 
@@ -87,12 +87,11 @@ export const createViolation = (
 /** Value that a document sets at a path; undefined if it sets none, or deletes it. */
 export function getPatchValue(document: PatchDocument, path: KeyPath): unknown {
   const value = document.isMain ? getValueAt(document.content, path) : undefined;
-  return isMapping(value) && value["$patch"] === "delete" ? undefined : value;
+  return isDeletion(value) ? undefined : value;
 }
 
-const patchUnknownNode = rule({
+const patchUnknownNode: Rule = {
   id: "patch-unknown-node",
-  needs: ["name", "controlPlane", "workers", "patches"],
   *check(config) {
     const nodes = listNodeNames(config);
     for (const name of Object.keys(config.patches.nodes)) {
@@ -104,7 +103,7 @@ const patchUnknownNode = rule({
       }
     }
   },
-});
+};
 
 const formatNames = (names: readonly string[]): string =>
   names.length > 9 ? `${names.slice(0, 9).join(", ")} and ${names.length - 9} more` : names.join(", ");
@@ -164,24 +163,22 @@ const patchHostname = definePatchRule("patch-hostname", function* (document) {
 
 /** talosctl accepts the key, and Talos ignores it. */
 const patchRbac = definePatchRule("patch-rbac", function* (document) {
-  if (getPatchValue(document, ["machine", "features", "rbac"]) === false) {
-    yield createViolation(
-      document,
-      ["machine", "features", "rbac"],
-      "RBAC of the Talos API cannot be turned off; remove it",
-    );
+  const path = ["machine", "features", "rbac"];
+  if (getPatchValue(document, path) === false) {
+    yield createViolation(document, path, "RBAC of the Talos API cannot be turned off; remove it");
   }
 });
+
+const PROXY_DISABLED = ["cluster", "proxy", "disabled"];
 
 const patchKubeProxy = definePatchRule(
   "patch-kube-proxy",
   function* (document, { cni }) {
-    const path = ["cluster", "proxy", "disabled"];
     const replaced = cni.kind === "cilium" && cni.cilium.values["kubeProxyReplacement"] !== false;
-    if (!replaced || getPatchValue(document, path) !== false) return;
+    if (!replaced || getPatchValue(document, PROXY_DISABLED) !== false) return;
     yield createViolation(
       document,
-      path,
+      PROXY_DISABLED,
       "Cilium replaces kube-proxy, and the two conflict; remove it, or set kubeProxyReplacement: false in cni.cilium.values",
     );
   },
@@ -193,39 +190,35 @@ export function listKubeProxyWarnings(config: ResolvedClusterConfig): readonly s
   const { kind, cilium } = config.cni;
   if (kind !== "cilium" || cilium.values["kubeProxyReplacement"] !== false) return [];
   if (getValueAt(cilium.values, ["nodePort", "enabled"]) === true) return [];
-  if (
-    listPatchDocuments(config).some((document) => getPatchValue(document, ["cluster", "proxy", "disabled"]) === false)
-  )
-    return [];
+  if (listPatchDocuments(config).some((document) => getPatchValue(document, PROXY_DISABLED) === false)) return [];
   return [
     "cni.cilium.values.kubeProxyReplacement: with false, node ports do not work, since Talos installs no kube-proxy beside Cilium; remove it, or add { cluster: { proxy: { disabled: false } } } to patches.controlPlane",
   ];
 }
 
+/** Paths of the values in a document that match, each before those inside it. */
+export function* findPaths(
+  value: unknown,
+  matches: (value: unknown, path: KeyPath) => boolean,
+  path: KeyPath = [],
+): Iterable<KeyPath> {
+  if (matches(value, path)) yield path;
+  const entries = Array.isArray(value) ? value.entries() : isMapping(value) ? Object.entries(value) : [];
+  for (const [key, inner] of entries) yield* findPaths(inner, matches, [...path, key]);
+}
+
+/** Paths of the mappings with a `$patch`. */
+export const findDirectives = ({ content }: PatchDocument): Iterable<KeyPath> =>
+  findPaths(content, (value) => isMapping(value) && Object.hasOwn(value, "$patch"));
+
 /**
- * `$patch` in a document. Talos supports `$patch: delete` only; with any other value it becomes a key of that name.
+ * Talos supports `$patch: delete` only; with any other value it becomes a key of that name.
  *
  * https://docs.siderolabs.com/talos/v1.13/configure-your-talos-cluster/system-configuration/patching
  */
-interface Directive {
-  /** Path of the mapping that it is in. */
-  readonly path: KeyPath;
-  readonly value: unknown;
-}
-
-/** Every `$patch` in a document, from its top. */
-export function* findDirectives(content: unknown, path: KeyPath = []): Iterable<Directive> {
-  if (Array.isArray(content)) {
-    for (const [i, item] of content.entries()) yield* findDirectives(item, [...path, i]);
-  } else if (isMapping(content)) {
-    const keys = Object.keys(content);
-    if (keys.includes("$patch")) yield { path, value: content["$patch"] };
-    for (const key of keys) yield* findDirectives(content[key], [...path, key]);
-  }
-}
-
 const patchDirective = definePatchRule("patch-directive", function* (document) {
-  for (const { path, value } of document.translation === undefined ? findDirectives(document.content) : []) {
+  for (const path of document.translation === undefined ? findDirectives(document) : []) {
+    const value = getValueAt(document.content, [...path, "$patch"]);
     if (value === "delete") continue;
     yield createViolation(
       document,

@@ -1,73 +1,65 @@
 /** Rules about pools: names of nodes, images, labels, volumes and additional networks. */
 import type { KeyPath } from "../../../runtime/common/json";
 import { formatSuggestion } from "../../../runtime/common/nearest";
-import type { WrittenFile } from "../cluster";
+import type { ResolvedClusterConfig, WrittenFile } from "../cluster";
 import { checkNodeRestriction, isLabelValue, isQualifiedName } from "../kubernetes-names";
 import { CONTROL_PLANE, formatNodeName, RESERVED_WORD } from "../names";
 import { getPoolPath, listPools, type ResolvedPool } from "../nodes";
-import type { Finding } from "../reader/errors";
+import { type Finding, prefixPaths } from "../reader/errors";
 import { canMoveEtcd } from "../releases";
 import { checkPoolImage } from "../sections/image";
 import { EVERY_NODE } from "../sections/pool";
-import { type Rule, rule } from "./rule";
+import type { Rule } from "./rule";
 
 /** Rule about each pool, including the control plane; paths start at the pool. */
-const definePoolRule = (id: string, check: (pool: ResolvedPool) => Iterable<Finding>): Rule =>
-  rule({
-    id,
-    needs: ["name", "controlPlane", "workers"],
-    *check(config) {
-      for (const pool of listPools(config)) {
-        for (const { path, message } of check(pool)) yield { path: [...getPoolPath(pool), ...path], message };
-      }
-    },
-  });
+const definePoolRule = (
+  id: string,
+  check: (pool: ResolvedPool, config: ResolvedClusterConfig) => Iterable<Finding>,
+): Rule => ({
+  id,
+  check: (config) => listPools(config).flatMap((pool) => prefixPaths(getPoolPath(pool), check(pool, config))),
+});
 
-type WrittenPools = Pick<WrittenFile, "controlPlane" | "workers">;
+type WrittenPool = WrittenFile["controlPlane"] | WrittenFile["workers"][string];
 
-/** Pools as written, including the control plane, with their paths. */
-const listWrittenPools = ({ controlPlane, workers }: WrittenPools) => [
-  { name: CONTROL_PLANE, place: ["controlPlane"] as KeyPath, pool: controlPlane },
-  ...Object.entries(workers).map(([name, pool]) => ({ name, place: ["workers", name] as KeyPath, pool })),
-];
-
-const withoutNode = rule({
-  id: "without-node",
-  needs: ["name", "controlPlane", "workers"],
+/** The same for keys that resolving removes from a pool. */
+const defineWrittenPoolRule = (
+  id: string,
+  check: (pool: WrittenPool, name: string, config: ResolvedClusterConfig, file: WrittenFile) => Iterable<Finding>,
+): Rule => ({
+  id,
   *check(config, file) {
-    for (const { name, place, pool } of listWrittenPools(file)) {
-      const prefix = formatNodeName(config.name, name, 0).slice(0, -1);
-      for (const [i, node] of pool.without.entries()) {
-        const path = [...place, "without", i];
-        if (!node.startsWith(prefix) || !/^(0|[1-9]\d{0,4})$/.test(node.slice(prefix.length))) {
-          yield { path, message: `must be the name of a node of this pool, such as ${prefix}0; got "${node}"` };
-        } else if (pool.without.indexOf(node) < i) {
-          yield { path, message: `"${node}" is given twice; remove one` };
-        }
-      }
+    yield* prefixPaths(["controlPlane"], check(file.controlPlane, CONTROL_PLANE, config, file));
+    for (const [name, pool] of Object.entries(file.workers)) {
+      yield* prefixPaths(["workers", name], check(pool, name, config, file));
     }
   },
 });
 
-/** Rule that keys below `key` are existing nodes of the pool; `besides` is a name for all of them. */
+const withoutNode = defineWrittenPoolRule("without-node", function* ({ without }, name, config) {
+  const prefix = formatNodeName(config.name, name, 0).slice(0, -1);
+  for (const [i, node] of without.entries()) {
+    const path = ["without", i];
+    if (!node.startsWith(prefix) || !/^(0|[1-9]\d{0,4})$/.test(node.slice(prefix.length))) {
+      yield { path, message: `must be the name of a node of this pool, such as ${prefix}0; got "${node}"` };
+    } else if (without.indexOf(node) < i) {
+      yield { path, message: `"${node}" is given twice; remove one` };
+    }
+  }
+});
+
+/** Rule that keys below `key` are existing nodes of the pool; `wildcard` is a name for all of them. */
 const defineNodeKeyRule = (id: string, key: "replace" | "addresses", wildcard?: string) =>
-  rule({
-    id,
-    needs: ["name", "controlPlane", "workers"],
-    *check(config, file) {
-      const pools = listPools(config);
-      for (const { name, place, pool } of listWrittenPools(file)) {
-        const nodes = (pools.find((one) => one.name === name)?.nodes ?? []).map((node) => node.name);
-        for (const node of Object.keys(pool[key])) {
-          if (node === wildcard || nodes.includes(node)) continue;
-          const all = wildcard === undefined ? "" : `${wildcard}, or `;
-          yield {
-            path: [...place, key, node],
-            message: `the pool has no node ${JSON.stringify(node)}${formatSuggestion(node, nodes) || ";"} use ${all}the name of an existing node, or remove the line`,
-          };
-        }
-      }
-    },
+  defineWrittenPoolRule(id, function* (pool, name, config) {
+    const nodes = (listPools(config).find((one) => one.name === name)?.nodes ?? []).map((node) => node.name);
+    for (const node of Object.keys(pool[key])) {
+      if (node === wildcard || nodes.includes(node)) continue;
+      const all = wildcard === undefined ? "" : `${wildcard}, or `;
+      yield {
+        path: [key, node],
+        message: `the pool has no node ${JSON.stringify(node)}${formatSuggestion(node, nodes) || ";"} use ${all}the name of an existing node, or remove the line`,
+      };
+    }
   });
 
 const networkNames = definePoolRule("further-network-names", function* ({ networks }) {
@@ -85,34 +77,20 @@ const networkNames = definePoolRule("further-network-names", function* ({ networ
   }
 });
 
-const ownNetwork = rule({
-  id: "further-network-own",
-  needs: ["network", "controlPlane", "workers"],
-  *check({ network, ...pools }) {
-    const own = network.kind === "id" ? network.id : network.kind === "name" ? network.name : undefined;
-    for (const pool of listPools(pools)) {
-      for (const [i, { name, network: networkName = name }] of pool.networks.entries()) {
-        if (networkName !== own) continue;
-        yield {
-          path: [...getPoolPath(pool), "networks", i],
-          message: `${JSON.stringify(networkName)} is the network of the cluster, which every node has anyway; remove it`,
-        };
-      }
-    }
-  },
+const ownNetwork = definePoolRule("further-network-own", function* ({ networks }, { network }) {
+  const own = network.kind === "id" ? network.id : network.kind === "name" ? network.name : undefined;
+  for (const [i, { name, network: networkName = name }] of networks.entries()) {
+    if (networkName !== own) continue;
+    yield {
+      path: ["networks", i],
+      message: `${JSON.stringify(networkName)} is the network of the cluster, which every node has anyway; remove it`,
+    };
+  }
 });
 
-const poolImage = rule({
-  id: "pool-image",
-  needs: ["image", "controlPlane", "workers"],
-  *check(_, file) {
-    for (const { place, pool } of listWrittenPools(file)) {
-      for (const { path, message } of pool.image === undefined ? [] : checkPoolImage(file.image, pool.image)) {
-        yield { path: [...place, "image", ...path], message };
-      }
-    }
-  },
-});
+const poolImage = defineWrittenPoolRule("pool-image", ({ image }, _name, _config, file) =>
+  image === undefined ? [] : prefixPaths(["image"], checkPoolImage(file.image, image)),
+);
 
 const metadataNames = definePoolRule("metadata-names", function* ({ metadata }) {
   for (const key of ["cluster", "pool"].filter((name) => Object.hasOwn(metadata, name))) {
@@ -201,9 +179,8 @@ const volumeFilesystem = definePoolRule("volume-filesystem", function* ({ volume
   }
 });
 
-const etcdVolume = rule({
+const etcdVolume: Rule = {
   id: "etcd-volume",
-  needs: ["talos", "controlPlane"],
   *check({ talos, controlPlane: { etcdVolume: volume, volumes } }) {
     if (volume === undefined) return;
     if (!canMoveEtcd(talos.version)) {
@@ -221,7 +198,7 @@ const etcdVolume = rule({
       };
     }
   },
-});
+};
 
 /** Rules about pools of nodes. */
 export const POOL_RULES: readonly Rule[] = [

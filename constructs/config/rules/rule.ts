@@ -9,14 +9,16 @@ export interface Violation extends Finding {
 }
 
 /** Rule about a cluster that needs more than one section. */
-export interface Rule<S extends ClusterSection = ClusterSection> {
+export interface Rule {
   /** Kebab-case; names the rule's fixture. */
   readonly id: string;
-  /** Sections that the rule can read. */
-  readonly needs: readonly S[];
   /** Violations in the resolved config, or in the file as written, for values that resolving changes. */
-  check(config: Pick<ResolvedClusterConfig, S>, file: Pick<WrittenFile, S>): Iterable<Violation>;
+  check(config: ResolvedClusterConfig, file: WrittenFile): Iterable<Violation>;
 }
 
 /** Rule with access to the sections that it needs, and to no others. */
-export const rule = <const S extends ClusterSection>(definition: Rule<S>): Rule => definition;
+export const rule = <const S extends ClusterSection>(definition: {
+  readonly id: string;
+  readonly needs: readonly S[];
+  check(config: Pick<ResolvedClusterConfig, S>, file: Pick<WrittenFile, S>): Iterable<Violation>;
+}): Rule => definition;

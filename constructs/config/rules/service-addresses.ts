@@ -1,8 +1,8 @@
 /** Rules about addresses that Cilium gives to Services. */
 import { getValueAt } from "../../../runtime/common/json";
 import { isIpv4 } from "../ip";
-import { isUuid } from "../texts";
-import { type Rule, rule } from "./rule";
+import { checkFloatingIpPool } from "./load-balancer";
+import type { Rule } from "./rule";
 
 const PATH = ["cloudProvider", "loadBalancers"];
 
@@ -12,9 +12,8 @@ const OLDEST_CILIUM = 18;
 /** Values that must not be off. */
 const NEEDED = [["kubeProxyReplacement"], ["enableLBIPAM"], ["l2announcements", "enabled"]] as const;
 
-const ciliumAnnounces = rule({
+const ciliumAnnounces: Rule = {
   id: "service-addresses-cilium",
-  needs: ["cloudProvider", "cni"],
   *check({ cloudProvider: { serviceAddresses }, cni: { kind, cilium } }) {
     if (serviceAddresses === undefined) return;
     if (kind !== "cilium") {
@@ -39,11 +38,10 @@ const ciliumAnnounces = rule({
       };
     }
   },
-});
+};
 
-const clients = rule({
+const clients: Rule = {
   id: "service-addresses-clients",
-  needs: ["cloudProvider", "access"],
   *check({ cloudProvider: { serviceAddresses }, access: { ingress, rules } }) {
     if ((serviceAddresses?.names ?? []).length === 0 || ingress.filter(isIpv4).length + rules.length > 0) return;
     yield {
@@ -52,22 +50,13 @@ const clients = rule({
         "no network has access to Services; list the clients of ports 80 and 443 in access.ingress, 0.0.0.0/0 for everyone, and those of other ports in access.rules",
     };
   },
-});
+};
 
-const floatingIps = rule({
+const floatingIps: Rule = {
   id: "service-addresses-pool",
-  needs: ["cloudProvider", "network"],
-  *check({ cloudProvider: { serviceAddresses }, network }) {
-    const pool = serviceAddresses?.floatingIpPool;
-    if (network.kind !== "create" || pool === undefined || pool === network.externalNetwork) return;
-    // A name and an ID can belong to the same network.
-    if (isUuid(pool) !== isUuid(network.externalNetwork)) return;
-    yield {
-      path: [...PATH, "floatingIpPool"],
-      message: `must be network.create.externalNetwork (${network.externalNetwork}), the only external network of the router; got ${JSON.stringify(pool)}; remove it`,
-    };
-  },
-});
+  check: ({ cloudProvider, network }) =>
+    checkFloatingIpPool(PATH, cloudProvider.serviceAddresses?.floatingIpPool, network),
+};
 
 /** Rules about addresses for Services. */
 export const SERVICE_ADDRESS_RULES: readonly Rule[] = [ciliumAnnounces, clients, floatingIps];

@@ -1,11 +1,11 @@
 /** Compatible versions of Talos and Kubernetes. */
 import type { ResolvedClusterConfig } from "../cluster";
 import { checkKubernetesSupport, isUnknownKubernetes, NEWEST_KUBERNETES, toMinorVersion } from "../releases";
-import { type Rule, rule } from "./rule";
+import type { Rule } from "./rule";
 
-const kubernetesVersion = rule({
+/** Refuses a Kubernetes version that the Talos version does not run. */
+export const kubernetesVersion: Rule = {
   id: "kubernetes-version",
-  needs: ["talos", "kubernetes"],
   *check({ talos, kubernetes }) {
     // An unknown Talos version is reported by its own section.
     const supportedRange = checkKubernetesSupport(talos.version, kubernetes.version);
@@ -18,7 +18,7 @@ const kubernetesVersion = rule({
       };
     }
   },
-});
+};
 
 /** Warning about an unknown, newer Kubernetes version; no error, so that a new release can be tried. */
 export const listVersionWarnings = ({ talos, kubernetes }: ResolvedClusterConfig): readonly string[] =>
@@ -27,6 +27,3 @@ export const listVersionWarnings = ({ talos, kubernetes }: ResolvedClusterConfig
         `kubernetes.version: ${kubernetes.version} is newer than 1.${NEWEST_KUBERNETES}, the newest that this program knows; check Talos' support matrix`,
       ]
     : [];
-
-/** Rules about versions. */
-export const VERSION_RULES: readonly Rule[] = [kubernetesVersion];

@@ -85,12 +85,16 @@ export type ResolvedAccess = Immutable<ReturnType<typeof resolve>>;
 
 const LISTS = ["kubernetesApi", "talosApi", "ssh"] as const;
 
-/** Allowed networks, with their places in the file. */
+/** Allowed networks, each with its path below `access`. */
 export const listAccessNetworks = (
   access: WrittenAccess,
-): readonly { readonly path: KeyPath; readonly cidrs: readonly string[] }[] => [
-  ...([...LISTS, "nodePorts", "ingress"] as const).map((list) => ({ path: [list], cidrs: access[list] ?? [] })),
-  ...access.rules.map(({ from = [] }, i) => ({ path: ["rules", i, "from"], cidrs: from })),
+): readonly { readonly path: KeyPath; readonly network: string }[] => [
+  ...([...LISTS, "nodePorts", "ingress"] as const).flatMap((list) =>
+    (access[list] ?? []).map((network, i) => ({ path: [list, i], network })),
+  ),
+  ...access.rules.flatMap(({ from = [] }, rule) =>
+    from.map((network, i) => ({ path: ["rules", rule, "from", i], network })),
+  ),
 ];
 
 const accessEmpty: SectionRule<unknown, ResolvedAccess> = {
@@ -114,18 +118,14 @@ const accessWorld: SectionRule<Written, unknown> = {
   id: "access-world",
   *check(_, written) {
     if (written.allowWorld) return;
-    for (const { path, cidrs } of listAccessNetworks(written)) {
+    for (const { path, network } of listAccessNetworks(written)) {
       // Websites are usually public.
-      if (path[0] === "ingress") continue;
+      if (path[0] === "ingress" || getPrefixLength(network) >= WORLD_PREFIX[getFamily(network)]) continue;
       const what = path[0] === "rules" || path[0] === "nodePorts" ? "nodes" : "API";
-      for (const [i, network] of cidrs.entries()) {
-        if (getPrefixLength(network) < WORLD_PREFIX[getFamily(network)]) {
-          yield {
-            path: [...path, i],
-            message: `opens the ${what} to the world; got ${network}; list your networks, or confirm with access.allowWorld: true`,
-          };
-        }
-      }
+      yield {
+        path,
+        message: `opens the ${what} to the world; got ${network}; list your networks, or confirm with access.allowWorld: true`,
+      };
     }
   },
 };
@@ -182,13 +182,13 @@ const IPV6_ONLY: readonly number[] = [41, 43, 44, 58, 59, 60];
 const accessDuplicate: SectionRule<Written, unknown> = {
   id: "access-duplicate",
   *check(_, written) {
-    for (const { path, cidrs } of listAccessNetworks(written)) {
-      const networks = cidrs.map(canonicalize);
-      for (const [i, network] of networks.entries()) {
-        if (networks.indexOf(network) < i) {
-          yield { path: [...path, i], message: `${network} is given twice; Neutron refuses equal rules; remove one` };
-        }
-      }
+    const seen = new Set<string>();
+    for (const { path, network } of listAccessNetworks(written)) {
+      const canonical = canonicalize(network);
+      const inList = [...path.slice(0, -1), canonical].join();
+      if (seen.has(inList))
+        yield { path, message: `${canonical} is given twice; Neutron refuses equal rules; remove one` };
+      seen.add(inList);
     }
   },
 };
@@ -199,14 +199,12 @@ const EMBEDDED = "::/80";
 const accessEmbedded: SectionRule<Written, unknown> = {
   id: "access-embedded",
   *check(_, written) {
-    for (const { path, cidrs } of listAccessNetworks(written)) {
-      for (const [i, network] of cidrs.entries()) {
-        if (!isWithin(network, EMBEDDED)) continue;
-        yield {
-          path: [...path, i],
-          message: `no client has an address of ${network}; write an IPv4 network as such, for example 192.0.2.0/24`,
-        };
-      }
+    for (const { path, network } of listAccessNetworks(written)) {
+      if (!isWithin(network, EMBEDDED)) continue;
+      yield {
+        path,
+        message: `no client has an address of ${network}; write an IPv4 network as such, for example 192.0.2.0/24`,
+      };
     }
   },
 };

@@ -62,8 +62,7 @@ const resolve = ({ etcd: written }: z.output<typeof schema>, { name, path }: Con
   },
 });
 
-/** Backups that run inside the cluster, with every default applied. */
-export type ResolvedBackup = Immutable<ReturnType<typeof resolve>>;
+type ResolvedBackup = Immutable<ReturnType<typeof resolve>>;
 
 /** Fields of a schedule, each with its smallest and largest value: https://github.com/robfig/cron/blob/v3.0.1/spec.go */
 const BOUNDS = [

@@ -145,8 +145,7 @@ function resolve({ loadBalancers: balancers, volumes: disks, renewal }: Written,
   };
 }
 
-/** What Kubernetes creates in the cloud, with every default applied. */
-export type ResolvedCloudProvider = Immutable<ReturnType<typeof resolve>>;
+type ResolvedCloudProvider = Immutable<ReturnType<typeof resolve>>;
 
 type CloudProviderRule = SectionRule<Written, ResolvedCloudProvider>;
 

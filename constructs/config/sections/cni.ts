@@ -1,6 +1,5 @@
 /** The pod network. */
 import { z } from "zod";
-import type { Immutable } from "../../../runtime/common/json";
 import { createVersionSchema } from "../primitives";
 import { section } from "../section";
 import { containerImage, freeMapping, ociChart } from "../texts";
@@ -40,9 +39,6 @@ const schema = z
   })
   .prefault({})
   .meta({ id: "Cni", description: "The pod network." });
-
-/** The pod network, with every default applied. */
-export type ResolvedCni = Immutable<z.output<typeof schema>>;
 
 /** The pod network. */
 export const cni = section({

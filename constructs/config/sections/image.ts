@@ -129,13 +129,10 @@ export type ResolvedImage = Immutable<ReturnType<typeof resolve>>;
 
 type ImageRule = SectionRule<WrittenImage, unknown>;
 
-const IMAGE_SOURCES = ["schematic", "name", "id", "file"] as const;
-const FACTORY_OPTIONS = ["schematic", "factoryUrl", "registerSchematic", "format"] as const;
-
 const imageSource: ImageRule = {
   id: "image-source",
   *check(_, image) {
-    const sources = listDefinedKeys(image, IMAGE_SOURCES);
+    const sources = listDefinedKeys(image, ["schematic", "name", "id", "file"]);
     if (sources.length > 1) {
       yield {
         path: [],
@@ -151,7 +148,7 @@ const imageFactoryOptions: ImageRule = {
     const [source] = listDefinedKeys(image, ["name", "id", "file"]);
     if (source === undefined) return;
     // A schematic with another source is reported by image-source.
-    for (const key of listDefinedKeys(image, FACTORY_OPTIONS).filter((k) => k !== "schematic")) {
+    for (const key of listDefinedKeys(image, ["factoryUrl", "registerSchematic", "format"])) {
       yield {
         path: [key],
         message: `is for Image Factory only, but image.${source} is used; remove one of them`,
@@ -245,8 +242,8 @@ const imageSchematic: ImageRule = {
   id: "image-schematic",
   *check(_, image) {
     const { extensions, kernelArgs } = image.schematic ?? { extensions: [], kernelArgs: [] };
-    yield* findDuplicates(["extensions", extensions], "the same content would become another image");
-    yield* findDuplicates(["kernelArgs", kernelArgs], "the kernel would read it twice");
+    yield* findDuplicates("extensions", extensions, "the same content would become another image");
+    yield* findDuplicates("kernelArgs", kernelArgs, "the kernel would read it twice");
     for (const [i, arg] of kernelArgs.entries()) {
       const path = ["schematic", "kernelArgs", i];
       if (/\s/.test(arg))
@@ -260,7 +257,7 @@ const imageSchematic: ImageRule = {
   },
 };
 
-function* findDuplicates([key, list]: readonly [string, readonly string[]], why: string): Iterable<Finding> {
+function* findDuplicates(key: string, list: readonly string[], why: string): Iterable<Finding> {
   for (const [i, item] of list.entries()) {
     if (list.indexOf(item) < i) {
       yield { path: ["schematic", key, i], message: `${item} is given twice: ${why}; remove one of them` };

@@ -88,8 +88,7 @@ function buildOidcFlags(written: z.output<typeof oidc> | undefined): Readonly<Re
   );
 }
 
-/** Kubernetes, with every default applied. */
-export type ResolvedKubernetes = Immutable<ReturnType<typeof resolve>>;
+type ResolvedKubernetes = Immutable<ReturnType<typeof resolve>>;
 
 const serviceCidrSize: SectionRule<unknown, ResolvedKubernetes> = {
   id: "service-cidr-size",

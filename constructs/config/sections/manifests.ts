@@ -40,8 +40,7 @@ const schema = z
     description: "What is installed in Kubernetes besides the pod network, and follows this file.",
   });
 
-/** The section, with every default applied. */
-export type ResolvedManifests = Immutable<z.output<typeof schema>>;
+type ResolvedManifests = Immutable<z.output<typeof schema>>;
 
 const manifestsHttp: SectionRule<unknown, ResolvedManifests> = {
   id: "manifests-http",

@@ -100,8 +100,7 @@ const resolve = ({
   tags,
 });
 
-/** Project, limits of the cloud, and tags. */
-export type ResolvedOpenStack = Immutable<ReturnType<typeof resolve>>;
+type ResolvedOpenStack = Immutable<ReturnType<typeof resolve>>;
 
 /** Access of a stack to the cloud; undefined values come from the environment of the apply. */
 export const resolveCloudAccess = ({ cloud, region, provider: { maxRetries, endpoints } }: Written) => ({

@@ -15,8 +15,7 @@ const schema = z
   .prefault({})
   .meta({ id: "Providers", description: "Version constraints of the OpenTofu providers." });
 
-/** Version constraints of the OpenTofu providers. */
-export type ResolvedProviders = Immutable<z.output<typeof schema>>;
+type ResolvedProviders = Immutable<z.output<typeof schema>>;
 
 /** One constraint such as `~> 3.4`; several are joined by commas. */
 const CONSTRAINT = /^(=|!=|>=?|<=?|~>)?\s*\d+(\.\d+){0,2}(-[0-9A-Za-z.-]+)?$/;

@@ -31,8 +31,7 @@ const resolve = (written: z.output<typeof schema>, { path }: Context) =>
       credentialsFile: credentialsFile === undefined ? undefined : path(credentialsFile),
     }));
 
-/** Registries of the cluster file. */
-export type ResolvedRegistries = Immutable<ReturnType<typeof resolve>>;
+type ResolvedRegistries = Immutable<ReturnType<typeof resolve>>;
 
 type RegistriesRule = SectionRule<unknown, ResolvedRegistries>;
 

@@ -1,6 +1,5 @@
 /** `review`: exceptions for the review of a plan. */
 import { z } from "zod";
-import type { Immutable } from "../../../runtime/common/json";
 import { canonicalize } from "../ip";
 import { ipNetwork } from "../primitives";
 import { section } from "../section";
@@ -33,9 +32,6 @@ const schema = z
   .strictObject({ allow })
   .prefault({})
   .meta({ id: "Review", description: "Changes that npm run review accepts. It has no effect on an apply." });
-
-/** Exceptions for the review of a plan. */
-export type ResolvedReview = Immutable<z.output<typeof schema>>;
 
 /** Exceptions for the review of a plan. */
 export const review = section({

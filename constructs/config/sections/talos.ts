@@ -83,15 +83,9 @@ const schema = z
   .meta({ id: "Talos", description: "The nodes' operating system." });
 
 /** Reason why a node cannot block the metadata service; undefined if it can. */
-function findUnblockableReason({
-  version: talos,
-  configDrive,
-}: {
-  version: string;
-  configDrive: boolean;
-}): string | undefined {
+function findUnblockableReason(version: string, configDrive: boolean): string | undefined {
   if (!configDrive) return "nodes without talos.configDrive get their machine config from it";
-  return canBlockRoutes(talos) ? undefined : `Talos ${talos} has no way to do so, 1.13 has`;
+  return canBlockRoutes(version) ? undefined : `Talos ${version} has no way to do so, 1.13 has`;
 }
 
 function resolve(written: z.output<typeof schema>, { text }: Context) {
@@ -109,22 +103,21 @@ function resolve(written: z.output<typeof schema>, { text }: Context) {
     /** True if nodes and pods have no access to the metadata service. */
     blocksMetadata:
       (written.metadataService ??
-        (findUnblockableReason({ ...written, version: resolved }) === undefined ? "blocked" : "open")) === "blocked",
+        (findUnblockableReason(resolved, written.configDrive) === undefined ? "blocked" : "open")) === "blocked",
   };
 }
 
-/** The nodes' operating system, with every default applied. */
-export type ResolvedTalos = Immutable<ReturnType<typeof resolve>>;
+type ResolvedTalos = Immutable<ReturnType<typeof resolve>>;
 
 type TalosRule = SectionRule<unknown, ResolvedTalos>;
 
 const talosVersion: TalosRule = {
   id: "talos-version",
-  *check({ version: got }) {
-    if (isTooOldTalos(got)) {
+  *check({ version }) {
+    if (isTooOldTalos(version)) {
       yield {
         path: ["version"],
-        message: `must be ${TALOS_MINORS.join(", ")} or newer, which the shipped patches support; got ${got}`,
+        message: `must be ${TALOS_MINORS.join(", ")} or newer, which the shipped patches support; got ${version}`,
       };
     }
   },
@@ -133,7 +126,7 @@ const talosVersion: TalosRule = {
 const blockableMetadata: TalosRule = {
   id: "blockable-metadata",
   *check(talos) {
-    const why = findUnblockableReason(talos);
+    const why = findUnblockableReason(talos.version, talos.configDrive);
     if (talos.metadataService === "blocked" && why !== undefined) {
       yield { path: ["metadataService"], message: `cannot be blocked: ${why}; remove the line, or change that` };
     }
@@ -159,7 +152,6 @@ const trustedCAs: TalosRule = {
 const proxyAddress: TalosRule = {
   id: "proxy-address",
   *check({ proxy: { http, https } = { without: [] } }) {
-    if (http === undefined && https === undefined) return;
     for (const [key, url] of Object.entries({ http, https })) {
       if (url !== undefined && /:\/\/[^/]*@/.test(url)) {
         yield {
@@ -178,7 +170,7 @@ export const talos = section({
   resolve,
   rules: [talosVersion, blockableMetadata, trustedCAs, proxyAddress],
   // No errors, since users may try a new release, and mirrors may rename images.
-  *warnings({ version: got, configDrive, installer }) {
+  *warnings({ version, configDrive, installer }) {
     if (installer !== undefined && !/(^|\/)openstack-installer(-secureboot)?(\/|$)/.test(installer)) {
       yield {
         path: ["installer"],
@@ -193,10 +185,10 @@ export const talos = section({
           "the metadata service of Neutron 26.0.0 to 26.0.2, 27.0.0 and 27.0.1 fails on the machine config, which is compressed; ask the cloud for its version, or use the config drive",
       };
     }
-    if (isUnknownTalos(got)) {
+    if (isUnknownTalos(version)) {
       yield {
         path: ["version"],
-        message: `${got} is newer than ${NEWEST_TALOS}, the newest that this program knows; try it on a test cluster first`,
+        message: `${version} is newer than ${NEWEST_TALOS}, the newest that this program knows; try it on a test cluster first`,
       };
     }
   },

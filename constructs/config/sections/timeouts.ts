@@ -1,6 +1,5 @@
 /** Seconds that an apply waits for a step before it fails. */
 import { z } from "zod";
-import type { Immutable } from "../../../runtime/common/json";
 import { seconds } from "../primitives";
 import { section } from "../section";
 
@@ -25,9 +24,6 @@ const schema = z
   })
   .prefault({})
   .meta({ id: "Timeouts", description: "Seconds that an apply waits for a step before it fails." });
-
-/** Timeouts of an apply, in seconds. */
-export type ResolvedTimeouts = Immutable<z.output<typeof schema>>;
 
 /** Timeouts of an apply. */
 export const timeouts = section({ schema, resolve: (written) => written });
