@@ -90,7 +90,7 @@ test("status names at most four differing config keys, and counts the rest", () 
 
 test("status reports an unreachable node together with its server's status", () => {
   expect(
-    listFindings({ unreachableReason: "no route to host" }, { servers: { findById: new Map([["id-0", "SHUTOFF"]]) } }),
+    listFindings({ unreachableReason: "no route to host" }, { servers: { byId: new Map([["id-0", "SHUTOFF"]]) } }),
   ).toEqual(["attention: its server is SHUTOFF", "attention: its Talos API does not answer: no route to host"]);
 });
 

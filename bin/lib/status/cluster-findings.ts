@@ -58,7 +58,7 @@ function checkLoadBalancers({ config: { loadBalancer }, stored, servers }: Clust
   return loadBalancer.servers.flatMap(({ suffix }) => {
     const name = loadBalancer.name + suffix;
     const server = stored.findServer(name);
-    const status = server === undefined ? "ACTIVE" : (servers.findById.get(server.id) ?? "gone");
+    const status = server === undefined ? "ACTIVE" : (servers.byId.get(server.id) ?? "gone");
     const text = `this load balancer is ${status}; the next apply restores it`;
     return status === "ACTIVE" ? [] : createFindings(name, [["attention", text]]);
   });

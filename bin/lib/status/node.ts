@@ -31,7 +31,7 @@ export interface NodeStatus {
 }
 
 /** Status of the project's servers by ID, or the reason why it is unknown. */
-export type Servers = { readonly findById: ReadonlyMap<string, string> } | { readonly reason: string };
+export type Servers = { readonly byId: ReadonlyMap<string, string> } | { readonly reason: string };
 
 /** Sources of a node's status. */
 export interface Sources {
@@ -75,4 +75,4 @@ export function buildNodeStatus(
 }
 
 const getServerStatus = ({ id }: StoredServer, servers: Servers | undefined): string | null =>
-  (servers !== undefined && "findById" in servers ? servers.findById.get(id) : undefined) ?? null;
+  (servers !== undefined && "byId" in servers ? servers.byId.get(id) : undefined) ?? null;

@@ -116,7 +116,7 @@ async function queryServers(pending: Promise<OpenStack>): Promise<Servers> {
   try {
     const cloud = await pending;
     const servers = await cloud.list<{ id: string; status: string }>("compute", "/servers/detail", "servers");
-    return { findById: new Map(servers.map(({ id, status }) => [id, status])) };
+    return { byId: new Map(servers.map(({ id, status }) => [id, status])) };
   } catch (error) {
     return { reason: getMessage(error) };
   }
