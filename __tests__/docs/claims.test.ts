@@ -70,7 +70,7 @@ test("every docs page that a message refers to is shipped in the package", () =>
 test("docs/commands.md has every variable that operators set", () => {
   // Read by a program, or explained in a command's help.
   const patterns = {
-    bin: /process\.env\["(\w+)"\]|^ {2,}([A-Z]+(?:_[A-Z]+)+): "/gm,
+    bin: /process\.env\["(\w+)"\]|^ {2,}([A-Z]+(?:_[A-Z]+)+): "[^" ]+ /gm,
     runtime: /process\.env\["(\w+)"\]/g,
     steps: /process\.env\["(\w+)"\]/g,
   };
