@@ -16,7 +16,7 @@
 # No ttlSecondsAfterFinished: Talos before 1.13 would make the Job anew at each boot of a control plane, and so undo what
 # somebody else has changed in the release since.
 #
-# The binding below ends when the Job is done: the apply deletes it, see steps/cluster/cilium.ts.
+# The binding below ends when the Job is done: the apply deletes it, see runtime/cluster/cilium.ts.
 #
 # By hand: after a power failure in the middle of an installation Helm
 # says "another operation is in progress": delete the newest Secret sh.helm.release.v1.cilium.v<n> in kube-system.

@@ -5,18 +5,11 @@ import { countNodes } from "../config/nodes";
 import { findLastSetter, getMergedValue, listDocumentsByNode } from "../config/rules/patch-order";
 import { KUBE_PRISM } from "../config/rules/patch-values";
 import { readShippedDocuments } from "./shipped";
-import { buildProxyVariables, SYSTEM_SECTIONS } from "./system-patches";
+import { buildProxyVariables, type SystemSections } from "./system-patches";
 
 /** Sections that determine how Cilium is installed. */
-export const CILIUM_SECTIONS = [
-  ...SYSTEM_SECTIONS,
-  "controlPlane",
-  "workers",
-  "cni",
-  "cloudProvider",
-  "patches",
-] as const;
-type CiliumSections = Pick<ResolvedClusterConfig, (typeof CILIUM_SECTIONS)[number]>;
+export type CiliumSections = SystemSections &
+  Pick<ResolvedClusterConfig, "controlPlane" | "workers" | "cni" | "cloudProvider" | "patches">;
 
 interface InstallJob {
   kind: string;

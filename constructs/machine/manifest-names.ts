@@ -3,8 +3,7 @@ import { isDeletion } from "../config/rules/patch-forms";
 import { deletes, listDocumentsByNode } from "../config/rules/patch-order";
 import { listInlineManifests } from "../config/rules/patch-results";
 import { createViolation } from "../config/rules/patches";
-import { rule } from "../config/rules/rule";
-import { CILIUM_SECTIONS } from "./cilium";
+import type { Rule } from "../config/rules/rule";
 import { buildInlineManifests } from "./manifests";
 
 /** Keys of the cluster file that remove a shipped manifest, so that its name is free. */
@@ -15,9 +14,8 @@ const OPT_OUT_KEYS: Readonly<Record<string, string>> = {
 };
 
 /** A patch cannot use the name of a shipped manifest, unless a patch deletes that. */
-export const manifestNames = rule({
+export const manifestNames: Rule = {
   id: "patch-manifest-name",
-  needs: [...CILIUM_SECTIONS, "manifests"],
   *check(config) {
     const shipped = buildInlineManifests(config).map((manifest) => getValueAt(manifest, ["name"]));
     for (const documents of listDocumentsByNode(config, "controlplane")) {
@@ -31,6 +29,6 @@ export const manifestNames = rule({
       }
     }
   },
-});
+};
 
 const LIST = ["cluster", "inlineManifests"];

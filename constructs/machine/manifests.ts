@@ -2,10 +2,10 @@ import { stringify } from "yaml";
 import type { Json } from "../../runtime/common/json";
 import { getHostAndPath, sha256 } from "../../runtime/common/text";
 import type { ResolvedClusterConfig } from "../config/cluster";
-import { buildCiliumInstall, CILIUM_SECTIONS } from "./cilium";
+import { buildCiliumInstall, type CiliumSections } from "./cilium";
 import { readShippedDocuments } from "./shipped";
 
-type ManifestSections = Pick<ResolvedClusterConfig, (typeof CILIUM_SECTIONS)[number] | "manifests">;
+type ManifestSections = CiliumSections & Pick<ResolvedClusterConfig, "manifests">;
 
 /** The shipped manifests that the cluster file installs, by name. */
 function selectManifests(config: ManifestSections): readonly (readonly [name: string, documents: readonly Json[]])[] {

@@ -10,30 +10,26 @@ import { findDecodeProblems, isText, listTalosKinds } from "./talos-schema";
  * Patches may contain only kinds, keys and types that the cluster's Talos supports. One that is newer than the schema may support
  * more, so its patches are not checked.
  */
-export const patchSchema = definePatchRule(
-  "patch-schema",
-  function* (document, config) {
-    const { kind, apiVersion } = document.content;
-    const { version } = config.talos;
-    if (document.translation !== undefined || isNewerThan(version, MACHINE_CONFIG_TALOS)) return;
-    if (kind === undefined) {
-      for (const { path, message } of findDecodeProblems(document.content, "", version)) {
-        // Top-level keys are checked by patch-document.
-        if (path.length > 1) yield createViolation(document, path, message);
-      }
-    } else if (typeof kind !== "string" || !listTalosKinds().includes(kind)) {
-      const suggestion = typeof kind === "string" ? formatSuggestion(kind, listTalosKinds()) : "";
-      const message = `Talos has no documents of this kind${suggestion || "; see its configuration reference"}`;
-      yield createViolation(document, ["kind"], message);
-    } else if (apiVersion !== undefined && apiVersion !== "v1alpha1") {
-      yield createViolation(document, ["apiVersion"], "must be v1alpha1, the only version of this kind in Talos");
-    } else {
-      for (const { path, message } of findDecodeProblems(document.content, kind, version))
-        yield createViolation(document, path, message);
+export const patchSchema = definePatchRule("patch-schema", function* (document, config) {
+  const { kind, apiVersion } = document.content;
+  const { version } = config.talos;
+  if (document.translation !== undefined || isNewerThan(version, MACHINE_CONFIG_TALOS)) return;
+  if (kind === undefined) {
+    for (const { path, message } of findDecodeProblems(document.content, "", version)) {
+      // Top-level keys are checked by patch-document.
+      if (path.length > 1) yield createViolation(document, path, message);
     }
-  },
-  ["talos"],
-);
+  } else if (typeof kind !== "string" || !listTalosKinds().includes(kind)) {
+    const suggestion = typeof kind === "string" ? formatSuggestion(kind, listTalosKinds()) : "";
+    const message = `Talos has no documents of this kind${suggestion || "; see its configuration reference"}`;
+    yield createViolation(document, ["kind"], message);
+  } else if (apiVersion !== undefined && apiVersion !== "v1alpha1") {
+    yield createViolation(document, ["apiVersion"], "must be v1alpha1, the only version of this kind in Talos");
+  } else {
+    for (const { path, message } of findDecodeProblems(document.content, kind, version))
+      yield createViolation(document, path, message);
+  }
+});
 
 /** Meaning of an unquoted value in a patch: Talos keeps 1.10 as it is where it expects text, and reads 0644 as octal elsewhere. */
 export const resolvePatchLiteral: LiteralResolver = (literal, document, path) => {

@@ -2,7 +2,7 @@ import type { Json } from "../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { buildDiscoveryDocuments } from "../config/rules/patch-fitting";
 import type { MachineType } from "../config/sections/pool";
-import { CILIUM_SECTIONS } from "./cilium";
+import type { CiliumSections } from "./cilium";
 import { BACKUP_TALOS_ACCESS } from "./etcd-backup";
 import { buildInlineManifests } from "./manifests";
 import { METRICS_FOR_NODES } from "./metrics";
@@ -11,10 +11,7 @@ import { readShippedPatches } from "./shipped";
 import { buildSystemPatches } from "./system-patches";
 
 /** Sections that determine the patches of a role. */
-export const ROLE_SECTIONS = [...CILIUM_SECTIONS, "manifests", "access", "backup"] as const;
-
-/** A config with `ROLE_SECTIONS`. */
-export type RoleSections = Pick<ResolvedClusterConfig, (typeof ROLE_SECTIONS)[number]>;
+export type RoleSections = CiliumSections & Pick<ResolvedClusterConfig, "manifests" | "access" | "backup">;
 
 const cache = new WeakMap<RoleSections, Map<MachineType, readonly Json[]>>();
 

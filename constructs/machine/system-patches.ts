@@ -3,8 +3,10 @@ import type { ResolvedClusterConfig } from "../config/cluster";
 import { formatFqdn } from "../config/names";
 
 /** Sections that describe the environment of the nodes. */
-export const SYSTEM_SECTIONS = ["name", "domain", "talos", "kubernetes", "network", "registries"] as const;
-type SystemSections = Pick<ResolvedClusterConfig, (typeof SYSTEM_SECTIONS)[number]>;
+export type SystemSections = Pick<
+  ResolvedClusterConfig,
+  "name" | "domain" | "talos" | "kubernetes" | "network" | "registries"
+>;
 
 /**
  * Patches for time servers, registries, the proxy and similar settings; none for settings that the file does not have.

@@ -1,9 +1,9 @@
 import { gzipSync } from "node:zlib";
 import { getPoolPath, listPools, type ResolvedPool } from "../config/nodes";
 import { BARE_CONFIG_BYTES } from "../config/releases";
-import { rule } from "../config/rules/rule";
+import type { Rule } from "../config/rules/rule";
 import { buildNodePatches } from "./node-patches";
-import { buildRolePatches, ROLE_SECTIONS, type RoleSections } from "./role-patches";
+import { buildRolePatches, type RoleSections } from "./role-patches";
 
 /**
  * Nova allows 65535 characters of user data, but many metadata services only 16384, which is the limit without a config
@@ -12,16 +12,15 @@ import { buildRolePatches, ROLE_SECTIONS, type RoleSections } from "./role-patch
 export const getMaxUserDataBytes = (configDrive: boolean): number => (configDrive ? 65535 : 16384);
 
 /** The machine configs of each pool must fit into the user data of its servers. */
-export const userDataSize = rule({
+export const userDataSize: Rule = {
   id: "user-data-size",
-  needs: ROLE_SECTIONS,
   *check(config) {
     for (const pool of listPools(config)) {
       const message = pool.nodes.length === 0 ? undefined : checkUserDataSize(config, pool);
       if (message !== undefined) yield { path: getPoolPath(pool), message };
     }
   },
-});
+};
 
 function checkUserDataSize(config: RoleSections, pool: ResolvedPool): string | undefined {
   const { configDrive } = config.talos;

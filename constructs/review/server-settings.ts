@@ -31,7 +31,7 @@ export const findRootVolume = (server: Values): Values | undefined =>
   );
 
 /** Setting of a node, and the setting in the file; undefined if one of them has none. */
-export type ComparedSetting = readonly [what: string, has: string | null | undefined, wanted: string | undefined];
+export type ComparedSetting = readonly [what: string, has: string | null | undefined, desired: string | undefined];
 
 /** Settings that change only with a new server, with those in the file. */
 export const compareSettings = (

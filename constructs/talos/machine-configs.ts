@@ -52,7 +52,7 @@ export class MachineConfigs extends Construct {
     super(scope, id);
     const { config } = props;
     this.kubeconfigHours = getKubeconfigHours(config);
-    const encoding = encodeFor(this);
+    const encoding = createEncoding(this);
     const sans = [...new Set([...props.certificateNames, ...config.talos.certificateNames])];
     const values = {
       endpoint: this.shareExpression("endpoint-host", props.endpointHost),
@@ -132,7 +132,7 @@ export class MachineConfigs extends Construct {
 }
 
 /** Encoding of the inputs in a stack. */
-export const encodeFor = (scope: Construct): Encoding => ({
+export const createEncoding = (scope: Construct): Encoding => ({
   patch: renderJson,
   path: (path) => escapeTemplate(toStackPath(scope, path)),
   text: escapeTemplate,

@@ -6,7 +6,7 @@ import type { PlacedPatches, Samples } from "../../runtime/node/spec";
 import type { ResolvedClusterConfig } from "../config/cluster";
 import { step } from "../core/step";
 import { buildSamples, hasPatches } from "../machine/samples";
-import { encodeFor } from "./machine-configs";
+import { createEncoding } from "./machine-configs";
 import { formatTable } from "./tables";
 import type { TalosSecrets } from "./talos-secrets";
 
@@ -19,7 +19,7 @@ import type { TalosSecrets } from "./talos-secrets";
 export function addPatchCheck(cluster: Construct, id: string, config: ResolvedClusterConfig, { done }: TalosSecrets) {
   if (!hasPatches(config)) return;
   const scope = new Construct(cluster, id);
-  const samples = buildSamples(config, encodeFor(scope));
+  const samples = buildSamples(config, createEncoding(scope));
   const check = step(scope, "check-patches", samples, { isLong: true });
   const patches = hashSamples(config, samples);
   // After the secrets, so that a first apply reports an error once.

@@ -4,6 +4,7 @@
  */
 import { Lazy } from "cdktf";
 import type { MachineConfigInput } from "../../runtime/node/spec";
+import type { StepInput } from "../../steps";
 import { resolveText } from "../core/expression";
 import { toNativeValue } from "../core/native";
 
@@ -19,6 +20,7 @@ const COLUMNS = {
   registryCredentials: ["host", "file"],
 } as const;
 
+type Lists = MachineConfigInput & Pick<StepInput<"nodes-ready">, "nodes" | "zones">;
 type Table = keyof typeof COLUMNS;
 type Row<Name extends Table> = Readonly<Partial<Record<(typeof COLUMNS)[Name][number], string>>>;
 
@@ -38,26 +40,25 @@ export function formatTable<Name extends Table>(table: Name, rows: readonly Row<
 }
 
 /** Rows of a table. The last column may contain spaces. */
-export function parseTable<T extends Row<Table>>(table: Table, text = ""): readonly T[] {
+export function parseTable<Name extends Table>(table: Name, text = ""): Lists[Name] {
   const columns = COLUMNS[table].map((column, i, all) => `(?<${column}>${i === all.length - 1 ? ".*\\S" : "\\S+"})`);
   const interfaces = "(?<kind>\\S+)(?: +(?<macAddress>\\S*[^\\d.\\s]\\S*))?(?: +(?<address>[\\d.]+))?";
-  return matchAll(text, `^ *${table === "interfaces" ? interfaces : columns.join(" ")} *$`);
+  return matchAll(text, `^ *${table === "interfaces" ? interfaces : columns.join(" ")} *$`) as Lists[Name];
 }
 
 /** Items of a text between separators, without empty ones. */
 export const parseList = (separator: " " | "," | "\n", text = ""): readonly string[] =>
-  matchAll(text, `[^${separator === "\n" ? "\\n" : separator}]+`);
+  matchAll(text, `[^${separator === "\n" ? "\\n" : separator}]+`) as readonly string[];
 
 /** Matches in a text, as objects if the pattern has named groups. Only OpenTofu can search a text that has expressions. */
-function matchAll<T>(text: string, pattern: string): readonly T[] {
+function matchAll(text: string, pattern: string): unknown {
   if (!/(?<!\$)\$\{/.test(text)) {
-    return Array.from(
-      text.matchAll(new RegExp(pattern, "gm")),
-      (match) => (match.groups ? { ...match.groups } : match[0]) as T,
+    return Array.from(text.matchAll(new RegExp(pattern, "gm")), (match) =>
+      match.groups ? { ...match.groups } : match[0],
     );
   }
   const inGo = toNativeValue(`(?m)${pattern.replaceAll("(?<", "(?P<")}`);
   return Lazy.anyValue({
     produce: ({ scope }) => `\${regexall(${inGo}, ${toNativeValue(resolveText(scope, text))})}`,
-  }) as unknown as readonly T[];
+  });
 }

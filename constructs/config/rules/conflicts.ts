@@ -17,8 +17,7 @@ interface FileSetting {
   readonly isReplaced?: boolean;
 }
 
-const SECTIONS = ["talos", "kubernetes", "registries", "controlPlane", "workers"] as const;
-type Sections = Pick<ResolvedClusterConfig, (typeof SECTIONS)[number]>;
+type Sections = Pick<ResolvedClusterConfig, "talos" | "kubernetes" | "registries" | "controlPlane" | "workers">;
 
 function* listFileSettings({ talos, kubernetes, registries, ...pools }: Sections): Iterable<FileSetting> {
   const createMainSetting = (key: string, ...path: KeyPath): FileSetting => ({ key, kind: "", path });
@@ -80,13 +79,10 @@ const findConflicts = ({ content }: PatchDocument, config: Sections): readonly F
 const describeConflict = ({ key }: FileSetting): string =>
   `is also set by ${key} of the cluster file; keep one of them`;
 
-const conflictingSettings = definePatchRule(
-  "said-twice",
-  (document, config: Sections) =>
-    findConflicts(document, config).flatMap((setting) =>
-      setting.isReplaced === true ? [] : [createViolation(document, setting.path, describeConflict(setting))],
-    ),
-  SECTIONS,
+const conflictingSettings = definePatchRule("conflict", (document, config: Sections) =>
+  findConflicts(document, config).flatMap((setting) =>
+    setting.isReplaced === true ? [] : [createViolation(document, setting.path, describeConflict(setting))],
+  ),
 );
 
 /** Warnings about patches that replace what a key of the cluster file sets. */

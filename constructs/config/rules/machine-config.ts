@@ -59,7 +59,7 @@ export const MACHINE_CONFIG: OwnerTable = {
       extraConfig: "patch-feature-gates",
       extraMounts: "patch",
       image: "patch-image",
-      nodeIP: "said-twice",
+      nodeIP: "conflict",
       registerWithFQDN: "patch",
       skipNodeRegistration: "patch-value",
     },
@@ -76,12 +76,12 @@ export const MACHINE_CONFIG: OwnerTable = {
     disks: "patch",
     install: "patch-no-effect",
     files: "patch-files",
-    env: "said-twice",
-    time: "said-twice",
+    env: "conflict",
+    time: "conflict",
     sysctls: "patch",
     sysfs: "patch",
-    registries: "said-twice",
-    systemDiskEncryption: "said-twice",
+    registries: "conflict",
+    systemDiskEncryption: "conflict",
     features: {
       apidCheckExtKeyUsage: "patch",
       diskQuotaSupport: "patch",
@@ -151,14 +151,14 @@ export const MACHINE_CONFIG: OwnerTable = {
       mode: "patch-no-effect",
     },
     scheduler: { ...COMPONENT, config: "patch", image: "patch-image" },
-    discovery: { enabled: "said-twice", registries: "patch" },
+    discovery: { enabled: "conflict", registries: "patch" },
     etcd: {
-      advertisedSubnets: "said-twice",
+      advertisedSubnets: "conflict",
       ca: SECRETS,
       extraArgs: "patch-arguments",
       image: "patch",
       listenSubnets: "patch-subnets",
-      subnet: "said-twice",
+      subnet: "conflict",
     },
     coreDNS: "patch",
     externalCloudProvider: "patch",
@@ -186,9 +186,9 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   DHCPv4Config: "patch",
   DHCPv6Config: "patch",
   DiscoveryIdentityConfig: "patch-form",
-  DiscoveryServiceConfig: "said-twice",
+  DiscoveryServiceConfig: "conflict",
   DummyLinkConfig: "patch",
-  EnvironmentConfig: "said-twice",
+  EnvironmentConfig: "conflict",
   EtcFileConfig: "patch",
   EthernetConfig: "patch",
   EventSinkConfig: "patch",
@@ -241,8 +241,8 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   PCIDriverRebindConfig: "patch",
   RAIDArrayConfig: "patch",
   RawVolumeConfig: "patch",
-  RegistryAuthConfig: "said-twice",
-  RegistryMirrorConfig: "said-twice",
+  RegistryAuthConfig: "conflict",
+  RegistryMirrorConfig: "conflict",
   RegistryTLSConfig: "patch",
   ResolverConfig: "patch-form",
   RoutingRuleConfig: "patch",
@@ -253,15 +253,15 @@ export const MACHINE_CONFIG_KINDS: Readonly<Record<string, string>> = {
   SysctlConfig: "patch",
   SysfsConfig: "patch",
   TCPProbeConfig: "patch",
-  TimeSyncConfig: "said-twice",
+  TimeSyncConfig: "conflict",
   TrustedRootsConfig: "patch",
   UdevRulesConfig: "patch",
   UnattendedInstallConfig: "patch-form",
-  UserVolumeConfig: "said-twice",
+  UserVolumeConfig: "conflict",
   VLANConfig: "patch",
   VRFConfig: "patch",
   VethConfig: "patch",
-  VolumeConfig: "said-twice",
+  VolumeConfig: "conflict",
   WatchdogTimerConfig: "patch",
   WireguardConfig: "patch",
   ZswapConfig: "patch",
@@ -311,17 +311,13 @@ export const listEtcdCaWarnings = (config: Patched): readonly string[] =>
 const listOwnedKeys = ({ cni }: Pick<ResolvedClusterConfig, "cni">): typeof OWNED_KEYS =>
   cni.kind === "none" ? OWNED_KEYS.filter(([path]) => !path.includes("cni")) : OWNED_KEYS;
 
-const patchOwned = definePatchRule(
-  "patch-owned",
-  function* (document, config) {
-    for (const [path, { owned, same }] of listOwnedKeys(config)) {
-      const value = getPatchValue(document, path);
-      if (value === undefined || JSON.stringify(value) === JSON.stringify(same?.(config))) continue;
-      if (!isPrefix(ETCD_CA, path) || !hasOwnEtcdCa(config)) yield createViolation(document, path, owned);
-    }
-  },
-  ["cni", "kubernetes"],
-);
+const patchOwned = definePatchRule("patch-owned", function* (document, config) {
+  for (const [path, { owned, same }] of listOwnedKeys(config)) {
+    const value = getPatchValue(document, path);
+    if (value === undefined || JSON.stringify(value) === JSON.stringify(same?.(config))) continue;
+    if (!isPrefix(ETCD_CA, path) || !hasOwnEtcdCa(config)) yield createViolation(document, path, owned);
+  }
+});
 
 /** Documents that every node gets, for its name and the address of the API. */
 const OWNED_KINDS: readonly unknown[] = ["HostnameConfig", "StaticHostConfig"];
@@ -348,7 +344,6 @@ const patchDeletesOwned = definePatchRule(
       }
     }
   },
-  ["cni"],
 );
 
 /** Rules about keys that are not for patches. */

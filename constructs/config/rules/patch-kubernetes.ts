@@ -25,38 +25,31 @@ const listComponentImages = (document: PatchDocument) =>
 const formatImageAdvice = ({ component, name }: { component: string; name: string }): string =>
   `use kubernetes.images.${component}: ${name} instead`;
 
-const patchImage = definePatchRule(
-  "patch-image",
-  function* (document, config) {
-    const { kubernetes } = config;
-    for (const image of listComponentImages(document)) {
-      const { path, component, version } = image;
-      if (kubernetes.images[component] !== undefined) {
-        yield createViolation(
-          document,
-          path,
-          `is also set by kubernetes.images.${component} of the cluster file; remove it here`,
-        );
-      } else if (component === "proxy" || !reachesComponent(document, path, config)) {
-        // Talos does not look at the tag of kube-proxy.
-        continue;
-      } else if (version === undefined) {
-        yield createViolation(document, path, `has no version, which Talos requires; ${formatImageAdvice(image)}`);
-      } else if (
-        component !== "kubelet" &&
-        toMinorVersion(version) !== toMinorVersion(kubernetes.upgradeTo ?? version)
-      ) {
-        // Kubernetes supports older kubelets and other patch releases, but no downgrade of its control plane.
-        yield createViolation(
-          document,
-          path,
-          `sets version ${version}, but kubernetes.version is ${kubernetes.version}: every change of a node would undo the upgrade; ${formatImageAdvice(image)}`,
-        );
-      }
+const patchImage = definePatchRule("patch-image", function* (document, config) {
+  const { kubernetes } = config;
+  for (const image of listComponentImages(document)) {
+    const { path, component, version } = image;
+    if (kubernetes.images[component] !== undefined) {
+      yield createViolation(
+        document,
+        path,
+        `is also set by kubernetes.images.${component} of the cluster file; remove it here`,
+      );
+    } else if (component === "proxy" || !reachesComponent(document, path, config)) {
+      // Talos does not look at the tag of kube-proxy.
+      continue;
+    } else if (version === undefined) {
+      yield createViolation(document, path, `has no version, which Talos requires; ${formatImageAdvice(image)}`);
+    } else if (component !== "kubelet" && toMinorVersion(version) !== toMinorVersion(kubernetes.upgradeTo ?? version)) {
+      // Kubernetes supports older kubelets and other patch releases, but no downgrade of its control plane.
+      yield createViolation(
+        document,
+        path,
+        `sets version ${version}, but kubernetes.version is ${kubernetes.version}: every change of a node would undo the upgrade; ${formatImageAdvice(image)}`,
+      );
     }
-  },
-  ["kubernetes"],
-);
+  }
+});
 
 /** Warnings about images that the next upgrade would replace with Talos' defaults. */
 export const listImageWarnings = (config: ResolvedClusterConfig): readonly string[] =>
@@ -163,45 +156,41 @@ export const listRangeWarnings = (config: ResolvedClusterConfig): readonly strin
 const formatArgument = (value: unknown): string | undefined =>
   value === undefined || value === null ? undefined : [value].flat().map(String).join(",");
 
-const patchArguments = definePatchRule(
-  "patch-arguments",
-  function* (document, config) {
-    const isBefore = (minor: string) => isNewerThan(minor, config.talos.version);
-    // An older etcd still has them.
-    const hasOwnEtcd = () =>
-      listPatchDocuments(config).some((one) => getPatchValue(one, [...ETCD, "image"]) !== undefined);
-    const isSet = (path: KeyPath) =>
-      getPatchValue(document, path) !== undefined && reachesComponent(document, path, config);
-    const listSetArguments = (component: KeyPath) =>
-      Object.keys(Object(getPatchValue(document, [...component, "extraArgs"])) as object).filter((name) =>
-        isSet([...component, "extraArgs", name]),
-      );
-    for (const [component, denied, since] of DENIED) {
-      if (since !== undefined && isBefore(since)) continue;
-      for (const argument of listSetArguments(component).filter((name) => denied.split(" ").includes(name))) {
-        yield createViolation(
-          document,
-          [...component, "extraArgs", argument],
-          "Talos sets this argument itself and refuses another value, so the component would never start; remove it",
-        );
-      }
-    }
-    for (const argument of isBefore(ETCD_3_7_TALOS) ? [] : listSetArguments(ETCD)) {
-      if (!REMOVED_ETCD_ARGUMENTS.test(argument) || hasOwnEtcd()) continue;
-      const stableName = argument.replace("experimental-", "");
+const patchArguments = definePatchRule("patch-arguments", function* (document, config) {
+  const isBefore = (minor: string) => isNewerThan(minor, config.talos.version);
+  // An older etcd still has them.
+  const hasOwnEtcd = () =>
+    listPatchDocuments(config).some((one) => getPatchValue(one, [...ETCD, "image"]) !== undefined);
+  const isSet = (path: KeyPath) =>
+    getPatchValue(document, path) !== undefined && reachesComponent(document, path, config);
+  const listSetArguments = (component: KeyPath) =>
+    Object.keys(Object(getPatchValue(document, [...component, "extraArgs"])) as object).filter((name) =>
+      isSet([...component, "extraArgs", name]),
+    );
+  for (const [component, denied, since] of DENIED) {
+    if (since !== undefined && isBefore(since)) continue;
+    for (const argument of listSetArguments(component).filter((name) => denied.split(" ").includes(name))) {
       yield createViolation(
         document,
-        [...ETCD, "extraArgs", argument],
-        `etcd 3.7, which comes with Talos ${ETCD_3_7_TALOS}, does not start with this argument; remove it${stableName === argument ? "" : `, or see whether etcd has ${stableName} now`}`,
+        [...component, "extraArgs", argument],
+        "Talos sets this argument itself and refuses another value, so the component would never start; remove it",
       );
     }
-    for (const { path, agrees, advice } of OWNED) {
-      if (isSet(path) && !agrees(formatArgument(getPatchValue(document, path)) ?? "", document, config))
-        yield createViolation(document, path, advice);
-    }
-  },
-  ["talos", "kubernetes"],
-);
+  }
+  for (const argument of isBefore(ETCD_3_7_TALOS) ? [] : listSetArguments(ETCD)) {
+    if (!REMOVED_ETCD_ARGUMENTS.test(argument) || hasOwnEtcd()) continue;
+    const stableName = argument.replace("experimental-", "");
+    yield createViolation(
+      document,
+      [...ETCD, "extraArgs", argument],
+      `etcd 3.7, which comes with Talos ${ETCD_3_7_TALOS}, does not start with this argument; remove it${stableName === argument ? "" : `, or see whether etcd has ${stableName} now`}`,
+    );
+  }
+  for (const { path, agrees, advice } of OWNED) {
+    if (isSet(path) && !agrees(formatArgument(getPatchValue(document, path)) ?? "", document, config))
+      yield createViolation(document, path, advice);
+  }
+});
 
 const patchNodeLabels = definePatchRule("patch-node-labels", function* (document) {
   const labels = getPatchValue(document, ["machine", "nodeLabels"]);
@@ -245,20 +234,16 @@ const GATES: readonly KeyPath[] = [
   ["cluster", "scheduler", "extraArgs", "feature-gates"],
 ];
 
-const patchFeatureGates = definePatchRule(
-  "patch-feature-gates",
-  function* (document, config) {
-    const { version } = config.kubernetes;
-    for (const { path, gate, on } of listGates(document)) {
-      const known = findGateFate(gate, version);
-      if (known === undefined || known.fate === `locked to ${on}`) continue;
-      if ((known.fate !== "gone" && isEmulating(path, config)) || !reachesComponent(document, path, config)) continue;
-      const message = `feature gate ${gate} is ${known.fate} since Kubernetes 1.${known.since}; Kubernetes ${version} would not start; remove it`;
-      yield createViolation(document, path, message);
-    }
-  },
-  ["kubernetes"],
-);
+const patchFeatureGates = definePatchRule("patch-feature-gates", function* (document, config) {
+  const { version } = config.kubernetes;
+  for (const { path, gate, on } of listGates(document)) {
+    const known = findGateFate(gate, version);
+    if (known === undefined || known.fate === `locked to ${on}`) continue;
+    if ((known.fate !== "gone" && isEmulating(path, config)) || !reachesComponent(document, path, config)) continue;
+    const message = `feature gate ${gate} is ${known.fate} since Kubernetes 1.${known.since}; Kubernetes ${version} would not start; remove it`;
+    yield createViolation(document, path, message);
+  }
+});
 
 /** True if the component of a key behaves like an older Kubernetes, in which a gate may not be locked yet. */
 const isEmulating = (path: KeyPath, config: Patched): boolean =>

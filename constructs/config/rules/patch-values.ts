@@ -6,8 +6,7 @@ import { isDeletion, isPrefix } from "./patch-forms";
 import { deletes, takesEffect } from "./patch-order";
 import { createViolation, definePatchRule, findDirectives, listPatchDocuments } from "./patches";
 
-const VALUE_SECTIONS = ["cni", "talos", "backup"] as const;
-type Sections = Pick<ResolvedClusterConfig, (typeof VALUE_SECTIONS)[number]>;
+type Sections = Pick<ResolvedClusterConfig, "cni" | "talos" | "backup">;
 
 interface Limit {
   /** Kind of the document; the main one has none. */
@@ -101,26 +100,22 @@ const LIMITS: readonly Limit[] = [
 ];
 
 /** Refuses the values of `LIMITS`, unless no node gets them. */
-export const patchValue = definePatchRule(
-  "patch-value",
-  function* (document, config) {
-    for (const { kind, path, only, isWrong, isNeeded = false, when = () => true, message } of LIMITS) {
-      if (document.content["kind"] !== kind) continue;
-      const value = getValueAt(document.content, path);
-      const isDeleted = deletes(document, path);
-      const isBroken = isDeleted ? isNeeded : value !== undefined && value !== null && isWrong(value, config);
-      if (isBroken && when(config) && takesEffect(document, path, config, only)) {
-        const [deletion = path] = [...findDirectives(document)].filter((one) => isPrefix(one, path));
-        yield createViolation(
-          document,
-          isDeleted ? [...deletion, "$patch"] : path,
-          typeof message === "string" ? message : message(config),
-        );
-      }
+export const patchValue = definePatchRule("patch-value", function* (document, config) {
+  for (const { kind, path, only, isWrong, isNeeded = false, when = () => true, message } of LIMITS) {
+    if (document.content["kind"] !== kind) continue;
+    const value = getValueAt(document.content, path);
+    const isDeleted = deletes(document, path);
+    const isBroken = isDeleted ? isNeeded : value !== undefined && value !== null && isWrong(value, config);
+    if (isBroken && when(config) && takesEffect(document, path, config, only)) {
+      const [deletion = path] = [...findDirectives(document)].filter((one) => isPrefix(one, path));
+      yield createViolation(
+        document,
+        isDeleted ? [...deletion, "$patch"] : path,
+        typeof message === "string" ? message : message(config),
+      );
     }
-  },
-  VALUE_SECTIONS,
-);
+  }
+});
 
 /** Warnings about patches that do not restrict the pods' access to the Talos API: Talos appends them to the shipped list. */
 export function listPodAccessWarnings(config: ResolvedClusterConfig): readonly string[] {

@@ -1,13 +1,13 @@
 /** Rules about patches of Talos' machine config, and the nodes that each patch applies to. */
 import { getValueAt, isMapping, type KeyPath } from "../../../runtime/common/json";
 import { formatSuggestion } from "../../../runtime/common/nearest";
-import type { ClusterSection, ResolvedClusterConfig } from "../cluster";
+import type { ResolvedClusterConfig } from "../cluster";
 import { listNodeNames, listPools } from "../nodes";
 import type { ResolvedPatch } from "../reader/patches";
 import { formatValue } from "../reader/schema-problems";
 import type { MachineType, ResolvedNode } from "../sections/pool";
 import { isDeletion, translate, type Translation } from "./patch-forms";
-import { type Rule, rule, type Violation } from "./rule";
+import type { Rule, Violation } from "./rule";
 
 /** Document of a patch, and the nodes that it is merged into. */
 export interface PatchDocument {
@@ -24,9 +24,7 @@ export interface PatchDocument {
 }
 
 /** Sections that define patches and the nodes that they apply to. */
-const PATCH_SECTIONS = ["name", "controlPlane", "workers", "patches"] as const;
-/** Name of one of them. */
-export type PatchSection = (typeof PATCH_SECTIONS)[number];
+export type PatchSection = "name" | "controlPlane" | "workers" | "patches";
 
 /** Patch documents of the cluster, without patches of unknown nodes. */
 export function listPatchDocuments(config: Pick<ResolvedClusterConfig, PatchSection>): readonly PatchDocument[] {
@@ -59,19 +57,16 @@ export const toPatchDocuments =
         : [written, { ...written, content: translation.main, isMain: true, translation }];
     });
 
-/** Rule about each patch document, with access to more sections if it needs them. */
-export const definePatchRule = <const S extends ClusterSection = never>(
+/** Rule about each patch document. */
+export const definePatchRule = (
   id: string,
-  check: (document: PatchDocument, config: Pick<ResolvedClusterConfig, PatchSection | S>) => Iterable<Violation>,
-  more: readonly S[] = [],
-): Rule =>
-  rule<PatchSection | S>({
-    id,
-    needs: [...PATCH_SECTIONS, ...more],
-    *check(config) {
-      for (const document of listPatchDocuments(config)) yield* check(document, config);
-    },
-  });
+  check: (document: PatchDocument, config: ResolvedClusterConfig) => Iterable<Violation>,
+): Rule => ({
+  id,
+  *check(config) {
+    for (const document of listPatchDocuments(config)) yield* check(document, config);
+  },
+});
 
 /** Violation inside a patch document. */
 export const createViolation = (
@@ -171,19 +166,15 @@ const patchRbac = definePatchRule("patch-rbac", function* (document) {
 
 const PROXY_DISABLED = ["cluster", "proxy", "disabled"];
 
-const patchKubeProxy = definePatchRule(
-  "patch-kube-proxy",
-  function* (document, { cni }) {
-    const replaced = cni.kind === "cilium" && cni.cilium.values["kubeProxyReplacement"] !== false;
-    if (!replaced || getPatchValue(document, PROXY_DISABLED) !== false) return;
-    yield createViolation(
-      document,
-      PROXY_DISABLED,
-      "Cilium replaces kube-proxy, and the two conflict; remove it, or set kubeProxyReplacement: false in cni.cilium.values",
-    );
-  },
-  ["cni"],
-);
+const patchKubeProxy = definePatchRule("patch-kube-proxy", function* (document, { cni }) {
+  const replaced = cni.kind === "cilium" && cni.cilium.values["kubeProxyReplacement"] !== false;
+  if (!replaced || getPatchValue(document, PROXY_DISABLED) !== false) return;
+  yield createViolation(
+    document,
+    PROXY_DISABLED,
+    "Cilium replaces kube-proxy, and the two conflict; remove it, or set kubeProxyReplacement: false in cni.cilium.values",
+  );
+});
 
 /** Warning about a cluster in which neither Cilium nor kube-proxy serves node ports; another tool may install kube-proxy. */
 export function listKubeProxyWarnings(config: ResolvedClusterConfig): readonly string[] {

@@ -1,4 +1,4 @@
-import type { ClusterSection, ResolvedClusterConfig, WrittenFile } from "../cluster";
+import type { ResolvedClusterConfig, WrittenFile } from "../cluster";
 import type { Finding } from "../reader/errors";
 import type { ResolvedPatch } from "../reader/patches";
 
@@ -15,10 +15,3 @@ export interface Rule {
   /** Violations in the resolved config, or in the file as written, for values that resolving changes. */
   check(config: ResolvedClusterConfig, file: WrittenFile): Iterable<Violation>;
 }
-
-/** Rule with access to the sections that it needs, and to no others. */
-export const rule = <const S extends ClusterSection>(definition: {
-  readonly id: string;
-  readonly needs: readonly S[];
-  check(config: Pick<ResolvedClusterConfig, S>, file: Pick<WrittenFile, S>): Iterable<Violation>;
-}): Rule => definition;
