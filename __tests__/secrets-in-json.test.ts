@@ -3,11 +3,11 @@ import { isSecret } from "../constructs/review/secrets";
 import { CLUSTERS } from "./support/clusters";
 import {
   createClusterStack,
+  decodeStepInput,
   loadFileAt,
-  synthJson,
   type StackJson,
   synthCluster,
-  decodeStepInput,
+  synthJson,
 } from "./support/synth";
 
 /** Every text of a stack: values and names. */
@@ -100,4 +100,10 @@ describe("secrets.yaml", () => {
       expect(JSON.stringify(body["triggers"] ?? {})).not.toMatch(/\bfile|secrets/);
     }
   });
+});
+
+test("a trusted CA in a step's input does not hide a secret in the next patch", () => {
+  const patches = ['{"kind":"TrustedRootsConfig","certificates":"-----BEGIN CERTIFICATE-----"}', '{"password":"a"}'];
+  const toInput = (nodePatches: readonly string[]) => `\${base64gzip(jsonencode(${toNativeValue({ nodePatches })}))}`;
+  expect([isSecret(toInput(patches.slice(0, 1))), isSecret(toInput(patches))]).toEqual([false, true]);
 });

@@ -173,7 +173,7 @@ describe("a cluster file that is edited, and everything else that a plan is made
     });
   });
 
-  step("the results are written to e2e/edits/report.md", () => {
+  scenario.record(() => {
     report(file, rows, others);
   });
 });

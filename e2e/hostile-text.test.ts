@@ -2,16 +2,20 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
-import { Testing } from "cdktf";
+import { TerraformLocal, TerraformStack, Testing } from "cdktf";
 import { parse } from "yaml";
 import { good } from "../__tests__/config/good";
 import { createForm, loadAccepted } from "../__tests__/support/hostile-file";
 import { TEXTS } from "../__tests__/support/hostile-texts";
-import { createClusterStack } from "../__tests__/support/synth";
+import { config, createClusterStack } from "../__tests__/support/synth";
 import { getVersionContract, NEW_CLUSTERS } from "../constructs/config/releases";
-import { escapeTemplate } from "../constructs/core/escape";
+import { escapeJson, escapeTemplate } from "../constructs/core/escape";
+import { resolveTokens } from "../constructs/core/expression";
 import { toNativeValue } from "../constructs/core/native";
 import { loadText } from "../constructs/load";
+import { buildCinderCsi, buildCloudController, buildVolumeClasses } from "../constructs/machine/cloud-provider";
+import { buildEtcdBackup } from "../constructs/machine/etcd-backup";
+import { parseList, parseTable } from "../constructs/talos/tables";
 import { render } from "../runtime/node/render";
 import { buildClusterJsonSchema } from "../tools/schema/json-schema";
 
@@ -94,12 +98,61 @@ test("OpenTofu reads hostile strings from the cluster file literally, and evalua
   expect(read.values.value.filter((text) => text.trim() === hostname())).toEqual([]);
 });
 
+/** What OpenTofu makes of a value of a stack, written as the input of a step is. */
+function evaluate(build: (stack: TerraformStack) => unknown): unknown {
+  const stack = new TerraformStack(Testing.app(), "test");
+  const value = `\${jsonencode(${toNativeValue(resolveTokens(stack, build(stack)))})}`;
+  const { locals } = JSON.parse(Testing.synth(stack)) as { readonly locals?: object };
+  const cwd = mkdtempSync(join(directory, "value-"));
+  writeFileSync(join(cwd, "main.tf.json"), JSON.stringify({ locals, output: { value: { value } } }));
+  execFileSync("tofu", ["apply", "-input=false", "-auto-approve"], { cwd, stdio: "ignore" });
+  return JSON.parse(execFileSync("tofu", ["output", "-raw", "value"], { cwd, encoding: "utf8" }));
+}
+
+test("OpenTofu passes the Kubernetes objects of the cloud provider and the backup to their steps unchanged", () => {
+  const s3 = { bucket: "backups", credentialsFile: "backup.ini" };
+  const access = { ...good.access, nodePorts: ["10.0.0.0/24"] };
+  const cluster = config({ access, cloudProvider: { loadBalancers: {}, volumes: {} }, backup: { etcd: { s3 } } });
+  const objects = [buildCloudController, buildCinderCsi, buildVolumeClasses, buildEtcdBackup].flatMap((build) =>
+    build(cluster),
+  );
+  expect(objects.length).toBeGreaterThan(20);
+  expect(evaluate(() => objects.map(escapeJson))).toEqual(objects);
+});
+
+test("OpenTofu parses the tables of deprecated constructs when they hold tokens, and evaluates none of their text", () => {
+  const parsed = evaluate((stack) => {
+    const toToken = (id: string, text: string) => new TerraformLocal(stack, id, text).asString;
+    return [
+      parseTable("interfaces", toToken("a", "address 10.0.0.5\nfurther fa:16:01\nshared fa:16:02 10.0.0.9")),
+      parseTable("volumes", `data xfs ${toToken("b", "6f0f")}\ncache ext4 77`),
+      parseTable("zones", toToken("c", "w-2 Rack 7")),
+      parseList("\n", toToken("d", '{"a":"x\\ny $${z}"}\n{"b":1}')),
+      parseList(" ", toToken("e", "")),
+    ];
+  });
+  expect(parsed).toEqual([
+    [
+      { kind: "address", macAddress: null, address: "10.0.0.5" },
+      { kind: "further", macAddress: "fa:16:01", address: null },
+      { kind: "shared", macAddress: "fa:16:02", address: "10.0.0.9" },
+    ],
+    [
+      { name: "data", filesystem: "xfs", id: "6f0f" },
+      { name: "cache", filesystem: "ext4", id: "77" },
+    ],
+    [{ name: "w-2", zone: "Rack 7" }],
+    ['{"a":"x\\ny ${z}"}', '{"b":1}'],
+    [],
+  ]);
+});
+
 test("talosctl copies hostile strings from a patch into the machine config unchanged", async () => {
   const secrets = join(directory, "secrets.yaml");
   execFileSync("talosctl", ["gen", "secrets", "--output-file", secrets]);
   const { locals } = JSON.parse(values.json) as { readonly locals: Readonly<Record<string, readonly string[]>> };
   const patches = Object.entries(locals).find(([name]) => name.includes("role-patches-worker"))?.[1] ?? [];
-  const config = await render({
+  const rendered = await render({
     node: "full-storage-0",
     machineType: "worker",
     cluster: "full",
@@ -123,7 +176,7 @@ test("talosctl copies hostile strings from a patch into the machine config uncha
     blocksMetadata: false,
     maxBytes: 1000000,
   });
-  const { machine } = parse(config.split("\n---\n")[0] ?? "") as {
+  const { machine } = parse(rendered.split("\n---\n")[0] ?? "") as {
     machine: { env: Record<string, string> };
   };
   // Talos writes YAML 1.1, where a line separator breaks lines; what reads it here knows 1.2 only.

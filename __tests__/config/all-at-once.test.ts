@@ -16,7 +16,7 @@ const CLUSTER: ClusterFile = {
 };
 
 /** Errors of all kinds: the path, the invalid value, and the start of the message. */
-const INVALID_VALUES: readonly (readonly [place: string, value: unknown, said: string])[] = [
+const INVALID_VALUES: readonly (readonly [place: string, value: unknown, expected: string])[] = [
   ["name", "Demo", "name: must be a DNS label"],
   ["domain", "${domain}", "domain: must be a lower-case domain name"],
   ["talos.versoin", "v1.13.9", 'talos.versoin: unknown key "versoin"'],

@@ -174,7 +174,7 @@ describe("DNS records through your own program", () => {
   const create = (service = {}) =>
     operator.run(() => createRecord({ record: TWO, service: { ...SERVICE, ...service } }));
   const remove = () => operator.run(() => removeRecord({ record: TWO, service: SERVICE }));
-  const readRecordedLines = () => operator.read("clusters/dns/told").trimEnd().split("\n");
+  const readRecordedLines = () => operator.read("clusters/dns/calls").trimEnd().split("\n");
 
   beforeEach(() => {
     operator.write("clusters/cluster.yaml");
@@ -182,7 +182,7 @@ describe("DNS records through your own program", () => {
   });
 
   test("the DNS program gets its input from the environment and runs in its own directory", async () => {
-    program(`env | grep ^DNS_ | sort >told; echo "in \${PWD##*/}: done"`);
+    program(`env | grep ^DNS_ | sort >calls; echo "in \${PWD##*/}: done"`);
     expect(await create()).toEqual({
       failure: undefined,
       output: `dns/records.sh, create A of ${NAME}: in dns: done\n`,
@@ -198,7 +198,7 @@ describe("DNS records through your own program", () => {
   });
 
   test("the DNS program is called once per record on update, and with the cluster's addresses on delete", async () => {
-    program('echo "$DNS_ACTION $DNS_NAME $DNS_TYPE $DNS_ADDRESSES" >>told');
+    program('echo "$DNS_ACTION $DNS_NAME $DNS_TYPE $DNS_ADDRESSES" >>calls');
     await operator.run(() => updateRecords({ records: [RECORD, WILDCARD], service: SERVICE }));
     await remove();
     expect(readRecordedLines()).toEqual([
@@ -232,7 +232,7 @@ describe("DNS records through your own program", () => {
 
   describe("a program that cannot or must not be run", () => {
     const LINK = "it is a symbolic link, or behind one that leaves the directory of the cluster file";
-    const MARK_AS_RUN = ": >told";
+    const MARK_AS_RUN = ": >calls";
 
     test.each([
       ["does not exist", () => undefined, "it does not exist on this machine"],
@@ -258,7 +258,7 @@ describe("DNS records through your own program", () => {
       prepare();
       expect((await create()).failure).toContain(reason);
       expect(
-        ["elsewhere/told", "clusters-of-others/told", "clusters/dns/told"].filter((at) => operator.exists(at)),
+        ["elsewhere/calls", "clusters-of-others/calls", "clusters/dns/calls"].filter((at) => operator.exists(at)),
       ).toEqual([]);
     });
   });

@@ -191,7 +191,7 @@ describe("disks, zones and pools: what a large cloud's cluster file has", () => 
     }
   });
 
-  step("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "disks",
       file,

@@ -109,7 +109,7 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
     expect({ ...left, images: images?.filter((name) => name !== IMAGE.name) }).toEqual(run.before);
   });
 
-  step("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "doors",
       file,

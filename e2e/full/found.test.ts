@@ -128,7 +128,7 @@ describe("found: image and network are there already, by name and by ID", () => 
     expect(await takeInventory(run.project.cloud)).toEqual({ ...run.before, images });
   });
 
-  step("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "found",
       byName,

@@ -119,7 +119,7 @@ describe("names: a program that makes the records, one name more, and records of
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "names",
       file,

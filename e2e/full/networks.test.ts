@@ -168,7 +168,7 @@ describe("networks: a team's router, everything by its ID, and ports that others
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "networks",
       file,

@@ -95,7 +95,7 @@ describe("own files: state and credentials are files where the operator wants th
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "own-files",
       file,

@@ -109,7 +109,7 @@ describe("what nodes need around them, and what control planes take as workers d
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   });
 
-  step("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "surroundings",
       file,

@@ -1,4 +1,4 @@
-/** Registers a test of a story. */
+/** Registers a test of a scenario. */
 export type Register = (name: string, body: () => void | Promise<void>) => void;
 
 /** Tests that share what earlier ones made. */
@@ -7,16 +7,21 @@ export interface Scenario {
   readonly step: Register;
   /** Only looks: it needs the steps before it, and nothing depends on it. */
   readonly check: Register;
+  /** Writes what was measured, at the end, if every test has run and passed. It is no test. */
+  readonly record: (write: () => void) => void;
   /** Whether everything passed so far. */
   readonly passed: () => boolean;
 }
 
-/** Begins a story; its tests run in the order in which they are registered. */
+/** Begins a scenario; its tests run in the order in which they are registered. */
 export function createScenario(): Scenario {
   let failedStep: string | undefined;
   let passed = true;
+  let left = 0;
   const register = (name: string, isStep: boolean, body: () => void | Promise<void>) => {
+    left += 1;
     test(name, async () => {
+      left -= 1;
       if (failedStep !== undefined) throw createSkipError(failedStep);
       const passedBefore = passed;
       // Set first: jest ends what takes too long without coming back here.
@@ -33,6 +38,11 @@ export function createScenario(): Scenario {
     },
     check: (name, body) => {
       register(name, false, body);
+    },
+    record: (write) => {
+      afterAll(() => {
+        if (passed && left === 0) write();
+      });
     },
     passed: () => passed,
   };

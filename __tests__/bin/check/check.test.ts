@@ -72,7 +72,7 @@ test("check's pods meet the restricted Pod Security level, and its DaemonSet tol
 });
 
 /** Output of kubectl 1.36 and of busybox 1.35 and 1.37, and how check reports it. */
-test.each<[about: string, words: string, answer: string | ReturnType<typeof refusal>, said: RegExp]>([
+test.each<[about: string, words: string, answer: string | ReturnType<typeof refusal>, expected: RegExp]>([
   [
     "an unreachable API",
     "get nodes",

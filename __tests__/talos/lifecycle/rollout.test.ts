@@ -20,7 +20,7 @@ function synthRollout(changes: Partial<ClusterFile> = {}) {
     });
   });
   const body = only(json, "null_resource", "rollout");
-  return { json, body, triggers: getTriggers(json, body), told: getStepInput(body, "roll-out", json) };
+  return { json, body, triggers: getTriggers(json, body), input: getStepInput(body, "roll-out", json) };
 }
 const unchanged = synthRollout();
 
@@ -51,18 +51,18 @@ test.each<[string, ClusterFile["manifests"]]>([
 });
 
 test("the rollout upgrades Talos when the cluster file sets a version, not when the default changes", () => {
-  expect(unchanged.told.roles.worker).toMatchObject({ version: "", schematic: "" });
-  const output = { talos: { version: "v1.13.8" }, image: { schematic: {} } };
-  expect(listChangedTriggers(output)).toEqual(NAMES);
+  expect(unchanged.input.roles.worker).toMatchObject({ version: "", schematic: "" });
+  const versions = { talos: { version: "v1.13.8" }, image: { schematic: {} } };
+  expect(listChangedTriggers(versions)).toEqual(NAMES);
   const schematic = expect.stringMatching(/^[0-9a-f]{64}$/) as string;
-  expect(synthRollout(output).told.roles.worker).toMatchObject({ version: "v1.13.8", schematic });
+  expect(synthRollout(versions).input.roles.worker).toMatchObject({ version: "v1.13.8", schematic });
 });
 
 // Nodes keep what they have of it, until all of them are upgraded together.
 test("a new Kubernetes version changes only the rollout's kubernetes trigger, not those of nodes", () => {
   expect(listChangedTriggers({ kubernetes: { version: "v1.36.2" } })).toEqual(["kubernetes"]);
-  expect(synthRollout({ kubernetes: { version: "v1.36.2" } }).told.kubernetes).toBe("v1.36.2");
-  expect(unchanged.told.kubernetes).toBe("");
+  expect(synthRollout({ kubernetes: { version: "v1.36.2" } }).input.kubernetes).toBe("v1.36.2");
+  expect(unchanged.input.kubernetes).toBe("");
 });
 
 test("a node's rollout trigger includes its server ID, so a replaced server is checked again", () => {
@@ -70,7 +70,7 @@ test("a node's rollout trigger includes its server ID, so a replaced server is c
 });
 
 test("the rollout step gets each node's hash, and the values shared by a role only once", () => {
-  const { changes, roles, endpoint } = unchanged.told;
+  const { changes, roles, endpoint } = unchanged.input;
   expect(changes.map(({ node, mark }) => [node, mark])).toEqual(
     NAMES.map((name) => [name, expect.stringMatching(new RegExp(`^\\$\\{local\\..*\\["${name}"\\]\\}$`)) as string]),
   );
@@ -80,9 +80,9 @@ test("the rollout step gets each node's hash, and the values shared by a role on
 });
 
 test("the rollout step gets allowReboots, the timeouts and each pool's maxUnavailable", () => {
-  expect(unchanged.told).toMatchObject({ allowReboots: false, maxUnavailable: { general: 1 } });
+  expect(unchanged.input).toMatchObject({ allowReboots: false, maxUnavailable: { general: 1 } });
   const workers = { general: pool({ count: 4, maxUnavailable: "50%" }) };
-  const { told: stepInput } = synthRollout({
+  const { input: stepInput } = synthRollout({
     workers,
     talos: { allowReboots: true },
     timeouts: { nodesReady: 5, drain: 7 },
