@@ -43,14 +43,14 @@ const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonl
   ["steps", STEPS, [STEPS, RUNTIME, NODE, LIBRARIES]],
   ["assets", /^constructs\/assets\.ts$/, [NODE]],
   ["config", CONFIG, [CONFIG, NODE, /^(yaml|zod|semver|ip-address)$/]],
-  ["machine", MACHINE, [MACHINE, CONFIG, ASSETS, NODE, /^yaml$/]],
+  ["machine", MACHINE, [MACHINE, CONFIG, ASSETS, /^runtime\/node\/spec$/, NODE, /^yaml$/]],
   [
     "review",
     /^constructs\/review\//,
     [/^constructs\/review\//, /^constructs\/openstack\/firewall\/rules$/, MACHINE, CONFIG],
   ],
   ["load", /^constructs\/load\.ts$/, [CONFIG, MACHINE, NODE]],
-  ["core", CORE, [CORE, CONFIG, ASSETS, NODE, CDKTF]],
+  ["core", CORE, [CORE, CONFIG, ASSETS, STEPS, NODE, CDKTF]],
   [
     "openstack",
     /^constructs\/openstack\//,
@@ -59,12 +59,24 @@ const LAYERS: readonly (readonly [layer: string, files: RegExp, allowed: readonl
   [
     "dns",
     /^constructs\/dns\//,
-    [/^constructs\/dns\//, CONTRACTS, CORE, CONFIG, ASSETS, CDKTF, /^@cdktf\/provider-(null|openstack)\/./],
+    [/^constructs\/dns\//, CONTRACTS, CORE, CONFIG, ASSETS, STEPS, CDKTF, /^@cdktf\/provider-(null|openstack)\/./],
   ],
   [
     "talos",
     /^constructs\/talos\//,
-    [/^constructs\/talos\//, CONTRACTS, CORE, MACHINE, CONFIG, ASSETS, NODE, CDKTF, /^@cdktf\/provider-null\/./],
+    [
+      /^constructs\/talos\//,
+      CONTRACTS,
+      CORE,
+      MACHINE,
+      CONFIG,
+      ASSETS,
+      STEPS,
+      RUNTIME,
+      NODE,
+      CDKTF,
+      /^@cdktf\/provider-null\/./,
+    ],
   ],
   ["guard", /^constructs\/guard\//, [/^constructs\/guard\//, CONTRACTS, CORE, CONFIG, CDKTF, BINDINGS]],
   [
@@ -85,8 +97,7 @@ const findLayer = (file: string) => LAYERS.find(([, pattern]) => pattern.test(fi
 
 test.each(files)("%s imports only modules that its layer allows", (file) => {
   const [, , ofLayer = []] = findLayer(file) ?? [];
-  // Another test checks what constructs take from there.
-  const allowed = constructs.includes(file) ? [...ofLayer, RUNTIME, STEPS] : ofLayer;
+  const allowed = [...ofLayer, COMMON];
   expect(readImports(file).filter((from) => !allowed.some((pattern) => pattern.test(from)))).toEqual([]);
 });
 
@@ -103,7 +114,7 @@ test("nothing in constructs imports a test, a tool or main.ts", () => {
 // A synth writes the steps beside the JSON as one program, and runs none.
 test("constructs import only types from steps", () => {
   const lines = constructs.flatMap(
-    (file) => read(file).match(/^import [^;]* from "[./]*\/(steps|runtime(?!\/common))\b[^"]*";$/gm) ?? [],
+    (file) => read(file).match(/^(?:import|export) [^;]* from "[./]*\/(steps|runtime(?!\/common))\b[^"]*";$/gm) ?? [],
   );
   expect(lines.length).toBeGreaterThan(0);
   expect(lines.filter((line) => !line.startsWith("import type "))).toEqual([]);
@@ -127,13 +138,16 @@ test("a directory of bin/lib imports only from shared ones below it", () => {
   expect(wrong).toEqual([]);
 });
 
-test("steps run only a fixed list of programs, without bash or GNU-only tools", () => {
-  const calls = steps.flatMap((file) => [...read(file).matchAll(/\b(?:program: |\w*spawn\w*\()"([^"]+)"/g)]);
+// They have to run on Alpine and macOS too.
+test("steps and commands run only a fixed list of programs, without bash or GNU-only tools", () => {
+  const calls = [...steps, ...commands].flatMap((file) => [
+    ...read(file).matchAll(/\b(?:program: |\w*spawn\w*\()"([^"]+)"/g),
+  ]);
   const programs = new Set(calls.map(([, program]) => program));
-  expect([...programs].sort().join(" ")).toBe("/bin/ps dig git kubectl nsupdate sh ssh talosctl tofu");
+  expect([...programs].sort().join(" ")).toBe("/bin/ps dig git kubectl nsupdate rclone sh ssh talosctl tofu");
 });
 
-// The steps have to run on Alpine and macOS too.
+// Files in a cycle are one idea that was cut in two, also where they share only types.
 test("constructs, runtime, steps and commands have no import cycles", () => {
   const imports = new Map(
     [...files, ...commands].map((file) => [

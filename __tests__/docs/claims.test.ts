@@ -70,14 +70,19 @@ test("every docs page that a message refers to is shipped in the package", () =>
 test("docs/commands.md has every variable that operators set", () => {
   // Read by a program, or explained in a command's help.
   const patterns = {
-    bin: /process\.env\["(\w+)"\]|^ {2,}([A-Z]+(?:_[A-Z]+)+): "[^" ]+ /gm,
+    bin: /process\.env\["(\w+)"\]|^ {2,}([A-Z]+(?:_[A-Z]+)+): "/gm,
     runtime: /process\.env\["(\w+)"\]/g,
     steps: /process\.env\["(\w+)"\]/g,
   };
   const variables = Object.entries(patterns).flatMap(([directory, pattern]) =>
     readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts"))
-      .flatMap((file) => [...read(join(directory, file)).matchAll(pattern)].map(([, a, b]) => a ?? b ?? "")),
+      // The variables that it sets for rclone look like those of a help text.
+      .flatMap((file) =>
+        [...read(join(directory, file)).matchAll(file === "lib/cluster/snapshots.ts" ? patterns.steps : pattern)].map(
+          ([, a, b]) => a ?? b ?? "",
+        ),
+      ),
   );
   expect(variables).toEqual(expect.arrayContaining(["CLUSTER_FILE", "FORCE_NODES"]));
   const page = read("docs/commands.md");

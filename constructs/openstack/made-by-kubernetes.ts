@@ -1,5 +1,4 @@
 import { Construct } from "constructs";
-import type { StepInput } from "../../steps";
 import type { ICloud, INodeNetwork } from "../contracts";
 import { step } from "../core/step";
 import { TerraformData } from "../core/terraform-data";
@@ -41,7 +40,7 @@ export class MadeByKubernetes extends Construct {
   public constructor(scope: Construct, id: string, props: MadeByKubernetesProps) {
     super(scope, id);
     const { cluster, cloud, network, clusterMarker } = props;
-    const input: StepInput<"remove-made-by-kubernetes"> = {
+    const input: Parameters<typeof step<"remove-made-by-kubernetes">>[2] = {
       cluster,
       clusterMarker,
       // The provider may be created after the cluster.
