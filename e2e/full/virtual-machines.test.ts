@@ -167,7 +167,11 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
       const wipe = ["--graceful=false", "--reboot", "--wait=false", "--system-labels-to-wipe=STATE,EPHEMERAL"];
       const identity = () => field("identities.cluster.talos.dev", "local", "nodeId");
       const before = await identity();
-      await new Console(await getServer(WORKER)).expectOutputAfter(() => talosctl("reset", ...wipe), ...BOOT);
+      const serial = new Console(await getServer(WORKER));
+      const output = await serial.expectOutputAfter(() => talosctl("reset", ...wipe), ...BOOT);
+      // Talos also reboots after a reset that failed.
+      expect(output).toMatch(/phase resetSpec \(.*\): done/);
+      expect(await talosctl("get", "extensions")).toContain(schematicId(SECOND));
       expect(await identity()).not.toBe(before);
     });
 

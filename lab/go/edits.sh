@@ -54,7 +54,7 @@ edit_machined() { # MODULE
   edit_talos "$1" && edit_containerd "$1" || return 1
   case $1 in
     talos-1.13/*) edit_coredns_fork "$1" ;;
-    *) edit_rtnetlink "$1" && edit_encryption "$1" && edit_config_drive "$1" ;;
+    *) edit_rtnetlink "$1" && edit_encryption "$1" && edit_config_drive "$1" && edit_wipe "$1" ;;
   esac
 }
 
@@ -73,6 +73,14 @@ edit_config_drive() { # MODULE
   local file=$EDITED/$1/talos/internal/app/machined/pkg/runtime/v1alpha1/platform/internal/blockutils/blockutils.go
   edit "$file" 's/^func ReadFromVolume(.*/&\n\tturn <- struct{}{}\n\tdefer func() { <-turn }()/' &&
     echo 'var turn = make(chan struct{}, 1)' >>"$file"
+}
+
+# A wipe makes Talos probe the partition every 100 ms, and the kernel deletes no partition that is open. On an emulated
+# processor the probes take most of that time, so here a reset tries again.
+edit_wipe() { # MODULE
+  local partition=$EDITED/$1/talos/internal/pkg/partition
+  cp "$GO_MODULES/shims/partition_retry.go" "$partition/zz_lab.go" &&
+    edit "$partition/wipe.go" 's/if err = pt.Write(); err != nil {/if err = labRetryWhileBusy(pt.Write, log); err != nil {/'
 }
 
 # Talos in container mode refuses reboot, upgrade and rollback, and a graceful reset forgets to drain and to leave etcd:

@@ -29,9 +29,10 @@ export class Console {
     this.file = join(getLabDirectory(), "state", "log", "hv", `machine-${name}-${id.slice(0, 8)}.log`);
   }
 
-  /** Does something, and waits until the console has said these texts since, in this order. */
-  public async expectOutputAfter(act: () => Promise<unknown>, ...texts: readonly string[]): Promise<void> {
-    let from = (await this.read()).length;
+  /** Does something, and waits until the console has said these texts since, in this order. Returns all that it said. */
+  public async expectOutputAfter(act: () => Promise<unknown>, ...texts: readonly string[]): Promise<string> {
+    const start = (await this.read()).length;
+    let from = start;
     await act();
     for (const text of texts) {
       from = await waitUntil(`"${text}" in ${this.file}`, EMULATED_SECONDS, async () => {
@@ -39,6 +40,7 @@ export class Console {
         return at < 0 ? undefined : at + text.length;
       });
     }
+    return (await this.read()).slice(start);
   }
 
   private read(): Promise<string> {
