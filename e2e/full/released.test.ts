@@ -1,3 +1,4 @@
+import type { ClusterFile } from "../../constructs/config/cluster";
 import { plan } from "../edits/plan";
 import { Checkout } from "../lab/checkout";
 import { buildFlannelFile, CLUSTER, readMirrorPatch, WORKERS } from "../lab/cluster";
@@ -17,17 +18,22 @@ import { volumes as listVolumes } from "./support/volumes";
 const STATEFUL_RESOURCES =
   /compute_instance|_port_v2|floatingip|network_v2|subnet|router|volume|loadbalancer|recordset/;
 
-/** A cluster file that all releases read. */
-const buildFile = (project: LabProject, factoryUrl: string) => {
+/** One control plane, and one worker with a volume. */
+const buildSmallFile = (project: LabProject, factoryUrl: string) => {
   const { controlPlane, workers, ...file } = buildFlannelFile(project, factoryUrl);
   return {
     ...file,
-    ...RELEASE_DEFAULTS,
     cni: { kind: "flannel" as const },
     controlPlane: { ...controlPlane, count: 1 },
     workers: { general: { ...workers.general, count: 1, volumes: [{ name: "data", sizeGiB: 1 }] } },
   };
 };
+
+/** A cluster file that all releases read. */
+const buildFile = (project: LabProject, factoryUrl: string) => ({
+  ...buildSmallFile(project, factoryUrl),
+  ...RELEASE_DEFAULTS,
+});
 
 describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) => {
   const scenario = createScenario();
@@ -97,30 +103,30 @@ describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) =>
 /** Talos takes it over by a reboot only. */
 const REBOOT = { machine: { env: { GRPC_GO_LOG_SEVERITY_LEVEL: "info" } } };
 
-/** When an apply of a release is killed, and what is changed by it; a first apply changes nothing. */
-const KILLS = {
-  "a first apply": { moment: /the Kubernetes API on /, change: undefined },
-  "a change of running nodes": {
-    moment: /e2e-general-0 reboots for its machine config/,
-    change: {
-      talos: { ...RELEASE_DEFAULTS.talos, allowReboots: true },
-      patches: { global: [readMirrorPatch(), REBOOT] },
-    },
-  },
-};
+/** Which apply of which release is killed, and at which line. */
+const KILLS = ["60e8eaa", "c3bdb107"].flatMap((commit) => [
+  { commit, what: "a first apply", moment: /the Kubernetes API on /, isChange: false },
+  { commit, what: "a change of running nodes", moment: /e2e-general-0 reboots for its machine config/, isChange: true },
+]);
 
-describe.each(Object.entries(KILLS))("%s by 60e8eaa is killed", (_, { moment, change }) => {
+describe.each(KILLS)("$what by $commit is killed", ({ commit, moment, isChange }) => {
   const scenario = createScenario();
   const { step } = scenario;
-  const run = useRunWith(buildFile, scenario);
+  // Only c3bdb107 supports the versions that the lab has built anyway.
+  const needsOldVersions = commit !== "c3bdb107";
+  const run = useRunWith<ClusterFile>(needsOldVersions ? buildFile : buildSmallFile, scenario);
 
   step("the current version completes a killed apply of an earlier release, and keeps the servers", async () => {
-    await prepareReleases(run.project);
-    const sources = checkOutRelease(RELEASED["state format 2"], run.project.directory);
+    if (needsOldVersions) await prepareReleases(run.project);
+    const sources = checkOutRelease(commit, run.project.directory);
     const released = new Checkout(run.project, "released", CLUSTER, sources);
     await released.prepare(run.file);
-    const file = { ...run.file, ...change };
-    if (change !== undefined) {
+    const change = {
+      talos: { ...run.file.talos, allowReboots: true },
+      patches: { global: [readMirrorPatch(), REBOOT] },
+    };
+    const file = isChange ? { ...run.file, ...change } : run.file;
+    if (isChange) {
       await released.tofu("apply", "-input=false", "-auto-approve");
       await released.synth(file);
     }
@@ -136,13 +142,13 @@ describe.each(Object.entries(KILLS))("%s by 60e8eaa is killed", (_, { moment, ch
       [...made.values()].map(({ id }) => id).sort(),
     );
     // The machine that had the cluster made has its kubeconfig.
-    const client = (change === undefined ? run.first : released).client();
+    const client = (isChange ? released : run.first).client();
     const nodes = [...(await client.nodes()).values()];
     expect(nodes.map((node) => [isReady(node), node.spec.unschedulable ?? false])).toEqual([
       [true, false],
       [true, false],
     ]);
-    if (change !== undefined) {
+    if (isChange) {
       const addresses = Object.values(
         await getNodeAddresses(
           run.project.cloud,
