@@ -95,6 +95,7 @@ describe("a later restore gets a revision above any that clients have seen", () 
 
 test.each([
   ["damaged", Buffer.concat([SNAPSHOT.subarray(0, 5000), Buffer.from("x"), SNAPSHOT.subarray(5001)]), "is damaged: "],
+  ["no longer than a checksum", Buffer.alloc(32), "is damaged: "],
   ["not an etcd database", Buffer.alloc(1024, "pages"), "cannot be restored: it is not a database of etcd"],
   ["truncated", DATABASE.subarray(0, 8192), "cannot be restored: it is incomplete"],
   ["a database without its last page", DATABASE.subarray(0, -4096), "cannot be restored: it is incomplete: it has "],

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import {
   closeSync,
   createReadStream,
@@ -13,6 +12,7 @@ import {
 import { chmod, copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { REVISIONS_PER_SECOND } from "../../../runtime/cluster/revision";
+import { hashFile } from "../../../runtime/files";
 import { Failure, getMessage } from "../../../runtime/result";
 import { BoltFile } from "./bolt";
 
@@ -56,7 +56,7 @@ export async function bumpRevision(snapshot: string, copy: string): Promise<bigi
   const { size } = statSync(snapshot);
   // A database file copied from a control plane has no checksum.
   const length = size % 512 === CHECKSUM_BYTES ? size - CHECKSUM_BYTES : size;
-  if (length < size && (await hashFile(snapshot, length)).compare(await readTail(snapshot, length)) !== 0) {
+  if (length < size && (await hashFile(snapshot, length)) !== (await readTail(snapshot, length)).toString("hex")) {
     throw new Failure(`${snapshot} is damaged: its content does not match the SHA-256 at its end`);
   }
   // The copy may replace the snapshot itself, so it gets its name when it is complete. Until then it has the snapshot's permissions,
@@ -93,17 +93,11 @@ async function bumpInPlace(path: string): Promise<bigint> {
     database.put("meta", Buffer.from("scheduledCompactRev"), encodeRevision(revision));
     const end = database.commit();
     ftruncateSync(file, end);
-    writeSync(file, await hashFile(path, end), 0, CHECKSUM_BYTES, end);
+    writeSync(file, await hashFile(path, end), end, "hex");
     return revision;
   } finally {
     closeSync(file);
   }
-}
-
-async function hashFile(file: string, length: number): Promise<Buffer> {
-  const hash = createHash("sha256");
-  for await (const part of createReadStream(file, { end: length - 1 })) hash.update(part as Buffer);
-  return hash.digest();
 }
 
 async function readTail(file: string, start: number): Promise<Buffer> {
