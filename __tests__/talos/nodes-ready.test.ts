@@ -1,7 +1,8 @@
+import { ref, Token } from "cdktf";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { NodesReady, type NodesReadyProps } from "../../constructs/talos/nodes-ready";
 import { createClusterApi, createTestNode } from "../support/api";
-import { buildFile, getStepInput, getBlockName, only, synth, synthCluster } from "../support/synth";
+import { buildFile, getBlockName, getStepInput, only, synth, synthCluster } from "../support/synth";
 
 const synthStack = (changes: Partial<NodesReadyProps> = {}) =>
   synth((stack) => {
@@ -62,4 +63,9 @@ test("rolloutFollows is false for a standalone NodesReady and true in a full clu
   expect(getStepInput(synthNodesReady(), "nodes-ready").rolloutFollows).toBe(false);
   const ofCluster = only(synthCluster(buildFile()), "null_resource", "nodes_ready");
   expect(getStepInput(ofCluster, "nodes-ready").rolloutFollows).toBe(true);
+});
+
+test("zones that are given as a list token reach the step", () => {
+  const zones = Token.asList(ref("var.zones"));
+  expect(getStepInput(synthNodesReady({ zones }), "nodes-ready").zones).toMatch(/regexall\(.*join\(.*var\.zones/s);
 });

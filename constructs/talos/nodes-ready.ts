@@ -1,4 +1,4 @@
-import type { ITerraformDependable } from "cdktf";
+import { Fn, type ITerraformDependable, Token } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { StepInput } from "../../steps";
@@ -53,6 +53,7 @@ export class NodesReady extends Construct {
     super(scope, id);
     const { zones = [], nodeZones = [] } = props;
     const hasZones = zones.length + nodeZones.length > 0;
+    const table = Token.isUnresolved(zones) ? Fn.join("\n", [...zones]) : zones.join("\n");
     this.done = new Resource(this, "Resource", {
       triggers: {
         nodes: props.api.nodes.map(({ name }) => name).join(" "),
@@ -64,7 +65,7 @@ export class NodesReady extends Construct {
         step(this, "nodes-ready", {
           ...getClusterInput(props.api),
           cni: props.cni,
-          zones: nodeZones.length > 0 ? toLocal(this, "zones", nodeZones) : parseTable("zones", zones.join("\n")),
+          zones: nodeZones.length > 0 ? toLocal(this, "zones", nodeZones) : parseTable("zones", table),
           talosconfig: props.talosconfigPath,
           timeoutSeconds: props.timeoutSeconds,
           rolloutFollows: props.rolloutFollows ?? false,
