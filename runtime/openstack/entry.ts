@@ -74,6 +74,7 @@ export function readCloudEntries(file: string, key = "clouds"): ReadonlyMap<stri
       Object.entries(all).map(([name, value]) => [name, parseEntry(parseMapping(value, name), name, file)]),
     );
   } catch (error) {
+    // A Failure names the file already.
     if (error instanceof Failure) throw error;
     throw new Failure(`${file} cannot be read: ${getMessage(error)}`);
   }

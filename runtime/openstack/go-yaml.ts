@@ -1,5 +1,4 @@
 import { visit } from "yaml";
-import { Failure } from "../result";
 import { parseSecretYaml } from "../secret-yaml";
 
 /** An unquoted scalar, which is read as a string, a boolean or null, depending on the expected type. */
@@ -51,7 +50,7 @@ const isNull = (value: unknown): boolean =>
 export function parseString(value: unknown, name: string): string | undefined {
   if (isNull(value)) return undefined;
   const text = value instanceof Plain ? value.text : value;
-  if (typeof text !== "string") throw new Failure(`${name} must be a string; put it in quotes`);
+  if (typeof text !== "string") throw new Error(`${name} must be a string; put it in quotes`);
   return text === "" ? undefined : text;
 }
 
@@ -64,7 +63,7 @@ export function parseBoolean(value: unknown, name: string): boolean | undefined 
     if (/^(y|Y|yes|Yes|YES|on|On|ON)$/.test(text)) return true;
     if (/^(n|N|no|No|NO|off|Off|OFF)$/.test(text)) return false;
   }
-  throw new Failure(`${name} must be true or false, without quotes`);
+  throw new Error(`${name} must be true or false, without quotes`);
 }
 
 /** True for a mapping, false for strings and lists. */
@@ -74,13 +73,13 @@ export const isMapping = (value: unknown): value is Mapping =>
 /** A mapping; empty if it is missing. */
 export function parseMapping(value: unknown, name: string): Mapping {
   if (isNull(value)) return {};
-  if (!isMapping(value)) throw new Failure(`${name} must be a mapping`);
+  if (!isMapping(value)) throw new Error(`${name} must be a mapping`);
   return value;
 }
 
 /** A list; empty if it is missing. */
 export function parseList(value: unknown, name: string): readonly unknown[] {
   if (isNull(value)) return [];
-  if (!Array.isArray(value)) throw new Failure(`${name} must be a list`);
+  if (!Array.isArray(value)) throw new Error(`${name} must be a list`);
   return value;
 }

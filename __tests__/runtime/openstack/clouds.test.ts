@@ -68,6 +68,16 @@ test("an invalid clouds.yaml is reported by line number only, since the line may
   );
 });
 
+test.each([
+  ["text", "it must be a mapping"],
+  ["clouds: { blue: { auth: { password: [a] } } }", "blue.auth.password must be a string"],
+])("a value of the wrong type in clouds.yaml is reported with the name of the file: %s", (text, expected) => {
+  const file = write("clouds.yaml", text);
+  expect(() => resolveCredentials({ cloud: "blue" }, { OS_CLIENT_CONFIG_FILE: file })).toThrow(
+    `clouds.yaml cannot be read: ${expected}`,
+  );
+});
+
 const loadEntry =
   (keys: string, variables: NodeJS.ProcessEnv = {}) =>
   () =>
