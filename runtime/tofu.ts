@@ -1,10 +1,12 @@
 import { type Command, type ExecResult, explainFailure, programs } from "./exec";
-import { err, ok, type Result } from "./result";
+import { err, getMessage, ok, type Result } from "./result";
 import { runningTofu } from "./supervisor";
 
 /** Runs OpenTofu: the one in PATH or, if that fails in a step, the one that runs the step. `reason` says why it has failed. */
 export async function runTofu(call: Omit<Command, "program">): Promise<ExecResult & { readonly reason?: string }> {
-  let result = await programs.run({ ...call, program: "tofu" });
+  // For example, a file that is not executable.
+  const toFailed = (error: unknown): ExecResult => ({ status: 1, stdout: "", stderr: getMessage(error) });
+  let result = await programs.run({ ...call, program: "tofu" }).catch(toFailed);
   if (result.status !== 0 && runningTofu.program !== "") {
     const other = await programs.run({ ...call, program: runningTofu.program });
     if (other.status !== "missing") result = other;

@@ -1,4 +1,4 @@
-import { isInState } from "../../runtime/tofu";
+import { isInState, runTofu } from "../../runtime/tofu";
 import { Operator, refusal } from "../support/operator";
 
 const CLUSTER_MARKER = "terraform_data.members_whole_6E43DA66";
@@ -46,4 +46,9 @@ test("isInState returns an error if the state cannot be read", async () => {
 test("isInState returns an error for an empty state list, so that no step mistakes it for a destroy", async () => {
   operator.install("tofu", () => "");
   expect(await isInState(CLUSTER_MARKER)).toMatchObject({ ok: false });
+});
+
+test("a tofu that cannot be started is a failed run with a reason", async () => {
+  operator.install("tofu", () => Promise.reject(new Error("spawn tofu EACCES")));
+  expect(await runTofu({ args: ["version"], timeoutSeconds: 5 })).toMatchObject({ reason: "spawn tofu EACCES" });
 });

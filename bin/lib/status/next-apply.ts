@@ -26,7 +26,9 @@ export async function planNextApply(resolved: ResolvedFile, directory: string): 
   }
   const args = ["plan", "-refresh=false", "-lock=false", "-input=false", "-json"];
   const result = await runTofu({ args: [`-chdir=${directory}`, ...args], timeoutSeconds: 30 });
-  if (result.reason !== undefined) return { reason: summarizeErrors(result.stdout) || result.reason };
+  // At the time limit, the output may end in the middle of a line.
+  if (result.reason !== undefined)
+    return { reason: (result.status === "late" ? "" : summarizeErrors(result.stdout)) || result.reason };
   const planMessages = parseMessages(result.stdout);
   const changes = planMessages.find(({ type }) => type === "change_summary")?.changes;
   if (changes === undefined) return { reason: `tofu has made no plan for ${name}` };
