@@ -33,7 +33,7 @@ export interface HttpResponse {
 export class UntrustedError extends Failure {}
 
 /** A server that did not answer, and may do so later. */
-export class UnreachableError extends Error {}
+export class UnreachableError extends Failure {}
 
 /** Limits of a response: time in total, and size. */
 const REQUEST_TIMEOUT = 60;
@@ -161,7 +161,8 @@ export async function sendWithRetry(attempt: () => Promise<HttpResponse>): Promi
       const response = await attempt();
       if (response.status < 500 || tries === MAX_ATTEMPTS) return response;
     } catch (error) {
-      if (tries === MAX_ATTEMPTS || error instanceof Failure) throw error;
+      const isFinal = error instanceof Failure && !(error instanceof UnreachableError);
+      if (tries === MAX_ATTEMPTS || isFinal) throw error;
     }
     await clock.sleep(tries);
   }

@@ -40,8 +40,8 @@ export async function checkAll(...checks: readonly (() => Promise<Check>)[]): Pr
 /**
  * An error that the operator can resolve; the message says how.
  *
- * A plain `Error`, as constructs and Node throw it, counts as one too. Subclasses of this class exist only where a caller must tell errors apart. Any other
- * subclass of `Error` is a bug and is printed with its stack trace.
+ * Subclasses exist only where a caller must tell errors apart. Commands print a plain `Error`, as constructs and Node throw it, in the
+ * same way. Any other error is printed as a bug.
  */
 export class Failure extends Error {}
 

@@ -1,7 +1,9 @@
 import dns from "node:dns";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
-import { fetchText, sendWithRetry, send } from "../../runtime/http";
+import { fetchText, send, sendWithRetry } from "../../runtime/http";
+import { Failure } from "../../runtime/result";
+import { clock } from "../../runtime/wait";
 import { PKI } from "../support/logins/cloud";
 import { LoopbackServer } from "../support/loopback";
 import { Operator } from "../support/operator";
@@ -157,6 +159,14 @@ test("an HTTP error names the URL, but neither the query nor the body", async ()
   await expect(send("POST", `${site.url}/a?token=secret`, { authorization: "secret" }, "secret")).rejects.toThrow(
     new Error(`POST ${site.url}/a: socket hang up`),
   );
+});
+
+test("a server that drops every connection is tried four times, and is reported as a Failure", async () => {
+  site.answers = { "/a": (response) => response.destroy() };
+  const sleep = jest.spyOn(clock, "sleep").mockResolvedValue();
+  await expect(sendWithRetry(() => send("GET", `${site.url}/a`))).rejects.toBeInstanceOf(Failure);
+  sleep.mockRestore();
+  expect(site.requests).toHaveLength(4);
 });
 
 test("a response that does not finish in time fails with a timeout", async () => {

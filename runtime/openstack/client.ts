@@ -148,7 +148,7 @@ export class OpenStack {
       this.resolveUrl(service, path) ?? (service === "identity" ? this.findInCatalogue(service, path) : undefined);
     if (address === undefined) {
       const where = this.region === undefined ? "" : ` of region ${this.region}`;
-      throw new Error(`the cloud has no ${service} service in its catalogue${where}`);
+      throw new Failure(`the cloud has no ${service} service in its catalogue${where}`);
     }
     const { body } = options;
     const headers = {
