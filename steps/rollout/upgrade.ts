@@ -7,6 +7,7 @@ import { getMinor } from "../../runtime/cluster/versions";
 import { areMounted } from "../../runtime/cluster/volumes";
 import { log } from "../../runtime/log";
 import { describeRelease, getRelease, isDesiredRelease, resolveInstaller } from "../../runtime/node/release";
+import { isUnmounting } from "../../runtime/node/without-volumes";
 import { type Check, err, Failure, isNo, no, OK, ok, type Result, type Status, unwrap } from "../../runtime/result";
 import { clock, waitFor } from "../../runtime/wait";
 import { getVolumeNames } from "./compare";
@@ -129,7 +130,13 @@ export async function preserveRelease({ cluster }: Rollout, { node, desired }: N
   if (!bootId.ok) return bootId;
   const pending = await readInstallation(cluster, node, bootId.value);
   if (!pending.ok) return pending;
-  if (pending.value.installer === "") return OK;
+  // A node that only unmounts has no installer yet; the rollout that follows has.
+  if (pending.value.installer === "" || isUnmounting(desired)) return OK;
+  if (desired.installer === "") {
+    throw new Failure(
+      `${name} may boot another version of Talos next time, and there is no installer for its current one. Set talos.installer, then apply again; after that, you can remove it`,
+    );
+  }
   const running = await getRelease(cluster, address);
   if (!running.ok) return running;
   log.info(`${name} would boot another version of Talos next time, so its current version is installed again`);

@@ -3,12 +3,12 @@ import type { NodeSpec } from "../../../runtime/node/spec";
 import { CONFIG, FakeCluster, UNHEALTHY_SERVICE } from "../../support/fake-cluster";
 import { refusal } from "../../support/operator";
 import {
+  enableBackup,
   readChangedNodes,
   recordFailedNodes,
-  trackTouchedNodes,
   type RolloutChanges,
   runRollout,
-  enableBackup,
+  trackTouchedNodes,
 } from "../../support/rollout";
 
 let cluster: FakeCluster;
@@ -260,6 +260,14 @@ describe("resuming a killed upgrade", () => {
     expect((await apply({ version: "v1.13.9" })).failure).toBeUndefined();
     expect([getWorker().boots, getWorker().installed]).toEqual([0, ["v1.13.9", "old"]]);
     expect(getWorker().annotations[INSTALLED]).toBeUndefined();
+  });
+
+  test("if the installer is reverted too, the apply asks for one, and then reinstalls the old version", async () => {
+    install("v1.13.10");
+    expect((await apply({ version: "", installer: "" })).failure).toContain("Set talos.installer, then apply again");
+    expect(listActions()).not.toContain("upgrade");
+    expect((await apply({ version: "" })).failure).toBeUndefined();
+    expect([getWorker().boots, getWorker().installed]).toEqual([0, ["v1.13.9", "old"]]);
   });
 
   test("if an installation timed out and is reverted, the old version is reinstalled without a reboot", async () => {
