@@ -66,7 +66,7 @@ async function main([snapshot = ""]: readonly string[], to: string | undefined):
     const remedy = `npm run restore -- --to FILE ${snapshot}, then apply your own stack with RESTORE_FROM=FILE`;
     throw new Failure(`${path} is not the stack of a single cluster: ${remedy}`);
   }
-  const file = join(createWorkDirectory(config), "raised.snapshot");
+  const file = join(createWorkDirectory(config), "bumped.snapshot");
   await prepare(snapshot, file);
   const args = [`-chdir=${path}`, "apply", `-replace=${BOOTSTRAP}`, ...buildReplaceOptions(stack, config)];
   isApplying = true;

@@ -25,14 +25,14 @@ test("apply.sh refuses a git tree that has no saved plan", () => {
   shell.runText(`rm kept/plan-${TREE}.age`, {});
   expect(apply()).toMatchObject({
     status: 1,
-    last: expect.stringMatching(/^error: nobody has planned these very files/) as unknown,
+    last: expect.stringMatching(/^error: there is no saved plan for these files/) as unknown,
   });
   expect(listApplies()).toEqual([]);
 });
 
 test("apply.sh does not apply a saved plan that the review now refuses", () => {
   shell.write("verdict", "would rebuild demo-general-0\n");
-  expect(apply()).toMatchObject({ status: 2, last: "error: the review does not let this plan pass" });
+  expect(apply()).toMatchObject({ status: 2, last: "error: the review refused this plan" });
   expect(listApplies()).toEqual([]);
 });
 

@@ -14,7 +14,7 @@ const runNightly = () => ({ status: runStep(shell, "nightly").status, report: sh
 test("nightly.sh exits with 0 for a healthy cluster without drift", () => {
   expect(runNightly()).toEqual({
     status: 0,
-    report: "## Status\n\n    demo  is well\n\n## The cloud is as the file wants it\n",
+    report: "## Status\n\n    demo  is well\n\n## The cloud matches the file\n",
   });
 });
 
@@ -37,6 +37,6 @@ test("nightly.sh exits with 1 and reports the error if the plan fails", () => {
   shell.stub("tofu", 'case "$*" in *" plan "*) echo "Error: no login" >&2; exit 1 ;; esac');
   expect(runNightly()).toMatchObject({
     status: 1,
-    report: expect.stringMatching(/cannot be told\n\n {4}Error: no login/) as unknown,
+    report: expect.stringMatching(/drift check failed\n\n {4}Error: no login/) as unknown,
   });
 });

@@ -28,7 +28,7 @@ test("plan.sh runs tofu init with -lockfile=readonly if there is a lock file", (
 test("plan.sh does not save a plan that the review refuses, and writes the reason to review.md", () => {
   shell.write("verdict", "would rebuild demo-general-0\n");
   const { status, last } = plan();
-  expect([status, last]).toEqual([2, "error: the plan is not kept, since its review does not let it pass"]);
+  expect([status, last]).toEqual([2, "error: the plan was not saved, since the review refused it"]);
   expect(shell.read("review.md")).toContain("would rebuild demo-general-0");
   expect(shell.exists(SAVED_PLAN)).toBe(false);
 });
@@ -54,7 +54,7 @@ test("plan.sh appends preflight problems to the review, and still succeeds", () 
 
 test("plan.sh fails on uncommitted changes before it runs npm or tofu", () => {
   shell.write("dirty", "");
-  expect(plan().last).toBe("error: files of this clone are not as they were committed");
+  expect(plan().last).toBe("error: this clone has uncommitted changes");
   expect(listCalls(shell, "npm", "tofu")).toEqual([]);
 });
 

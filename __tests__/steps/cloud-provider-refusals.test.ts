@@ -276,7 +276,7 @@ describe("objects that the apply did not create", () => {
   test("a VolumeSnapshotClass that a user creates while the CSI pods start is not overwritten", async () => {
     const theirs = buildObject("VolumeSnapshotClass", "cinder", { driver, deletionPolicy: "Retain" });
     cluster.answers.push(["get deployments,daemonsets --namespace", () => void cluster.objects.push(theirs)]);
-    expect((await apply({ volumes })).failure).toContain("VolumeSnapshotClass cinder of somebody else");
+    expect((await apply({ volumes })).failure).toContain("VolumeSnapshotClass cinder that this program did not create");
     expect(cluster.object("VolumeSnapshotClass", "cinder")).toBe(theirs);
   });
 

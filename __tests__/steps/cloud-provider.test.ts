@@ -392,7 +392,7 @@ describe("StorageClasses", () => {
   test("a user-created StorageClass with the same name stops the apply", async () => {
     cluster.objects.push({ kind: "StorageClass", metadata: { name: "cinder" } });
     expect((await run({ volumes: volumes() })).failure).toMatch(
-      /^the cluster already has a StorageClass cinder of somebody else: /,
+      /^the cluster already has a StorageClass cinder that this program did not create: /,
     );
   });
 });

@@ -172,7 +172,7 @@ export class CloudStub extends LoopbackServer {
     const [path = ""] = target.split("?");
     const result = this.answers.get(path);
     const given: unknown = typeof result === "function" ? (result as Responder)(target, method, headers) : result;
-    if (typeof given === "number") return reply(given, '{"error": {"message": "as the test wants it"}}', this.headers);
+    if (typeof given === "number") return reply(given, '{"error": {"message": "stubbed error"}}', this.headers);
     if (path === "/identity/v3/auth/tokens") return this.login(body);
     if (path.startsWith("/s3/")) return this.keep(method, target, headers, body);
     const all = given ?? DEFAULT_RESPONSES[path];

@@ -111,12 +111,12 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
     const before = plans();
     await forge.propose("replaces", withWorkerPatch("262145"));
     const planned = await job("a server that would be replaced", "plan", "replaces");
-    expect([planned.code, planned.text]).toEqual([2, expect.stringContaining("the plan is not kept")]);
+    expect([planned.code, planned.text]).toEqual([2, expect.stringContaining("the plan was not saved")]);
     expect(textOf(planned, "review.md")).toContain(SECOND);
     expect(plans()).toEqual(before);
     await forge.merge("replaces");
     const { code, text } = await job("the same, merged all the same", "apply");
-    expect([code, text]).toEqual([1, expect.stringContaining("nobody has planned these very files")]);
+    expect([code, text]).toEqual([1, expect.stringContaining("there is no saved plan for these files")]);
   });
 
   step("the plan and apply jobs succeed on main once the server is untainted", async () => {
@@ -126,7 +126,7 @@ describe("a pipeline: every job has a clone of its own, and what the forge gives
   });
 
   step("the nightly job reports no drift for an unchanged cluster", async () => {
-    expect(textOf(await passes("a night", "nightly"), "report.md")).toContain("The cloud is as the file wants it");
+    expect(textOf(await passes("a night", "nightly"), "report.md")).toContain("The cloud matches the file");
   });
 
   check("the nightly job reports a security group that was renamed by hand", async () => {

@@ -23,20 +23,20 @@ async function main() {
   const there = (await api(`${records}?name.exact=${encodeURIComponent(DNS_NAME)}&per_page=100`)).filter(
     ({ name, type }) => name === DNS_NAME && [DNS_TYPE, "CNAME"].includes(type),
   );
-  const says = there.map(({ content }) => content).sort();
-  const wanted = DNS_ADDRESSES.split(" ").sort();
-  const isOurs = says.join() === wanted.join();
+  const current = there.map(({ content }) => content).sort();
+  const desired = DNS_ADDRESSES.split(" ").sort();
+  const isOurs = current.join() === desired.join();
 
   if (DNS_ACTION === "create" && there.length > 0 && !isOurs) {
-    throw new Error(`it has ${says.join(" ")} already; delete that record if the name is free`);
+    throw new Error(`it has ${current.join(" ")} already; delete that record if the name is free`);
   }
-  if (DNS_ACTION === "delete" && !isOurs) return `unchanged, since it has ${says.join(" ") || "no record"} now`;
+  if (DNS_ACTION === "delete" && !isOurs) return `unchanged, since it has ${current.join(" ") || "no record"} now`;
 
   const record = { name: DNS_NAME, type: DNS_TYPE, ttl: Number(DNS_TTL), proxied: false };
   // One request, so that the name always resolves.
   await api(`${records}/batch`, {
     deletes: there.map(({ id }) => ({ id })),
-    posts: DNS_ACTION === "delete" ? [] : wanted.map((content) => ({ ...record, content })),
+    posts: DNS_ACTION === "delete" ? [] : desired.map((content) => ({ ...record, content })),
   });
   return `${DNS_ACTION} ${DNS_ADDRESSES}`;
 }

@@ -17,19 +17,19 @@ sorted() { # reads addresses
 
 answer=$(api "$zone?rrset_name=$DNS_NAME.&rrset_type=$DNS_TYPE")
 there=$(grep -o '"content": *"[^"]*"' <<<"$answer" | cut -d'"' -f4 | sorted) || there=
-wanted=$(sorted <<<"$DNS_ADDRESSES")
+desired=$(sorted <<<"$DNS_ADDRESSES")
 
 change=REPLACE
 case $DNS_ACTION in
 create)
-  if [ -n "$there" ] && [ "$there" != "$wanted" ]; then
+  if [ -n "$there" ] && [ "$there" != "$desired" ]; then
     echo "it has $there already; delete that record if the name is free"
     exit 1
   fi
   ;;
 delete)
   change=DELETE
-  if [ "$there" != "$wanted" ]; then
+  if [ "$there" != "$desired" ]; then
     echo "unchanged, since it has ${there:-no record} now"
     exit
   fi

@@ -7,10 +7,10 @@ name=$(plan_name)
 
 prepare
 npm run --silent bucket -- get "$name" >"$stack/$name" ||
-  fail "nobody has planned these very files, or the plan was refused: have plan.sh plan this commit, read the review, and run this again"
+  fail "there is no saved plan for these files, or it was refused: run plan.sh on this commit, read the review, and retry"
 decrypt "$stack/$name" "$stack/plan"
 # Review it again: anyone with write access to the bucket could have replaced the plan.
-review plan || fail "the review does not let this plan pass" "$?"
+review plan || fail "the review refused this plan" "$?"
 
 bring_secrets
 if [ -n "${SSH_PRIVATE_KEY:-}" ]; then
@@ -24,4 +24,4 @@ status=$?
 if [ -e "$stack/errored.tfstate" ]; then
   rescue_state || fail "the state is not stored: run npm run adopt before the next plan"
 fi
-fail "the apply has failed: mend what is said above, have plan.sh plan this commit again, and run this again" "$status"
+fail "the apply failed: fix the error above, run plan.sh on this commit again, and retry" "$status"

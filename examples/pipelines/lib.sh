@@ -41,7 +41,7 @@ run_tofu() { # ARGUMENTS...
 
 # A plan is named after the hash of the Git tree, so a merge that changes any file finds no saved plan.
 plan_name() {
-  git diff --quiet HEAD || fail "files of this clone are not as they were committed"
+  git diff --quiet HEAD || fail "this clone has uncommitted changes"
   printf 'plan-%s.age' "$(git rev-parse 'HEAD^{tree}')"
 }
 

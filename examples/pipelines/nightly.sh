@@ -4,12 +4,12 @@
 # Needs SOPS_AGE_KEY and cloud credentials with read access.
 # shellcheck source=lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-printf 'This report did not come to its end: see the log.\n' >report.md
+printf 'This report is incomplete: see the log.\n' >report.md
 prepare
 bring_secrets
 
-seen=0
-npm run --silent status >"$stack/status" || seen=$?
+status=0
+npm run --silent status >"$stack/status" || status=$?
 # Unlike `npm run status`, a plan refreshes every resource from the cloud.
 drift=0
 tofu -chdir="$stack" plan -no-color -lock=false -detailed-exitcode >"$stack/drift" 2>&1 || drift=$?
@@ -17,14 +17,14 @@ tofu -chdir="$stack" plan -no-color -lock=false -detailed-exitcode >"$stack/drif
 {
   printf '## Status\n' && quoted <"$stack/status"
   case $drift in
-  0) printf '## The cloud is as the file wants it\n' ;;
+  0) printf '## The cloud matches the file\n' ;;
   2) printf '## The cloud differs from the file\n' && quoted <"$stack/drift" ;;
-  *) printf '## Whether the cloud is as the file wants it cannot be told\n' && quoted <"$stack/drift" ;;
+  *) printf '## The drift check failed\n' && quoted <"$stack/drift" ;;
   esac
 } >report.md
 cat report.md
 
-case "$seen $drift" in
+case "$status $drift" in
 "0 0") exit 0 ;;
 *2*) exit 2 ;;
 *) exit 1 ;;

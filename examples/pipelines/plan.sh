@@ -23,18 +23,18 @@ prepare
 tofu -chdir="$stack" validate -no-color
 
 # Preflight is advisory: a running cluster may fail a check that does not matter for this change.
-asked=0
-npm run --silent preflight >"$stack/preflight" || asked=$?
+preflight_status=0
+npm run --silent preflight >"$stack/preflight" || preflight_status=$?
 cat "$stack/preflight"
 
 run_tofu plan -no-color -lock-timeout=10m -out=plan
-verdict=0
-review plan >review.md || verdict=$?
-if [ "$asked" -ne 0 ] && [ -s review.md ]; then
+review_status=0
+review plan >review.md || review_status=$?
+if [ "$preflight_status" -ne 0 ] && [ -s review.md ]; then
   { printf '\n**Preflight**, before you merge:\n' && quoted <"$stack/preflight"; } >>review.md
 fi
 cat review.md
-[ "$verdict" -eq 0 ] || fail "the plan is not kept, since its review does not let it pass" "$verdict"
+[ "$review_status" -eq 0 ] || fail "the plan was not saved, since the review refused it" "$review_status"
 
 age --encrypt --armor --recipient "$AGE_RECIPIENT" --output "$stack/$name" "$stack/plan"
 npm run --silent bucket -- put "$stack/$name"

@@ -88,14 +88,14 @@ export async function refuseForeignClasses(cluster: Cluster, classes: readonly S
   const volumeClass = findNameConflict("StorageClass", await listStorageClasses(cluster));
   if (volumeClass !== undefined) {
     throw new Failure(
-      `the cluster already has a StorageClass ${volumeClass} of somebody else: delete it, which keeps its volumes, or rename that of cloudProvider.volumes.classes; then apply again`,
+      `the cluster already has a StorageClass ${volumeClass} that this program did not create: delete it, which keeps its volumes, or rename that of cloudProvider.volumes.classes; then apply again`,
     );
   }
   const present = await listCustomObjects<StorageClass>(cluster, "the VolumeSnapshotClasses", "volumesnapshotclass");
   const snapshotClass = findNameConflict("VolumeSnapshotClass", present);
   if (snapshotClass !== undefined) {
     throw new Failure(
-      `the cluster already has a VolumeSnapshotClass ${snapshotClass} of somebody else: create it again with another name and delete this one, which keeps its snapshots; then apply again`,
+      `the cluster already has a VolumeSnapshotClass ${snapshotClass} that this program did not create: create it again with another name and delete this one, which keeps its snapshots; then apply again`,
     );
   }
   const own = classes.find(({ kind }) => kind === "VolumeSnapshotClass");

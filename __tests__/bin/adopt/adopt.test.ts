@@ -332,7 +332,7 @@ describe("one-line errors", () => {
   test("adopt fails if Keystone refuses the login", async () => {
     cloud.answers.set("/identity/v3/auth/tokens", 401);
     expect(await expectFailure()).toMatch(
-      /^error: no token from http.*: 401 as the test wants it: check OS_CLOUD.*\n$/,
+      /^error: no token from http.*: 401 stubbed error: check OS_CLOUD.*\n$/,
     );
   });
 

@@ -278,7 +278,7 @@ describe("load balancers", () => {
   test("an unreachable load balancer needs attention only if the cluster file admits clients", async () => {
     jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
     expect(formatClusterCheck(await cluster.check())).toMatch(
-      /^note +load balancers +192.0.2.20 .* the cluster file lets nobody in/m,
+      /^note +load balancers +192.0.2.20 .* the cluster file allows no source/m,
     );
     expect(formatClusterCheck(await cluster.check(open))).toMatch(
       /^attention +load balancers +192.0.2.20 .*: connect ETIMEDOUT/m,

@@ -45,7 +45,7 @@ describe("credentials", () => {
   test("preflight reports a refused login without the password, and cloud checks become unknown", async () => {
     testbed.cloud.answers.set("/identity/v3/auth/tokens", 401);
     const preflight = await testbed.ask();
-    expect(preflight.checks[0]).toEqual(matchAttention("401 as the test wants it", "check OS_CLOUD"));
+    expect(preflight.checks[0]).toEqual(matchAttention("401 stubbed error", "check OS_CLOUD"));
     expect(preflight.checks.find(({ name }) => name === "flavors")).toMatchObject({ status: "unknown" });
     expect(preflight.checks.find(({ name }) => name === "state")).toMatchObject({ status: "well" });
     expect(JSON.stringify(preflight)).not.toContain("secret");
@@ -171,7 +171,7 @@ describe("quota", () => {
     expect(status).toBe("attention");
     expect(checks.find(({ name }) => name === "compute quota")).toMatchObject({
       status: "unknown",
-      text: "GET compute/limits: 500 as the test wants it",
+      text: "GET compute/limits: 500 stubbed error",
     });
     expect(checks.find(({ name }) => name === "flavors")).toMatchObject({ status: "attention" });
   });

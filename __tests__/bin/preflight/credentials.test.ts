@@ -90,7 +90,7 @@ describe("a variable that overrides clouds.yaml", () => {
     useCloudsEntry({ auth: { project_name: "prod" } }, { OS_TOKEN: "of an earlier login" });
     testbed.cloud.answers.set("/identity/v3/auth/tokens", 401);
     expect(await checkCredentials()).toEqual(
-      matchAttention("401 as the test wants it", "unset OS_TOKEN, which overrides"),
+      matchAttention("401 stubbed error", "unset OS_TOKEN, which overrides"),
     );
   });
 });

@@ -39,7 +39,7 @@ const listSnapshots = () =>
 test("restore applies with the bumped snapshot, and replaces the bootstrap and missing configs", async () => {
   const { status, stdout, stderr } = await restore("etcd.snapshot");
   expect([status, stderr]).toEqual([0, ""]);
-  expect(stdout).toMatch(/^from \/\S+\/talosconfig\/demo\/\.work\/\S+\/raised\.snapshot\nNext: npm run status\n$/);
+  expect(stdout).toMatch(/^from \/\S+\/talosconfig\/demo\/\.work\/\S+\/bumped\.snapshot\nNext: npm run status\n$/);
   expect(shell.calls).toEqual([
     `tofu -chdir=${STACK} apply -replace=null_resource.talos_bootstrap -replace=null_resource.config_0`,
   ]);
@@ -54,7 +54,7 @@ test.each([
   const { status } = await restore("latest", { MEANWHILE: `${listCommand}; ${meanwhile}` });
   expect([status, listSnapshots()]).toEqual([expected, []]);
   // The fetched one is not needed any more.
-  expect(shell.read("meanwhile")).toBe("raised.snapshot\n");
+  expect(shell.read("meanwhile")).toBe("bumped.snapshot\n");
 });
 
 test("restore fails on an invalid snapshot, and leaves no copy behind", async () => {

@@ -116,7 +116,7 @@ describe("a cluster whose Kubernetes API is down", () => {
   test("status still shows the nodes' health if the OpenStack login fails", async () => {
     cloud.answers.set("/identity/v3/auth/tokens", 401);
     const shown = formatStatus(await readStatus());
-    expect(shown).toMatch(/the status of its servers is unknown: no token from .*: 401 as the test wants it/);
+    expect(shown).toMatch(/the status of its servers is unknown: no token from .*: 401 stubbed error/);
     expect(shown).toMatch(new RegExp(`^${NODE} +ok +v1\\.13\\.9 `, "m"));
   });
 

@@ -50,7 +50,7 @@ describe("error responses", () => {
     stub.answers.set("/compute/limits", 403);
     const cloud = await login();
     await expect(cloud.find("compute", "/limits")).rejects.toThrow(
-      /^GET compute\/limits: 403 as the test wants it \(the cloud does not allow this with these credentials\)$/,
+      /^GET compute\/limits: 403 stubbed error \(the cloud does not allow this with these credentials\)$/,
     );
   });
 

@@ -121,7 +121,7 @@ export async function checkLoadBalancers(
   if (isLocal || admitted.length > 0 || listPools(config).some(({ securityGroups }) => securityGroups.length > 0)) {
     return reportProblem(`${unreachable}: ${response.reason}`, remedy);
   }
-  return report("note", `${unreachable}, as the cluster file lets nobody in: ${keys}`);
+  return report("note", `${unreachable}, as the cluster file allows no source: ${keys}`);
 }
 
 async function probeFromHere({ name }: TestNamespace, address: string): Promise<Result<string>> {

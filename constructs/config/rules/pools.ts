@@ -134,7 +134,7 @@ const taints = definePoolRule("taints", function* ({ taints: list }) {
       };
     }
     if (list.findIndex((other) => other.key === key && other.effect === effect) < i) {
-      yield { path, message: `${key}:${effect} is given twice; Kubernetes wants one per key and effect; remove one` };
+      yield { path, message: `${key}:${effect} is given twice; Kubernetes allows one per key and effect; remove one` };
     }
   }
 });

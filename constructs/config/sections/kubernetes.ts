@@ -11,7 +11,7 @@ const claim = z.string().min(1).register(ESCAPED, { by: "renderJson" });
 
 const oidc = z
   .strictObject({
-    issuerUrl: httpUrl.regex(/^https:/i, "must be https, as Kubernetes wants it").meta({
+    issuerUrl: httpUrl.regex(/^https:/i, "must be https, as Kubernetes requires").meta({
       description: "URL of the issuer, as in its tokens.",
     }),
     clientId: claim.meta({ description: "Client ID that the tokens are issued for." }),

@@ -5,12 +5,12 @@ set -euo pipefail
 server=(127.0.0.1 15353)
 
 there=$(dig +short -p "${server[1]}" "@${server[0]}" "$DNS_NAME" "$DNS_TYPE" | sort | paste -sd' ' -)
-wanted=$(tr ' ' '\n' <<<"$DNS_ADDRESSES" | sort | paste -sd' ' -)
-if [ "$DNS_ACTION" = create ] && [ -n "$there" ] && [ "$there" != "$wanted" ]; then
+desired=$(tr ' ' '\n' <<<"$DNS_ADDRESSES" | sort | paste -sd' ' -)
+if [ "$DNS_ACTION" = create ] && [ -n "$there" ] && [ "$there" != "$desired" ]; then
   echo "it is $there already"
   exit 1
 fi
-if [ "$DNS_ACTION" = delete ] && [ "$there" != "$wanted" ]; then
+if [ "$DNS_ACTION" = delete ] && [ "$there" != "$desired" ]; then
   echo "it is ${there:-nothing} now, and stays so"
   exit
 fi
