@@ -31,5 +31,5 @@ all:
     - apt-get install -y -qq --no-install-recommends nodejs npm
   script:
     - .ci/run
-    # The lab is new in every job, so .ci/run has left this story out.
+    # The lab is new in every job, so .ci/run has left this scenario out.
     - npm run e2e -- cluster

@@ -34,7 +34,7 @@ const STORAGE = {
 const parsePlannedChanges = (text: string) =>
   Array.from(text.matchAll(/^ {2}# (openstack_\S+) (.+)$/gm), ([, address, what]) => `${address ?? ""} ${what ?? ""}`);
 
-describe("a cluster that lives: interrupted, changed, closed to strangers", () => {
+describe("a cluster survives interruptions and changes, and refuses other sources", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

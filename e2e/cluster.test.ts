@@ -28,7 +28,7 @@ interface Talosconfig {
 const readKubeconfig = (path: string) => parse(readFileSync(path, "utf8")) as Kubeconfig;
 const readTalosconfig = (path: string) => parse(readFileSync(path, "utf8")) as Talosconfig;
 
-describe("the shipped file: from nothing to a cluster that keeps its promises", () => {
+describe("the shipped file creates a cluster that passes every check", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRunWith(buildShippedFile, scenario);

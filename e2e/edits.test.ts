@@ -24,7 +24,7 @@ const IMAGE = "debian-12-none";
 /** What every plan may replace: rules, and records of nothing. */
 const REPLACEABLE = /^openstack_networking_secgroup_rule_v2\./;
 
-describe("a cluster file that is edited, and everything else that a plan is made with", () => {
+describe("a plan follows edits of the cluster file, and refuses destructive ones", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const wait = stubWaitingSteps();

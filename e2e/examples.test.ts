@@ -4,7 +4,7 @@ import { adaptExample, copyExampleFiles, EXAMPLES } from "./lab/examples";
 import { useRun } from "./lab/run";
 import { createScenario } from "./support/scenario";
 
-describe("the example cluster files", () => {
+describe("the example cluster files work with the real tools", () => {
   const scenario = createScenario();
   const run = useRun(scenario);
   let cloud: ExampleCloud;

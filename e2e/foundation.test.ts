@@ -18,7 +18,7 @@ const BEFORE_BOOTSTRAP = "-exclude=null_resource.talos_bootstrap";
 const PLAN = "plan.tfplan";
 const LOCK_FILE = ".terraform.lock.hcl";
 
-describe("from a cluster file to servers on an OpenStack", () => {
+describe("an apply turns a cluster file into servers on OpenStack", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

@@ -10,7 +10,7 @@ import { useRun } from "./lab/run";
 import { createScenario } from "./support/scenario";
 import { waitUntil } from "./support/wait";
 
-describe("the nodes' image is the whole one, and the one that was meant", () => {
+describe("the uploaded image is complete, and is the requested one", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

@@ -10,7 +10,7 @@ import { ensureEc2Credential, renderCredentialsFile, S3_ENDPOINT } from "./lab/s
 import { takeInventory } from "./support/inventory";
 import { createScenario } from "./support/scenario";
 
-describe("a cloud that is asked whether an apply can work", () => {
+describe("preflight predicts whether an apply can work", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

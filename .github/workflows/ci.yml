@@ -47,5 +47,5 @@ jobs:
           cache: false
       # The OpenStack of the end-to-end tests has networks of its own, which takes root.
       - run: sudo env "PATH=$PATH" .ci/run
-      # The lab is new on every runner, so .ci/run has left this story out.
+      # The lab is new on every runner, so .ci/run has left this scenario out.
       - run: sudo env "PATH=$PATH" npm run e2e -- cluster

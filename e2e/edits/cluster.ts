@@ -4,7 +4,7 @@ import type { buildClusterFile } from "../lab/cluster";
 export const PROTECTION_ERROR =
   /Resource instance terraform_data\.protected_unless_var_protect_is_false\["[^"]+"\] has prevent_destroy set, but the plan calls for it to be destroyed/;
 
-/** The cluster file of this story. */
+/** The cluster file of this scenario. */
 export type EditedFile = ReturnType<typeof buildEditedCluster>;
 
 /** Three control planes, a pool with data volumes and one without; no machine stands behind any server. */

@@ -7,7 +7,7 @@ import type { Scenario } from "../support/scenario";
 import type { EditedFile } from "./cluster";
 import type { Planned } from "./plan";
 
-/** What checks of a story share. */
+/** What checks of a scenario share. */
 export interface EditsContext {
   /** The file that is applied. */
   readonly file: () => EditedFile;

@@ -37,7 +37,7 @@ function buildSingleNodeFile(project: LabProject, factoryUrl: string) {
   };
 }
 
-describe("a node whose boot never ends, since an extension waits", () => {
+describe("an apply and status report a node whose boot waits for an extension", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRunWith(buildSingleNodeFile, scenario);

@@ -23,7 +23,7 @@ const PATCHES = {
   controlplane: { machine: { type: "controlplane" } },
 };
 
-describe("each check of a promise fails where what keeps the promise is missing", () => {
+describe("each workload check fails if the feature that it tests is missing", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

@@ -24,7 +24,7 @@ interface Rule {
 
 const noop = () => Promise.resolve();
 
-describe("npm run check, of a cluster that is broken in one way at a time", () => {
+describe("npm run check finds each fault of a broken cluster", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -28,7 +28,7 @@ const UPGRADED = { kubernetes: { version: bumpVersion(NEW_CLUSTERS.kubernetes, "
 /** Lets agents serve metrics, on a port of their nodes. */
 const METRICS = { prometheus: { enabled: true, port: 9962 } };
 
-describe("cilium: other values, another version, an upgrade of Kubernetes, and another owner", () => {
+describe("Cilium survives new values, upgrades and a hand-over", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRunWith(buildShippedFile, scenario);

@@ -6,7 +6,7 @@ import { checkOutRelease, RELEASED } from "./support/releases";
 
 const COMMIT = RELEASED["state format 2"];
 
-describe("volumes and load balancers in a cluster that an earlier version has applied", () => {
+describe("volumes and load balancers work in a cluster from an earlier release", () => {
   registerCloudProviderTests({
     chapter: "cloud-provider-later",
     intro: `The cluster of the chapter above, applied with ${COMMIT} first.`,

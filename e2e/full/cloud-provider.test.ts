@@ -1,6 +1,6 @@
 import { registerCloudProviderTests } from "./support/cloud-provider";
 
-describe("volumes and load balancers in a new cluster", () => {
+describe("volumes and load balancers work in a new cluster", () => {
   registerCloudProviderTests({
     chapter: "cloud-provider",
     intro: "One control plane and a worker in each of three zones.",

@@ -9,7 +9,7 @@ import { runLifecycle } from "./support/lifecycle";
 /** Those named in the environment, or all but the one that needs a company around it: see enterprise.test.ts. */
 const CLOUDS = process.env["EXAMPLES"]?.split(" ") ?? EXAMPLES.filter((name) => name !== "enterprise");
 
-describe("the example cluster files, each applied to the kind of cloud that it is for", () => {
+describe("each example cluster file works on the kind of cloud that it is for", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -23,7 +23,7 @@ interface Change {
   readonly general?: Partial<NonNullable<ClusterFile["workers"]>[string]>;
 }
 
-describe("nodes leave a cluster one at a time, by name, and others come into their place", () => {
+describe("nodes are removed one at a time, and replaced by name", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);
@@ -72,7 +72,7 @@ describe("nodes leave a cluster one at a time, by name, and others come into the
     const planRows = parseRolloutRows(applied.text).map((line) => `\`${line}\``);
     if (planRows.length > 0) plans.push([what, planRows.join("<br>")]);
     probed = { calls, failed: failed.length };
-    // For who looks why: what a command prints is kept of a story that fails.
+    // For debugging: the output of commands is kept if the scenario fails.
     if (since.length > 0) await client.kubectl("get", "events", "--sort-by=.lastTimestamp");
     if (!broken) expect(since).toEqual([]);
   };

@@ -16,7 +16,7 @@ const LOAD_BALANCER = `${CLUSTER}-lb`;
 const [FIRST = "", , LAST = ""] = CONTROL_PLANES;
 const NODES = [...CONTROL_PLANES, ...WORKERS.slice(0, 1)];
 
-describe("what is lost comes back, as docs/backup.md says", () => {
+describe("the procedures of docs/backup.md recover a cluster", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

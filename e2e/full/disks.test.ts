@@ -32,7 +32,7 @@ const annotate = (by: string) => ({
   machine: { nodeAnnotations: { [`example.org/${by}`]: "yes", "example.org/last": by } },
 });
 
-describe("disks, zones and pools: what a large cloud's cluster file has", () => {
+describe("a cluster works with data volumes, zones and several pools", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -4,7 +4,7 @@ import { createScenario } from "../support/scenario";
 import { type Company, makeCompany } from "./support/company";
 import { runLifecycle } from "./support/lifecycle";
 
-describe("a company whose proxy is the only way out, with an appliance, name servers and a store of its own", () => {
+describe("a cluster works behind a company's proxy, load balancer, name servers and object store", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

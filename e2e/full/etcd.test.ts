@@ -15,7 +15,7 @@ const QUOTA = 48 * 1024 ** 2;
 const IMAGE = "docker.io/library/busybox:1";
 const BIG = { labels: { big: "true" } };
 
-describe("etcd, watched and defragmented", () => {
+describe("a full etcd is reported and defragmented", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

@@ -16,7 +16,7 @@ const PROVIDER_ERRORS: readonly (readonly [DownloadFault, string])[] = [
   ["page", "Error decompressing image, format text/html; charset=utf-8 is not supported"],
 ];
 
-describe("trouble with the factory that the nodes' image comes from", () => {
+describe("an apply handles failures of Image Factory", () => {
   const scenario = createScenario();
   const { step, passed } = scenario;
   const run = useRun(scenario);

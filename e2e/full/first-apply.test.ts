@@ -6,7 +6,7 @@ import { expectApply } from "./support/apply";
 import { report } from "./support/report";
 import { buildTimeline } from "./support/timeline";
 
-describe("a first apply of the shipped file takes its time", () => {
+describe("a first apply of the shipped file is timed by phase", () => {
   const scenario = createScenario();
   const run = useRunWith(buildShippedFile, scenario);
 

@@ -15,7 +15,7 @@ const SYSCTL = { machine: { sysctls: { "vm.max_map_count": "262144" } } };
 /** With it no kubelet starts. */
 const BROKEN = { machine: { kubelet: { extraArgs: { "no-such-flag": "true" } } } };
 
-describe("a rollout goes on where it stopped, on whatever machine applies next", () => {
+describe("a rollout resumes on whichever machine applies next", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

@@ -73,7 +73,7 @@ function buildSiteFile(project: LabProject, factoryUrl: string) {
   } satisfies ClusterFile;
 }
 
-describe("a cloud without floating IPs and Octavia: IPv6 at the load balancer, and Services by BGP", () => {
+describe("without floating IPs and Octavia, the APIs are reached by IPv6 and Services by BGP", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRunWith(buildSiteFile, scenario);

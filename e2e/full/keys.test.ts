@@ -30,7 +30,7 @@ const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY|LS0tLS1CRUdJTiB(FQyBQ|FRDI
 
 const holdsKey = (path: string) => statSync(path).size < 10_000_000 && PRIVATE_KEY.test(readFileSync(path, "latin1"));
 
-describe("keys stay where they belong", () => {
+describe("no key leaks into files, logs or pods", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

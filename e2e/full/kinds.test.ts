@@ -25,7 +25,7 @@ const NODE_PORTS = { httpNodePort: 30090, httpsNodePort: 30453 };
 /** What stands before the cluster's name in the records that it needs. */
 const RECORDS = ["", "*.apps."];
 
-describe("kinds: an API without a name, and a load balancer of somebody else", () => {
+describe("the APIs work without DNS, and behind an external load balancer", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -30,7 +30,7 @@ s.connect(\\"/run/haproxy/admin.sock\\")
 s.sendall(b\\"show stat\\\\n\\")
 print(s.makefile().read())" | grep -q "^kubernetes-api,${STOPPED},.*,DOWN," && exit 0; sleep 0.2; done; exit 1`;
 
-describe("what goes through the load balancer goes on", () => {
+describe("traffic through the load balancer continues during changes", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -27,7 +27,7 @@ metadata: { name: tool-constant, namespace: default }
 data: { color: blue }
 `;
 
-describe("manifests: they follow the file, edits stay, and a part is handed over", () => {
+describe("manifests follow the cluster file, keep edits, and can be handed over", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRunWith(buildShippedFile, scenario);

@@ -17,7 +17,7 @@ const SCHEMATICS = {
   4: { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] },
 } as const;
 
-describe("twelve workers are upgraded, and a Service goes on", () => {
+describe("a Service stays available while twelve workers are upgraded", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

@@ -19,7 +19,7 @@ const TTL = 45;
 /** Of somebody else. */
 const FOREIGN = "192.0.2.99";
 
-describe("names: a program that makes the records, one name more, and records of somebody else", () => {
+describe("a DNS command creates records, and keeps those that it did not create", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -19,7 +19,7 @@ const listNodeNames = (name: string, workers: number) => [
   ...Array.from({ length: workers }, (_, i) => `${name}-general-${i}`),
 ];
 
-describe("neighbours: two clusters in one project", () => {
+describe("two clusters share one project", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -23,7 +23,7 @@ const PAIR = "10.0.0.200";
 /** Of the worker, for whoever knows it by that; the network is made without it in its pool. */
 const ADDRESS = "10.77.0.50";
 
-describe("networks: a team's router, everything by its ID, and ports that others have a hand in", () => {
+describe("a cluster uses an existing router, resources by ID and shared ports", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -18,7 +18,7 @@ import * as neutron from "../support/neutron";
 const INGRESS = { pool: "general", httpNodePort: 30081, httpsNodePort: 30444, proxyProtocol: true };
 const NODES = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
 
-describe("Octavia in front of the APIs, HAProxy in its turn, and nothing at all", () => {
+describe("the APIs work behind Octavia, behind HAProxy, and without a load balancer", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

@@ -20,7 +20,7 @@ const MTU = 1400;
 const STATE = "kept/state/one.tfstate";
 const DIRECTORIES = { talosconfig: "kept/talos", kubeconfigs: "kept/kube" };
 
-describe("own files: state and credentials are files where the operator wants them, the pod network is the operator's", () => {
+describe("a cluster works with a local state, custom paths and no pod network", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

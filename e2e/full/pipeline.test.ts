@@ -14,7 +14,7 @@ const WORKERS = [0, 1].map((index) => `${CLUSTER}-general-${index}`);
 const [FIRST = "", SECOND = ""] = WORKERS;
 const sysctls = (value: string) => ({ machine: { sysctls: { "vm.max_map_count": value } } });
 
-describe("a pipeline: every job has a clone of its own, and what the forge gives it", () => {
+describe("a pipeline works with a fresh clone for each job", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -22,7 +22,7 @@ interface Reserved {
   readonly floating_ip: string;
 }
 
-describe("addresses of Services where the cloud has no Octavia", () => {
+describe("Services get addresses on a cloud without Octavia", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRunWith(buildShippedFile, scenario);

@@ -16,7 +16,7 @@ import { addPrivateRoute } from "./support/private-route";
 import { report } from "./support/report";
 import * as neutron from "../support/neutron";
 
-describe("control planes share an address, and nothing stands before them", () => {
+describe("control planes share a virtual address, without a load balancer", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);

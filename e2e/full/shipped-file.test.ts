@@ -8,7 +8,7 @@ import { createExistingNetwork } from "./support/existing-network";
 import { findClusterSubnet, makeService } from "./support/made-by-kubernetes";
 import { report, secondsSince } from "./support/report";
 
-describe("the shipped file, beside another installer's cluster of the same name", () => {
+describe("the shipped file leaves another installer's cluster of the same name alone", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRunWith(buildShippedFile, scenario);

@@ -16,7 +16,7 @@ import * as neutron from "../support/neutron";
 const NODES = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
 const BALANCERS = [`${CLUSTER}-lb-a`, `${CLUSTER}-lb-b`];
 
-describe("two load balancers with a virtual address", () => {
+describe("two load balancers share a virtual address", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);

@@ -4,7 +4,7 @@ import type { Run } from "../lab/run";
 import type { Scenario } from "../support/scenario";
 import { listActiveImages, matchCompleteImage, readImageTarget } from "./glance";
 
-/** Every format that a cluster file may ask for, and whether a store sends it or the factory itself; the story began with a store. */
+/** Every format that a cluster file may ask for, and whether a store sends it or the factory itself; the scenario began with a store. */
 const CASES: readonly (readonly [Format, boolean])[] = [
   ["raw.xz", false],
   ["raw.zst", true],

@@ -9,7 +9,7 @@ import { buildClusterFile } from "./cluster";
 import { type ImageServer, startImageServer } from "./image-server";
 import { createProject, type LabProject } from "./project";
 
-/** What the tests of a story share. */
+/** What the tests of a scenario share. */
 export interface Run<File = ReturnType<typeof buildClusterFile>> {
   readonly project: LabProject;
   readonly images: ImageServer;
@@ -26,7 +26,7 @@ const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 /** The lab builds last what belongs to Cilium, which is the default. */
 const hasCilium = ({ cni }: Partial<ClusterFile>): boolean => (cni?.kind ?? "cilium") === "cilium";
 
-/** Gives a story a project of its own, and takes it away at the end; what is returned is filled by the first step. */
+/** Gives a scenario a project of its own, and takes it away at the end; what is returned is filled by the first step. */
 export const useRun = (scenario: Scenario): Run => useRunWith(buildClusterFile, scenario);
 
 /** The same with another cluster file. */

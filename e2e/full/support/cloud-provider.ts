@@ -31,7 +31,7 @@ const REPLICAS = [0, 1, 2];
 const PROGRAMS = ["cloud-controller", "cinder-csi"] as const;
 const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-/** Where the story begins: its chapter in the report, and how the cluster gets both. */
+/** Where the scenario begins: its chapter in the report, and how the cluster gets both. */
 interface ScenarioOptions {
   readonly chapter: "cloud-provider" | "cloud-provider-later";
   readonly intro: string;

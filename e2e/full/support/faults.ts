@@ -19,7 +19,7 @@ export interface Fault {
   readonly message: RegExp;
 }
 
-/** Troubles of one story, and what was seen of each. */
+/** Failures of one scenario, and what was seen of each. */
 export class FaultRunner {
   private readonly run: Run;
   private readonly rows: string[][] = [];

@@ -24,7 +24,7 @@ const OTHER_IMAGE = buildImageConfig({
   kernelArgs: ["quiet"],
 });
 
-describe("what nodes need around them, and what control planes take as workers do", () => {
+describe("nodes use the services of their environment, and control planes run workloads", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);
@@ -111,7 +111,7 @@ describe("what nodes need around them, and what control planes take as workers d
 
   scenario.record(() => {
     report(
-      "surroundings",
+      "node-environment",
       file,
       "One control plane and one worker without discovery, with a CA, time servers, registries and an OIDC issuer of their own; the worker has another image, and the APIs have a name more in their certificates.",
       { head: ["cluster", "nodes", "apply, in seconds"], rows: [["surroundings", "Ready", seconds]] },

@@ -15,7 +15,7 @@ import { switchOff, switchOn } from "./support/machines";
 import { report } from "./support/report";
 import * as neutron from "../support/neutron";
 
-describe("any one machine is lost, behind each kind of load balancer", () => {
+describe("a cluster survives the loss of any one machine, behind each kind of load balancer", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);
@@ -75,7 +75,7 @@ describe("any one machine is lost, behind each kind of load balancer", () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
-      "losses",
+      "machine-loss",
       file,
       "Three control planes. 200 calls a minute go through the cluster's name meanwhile, each over a new connection that tries one address after the other, as kubectl does. A watch begins anew when its connection ends; its seconds are those until it shows what was made after the event. Nova presses the power button of a machine, which may end its services before it goes. Octavia of the lab is a HAProxy that nobody can switch off.",
       monitor.table,

@@ -27,7 +27,7 @@ const KUBERNETES = {
   serviceCidr: "10.201.0.0/20",
 };
 
-describe("found: image and network are there already, by name and by ID", () => {
+describe("a cluster uses an existing image and network, by name and by ID", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);
@@ -130,7 +130,7 @@ describe("found: image and network are there already, by name and by ID", () => 
 
   scenario.record(() => {
     report(
-      "found",
+      "existing-resources",
       byName,
       "Network and images exist. The machine config comes from the metadata service alone; Kubernetes has another version and other addresses than by default.",
       { head: ["cluster", "nodes", "apply, in seconds"], rows },

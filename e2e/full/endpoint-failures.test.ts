@@ -18,7 +18,7 @@ const RECORDS = "null_resource.a_records";
 const ONLY_RECORDS = [`-target=${RECORDS}`];
 const ANOTHER_PROCESS = "python3 -m http.server 6443";
 
-describe("trouble with the load balancer or the name ends in time, says why, and is over once it is mended", () => {
+describe("load balancer and DNS failures time out with a reason, and the next apply resumes", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);
@@ -139,7 +139,7 @@ describe("trouble with the load balancer or the name ends in time, says why, and
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     const intro =
       "The time is that of the step which fails, the message is the last line that it prints, and the apply after mending is that of everything up to this step.";
-    report("trouble-at-the-door", good, intro, problems.table);
+    report("endpoint-failures", good, intro, problems.table);
   });
 
   /** What the somebody else does: gives the cluster's name these addresses. */

@@ -12,7 +12,7 @@ import { report } from "./support/report";
 const BOOTSTRAP = "null_resource.talos_bootstrap";
 const READY = "null_resource.nodes_ready";
 
-describe("trouble with the nodes ends in time, says why, and is over once it is mended", () => {
+describe("node failures time out with a reason, and the next apply resumes", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);
@@ -79,7 +79,7 @@ describe("trouble with the nodes ends in time, says why, and is over once it is 
     await run.first.expectNoDiff();
     const intro =
       "The time is that of the step which fails, the wait for what comes before its own included; the message is the last line that it prints.";
-    report("trouble-with-nodes", good, intro, problems.table);
+    report("node-failures", good, intro, problems.table);
   });
 
   step("a destroy leaves nothing behind", async () => {

@@ -23,7 +23,7 @@ const LOAD_BALANCER = `${CLUSTER}-lb`;
 const IMAGE = { name: "ubuntu-24.04", os_admin_user: "ubuntu" };
 const TTL = 45;
 
-describe("doors: a load balancer in front of the nodes' network, a bastion beside it, a zone in BIND", () => {
+describe("a cluster works with an external load balancer, a bastion and BIND", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRun(scenario);
@@ -111,7 +111,7 @@ describe("doors: a load balancer in front of the nodes' network, a bastion besid
 
   scenario.record(() => {
     report(
-      "doors",
+      "bastion",
       file,
       "One control plane in a network that exists; the load balancer is in another one, takes SSH from a bastion only, and has its name in a zone of BIND that wants signed updates.",
       {
