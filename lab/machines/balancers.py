@@ -18,12 +18,12 @@ from common import (
     delete_namespace,
     ip,
     ip_json,
+    log,
+    log_once,
     read,
+    reset_log,
     run,
-    say,
-    say_once,
     start_time,
-    unsay,
 )
 from haproxy_config import config
 from ports import plug_all
@@ -87,13 +87,13 @@ class Balancers:
         for gone in set(os.listdir(FOLDER)) - set(served):
             stop(gone)
             self.trees.pop(gone, None)
-            say(f"load balancer {gone}: removed")
+            log(f"load balancer {gone}: removed")
         for balancer in served.values():
             try:
                 self.serve(balancer, next(p for p in world["ports"] if p["id"] == balancer["vip_port_id"]))
-                unsay(balancer["id"])
+                reset_log(balancer["id"])
             except (RuntimeError, StopIteration, KeyError) as error:
-                say_once(
+                log_once(
                     balancer["id"], f"load balancer {balancer['name']} ({balancer['id']}): CANNOT be served: {error!r}"
                 )
 
@@ -122,14 +122,14 @@ class Balancers:
             os.kill(int(read(record).split()[0]), signal.SIGUSR2)  # reads the file again
             return
         command = ["nsenter", "--net=/run/netns/" + namespace, "haproxy", "-W", "-db", "-f", path]
-        with open(os.path.join(LOGS, f"lb-{balancer['id'][:8]}.log"), "ab") as log:
+        with open(os.path.join(LOGS, f"lb-{balancer['id'][:8]}.log"), "ab") as output:
             process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+                command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
             )
         self.processes.append(process)
         with open(record, "w") as f:
             f.write(f"{process.pid} {start_time(process.pid)}")
-        say(f"load balancer {balancer['name']} ({balancer['id']}): haproxy on {balancer['vip_address']}")
+        log(f"load balancer {balancer['name']} ({balancer['id']}): haproxy on {balancer['vip_address']}")
 
 
 def read_tree(get, balancer):

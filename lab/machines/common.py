@@ -13,22 +13,22 @@ OPERATOR, FABRIC_ADDRESS = E["OPERATOR_ADDRESS"], E["FABRIC_ADDRESS"]
 UPLINK = PREFIX + "-up"  # this machine's end of the link to the fabric
 METADATA_PORT = 8775
 
-_said = {}
+_logged = {}
 
 
-def say(text):
+def log(text):
     print(time.strftime("%H:%M:%S ") + text, flush=True)
 
 
-def say_once(key, text):
+def log_once(key, text):
     """Logs a condition when it comes or changes, not once a second."""
-    if _said.get(key) != text:
-        _said[key] = text
-        say(text)
+    if _logged.get(key) != text:
+        _logged[key] = text
+        log(text)
 
 
-def unsay(key):
-    _said.pop(key, None)
+def reset_log(key):
+    _logged.pop(key, None)
 
 
 def run(*command, given=None, may_fail=False):

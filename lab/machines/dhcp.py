@@ -89,9 +89,9 @@ def checksum(header):
     return ~total & 0xFFFF
 
 
-def serve(wanted):
+def serve(desired):
     taps = {}
-    for name, lease in wanted.items():
+    for name, lease in desired.items():
         link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x0003))
         link.bind((name, 0))
         taps[link] = lease

@@ -15,11 +15,11 @@ from common import (
     addresses_of,
     ip,
     ip_json,
+    log_once,
     make_namespace,
     nft,
+    reset_log,
     run,
-    say_once,
-    unsay,
 )
 from filters import Filters, bridge_of, is_v4, one_set, zone
 
@@ -91,9 +91,9 @@ class Fabric:
         taken = [r["dst"] for r in ip_json("-4", "route", "show") if r["dst"] != "default" and r.get("dev") != UPLINK]
         clash = [t for t in taken + resolver_addresses() if ipaddress.ip_network(t).overlaps(network)]
         if clash:
-            say_once(subnet["id"], f"REFUSED external subnet {subnet['cidr']}: this machine uses {clash[0]}")
+            log_once(subnet["id"], f"REFUSED external subnet {subnet['cidr']}: this machine uses {clash[0]}")
             return False
-        unsay(subnet["id"])
+        reset_log(subnet["id"])
         return True
 
     def ruleset(self):

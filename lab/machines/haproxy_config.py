@@ -1,6 +1,6 @@
 """haproxy.cfg of an Octavia load balancer."""
 
-from common import say_once
+from common import log_once
 
 BALANCE = {
     "ROUND_ROBIN": "roundrobin",
@@ -21,10 +21,10 @@ def config(balancer, tree, socket):
     for listener in sorted(tree["listeners"], key=lambda x: x["id"]):
         name = listener["id"]
         if listener["protocol"] not in MODE:
-            say_once(name, f"listener {name}: protocol {listener['protocol']} is not served")
+            log_once(name, f"listener {name}: protocol {listener['protocol']} is not served")
             continue
         if listener.get("l7policies"):
-            say_once(name, f"listener {name}: its L7 policies are not served")
+            log_once(name, f"listener {name}: its L7 policies are not served")
         if not listener["admin_state_up"]:
             continue
         mode = MODE[listener["protocol"]]
@@ -70,7 +70,7 @@ def monitor_lines(monitor):
     elif monitor["type"] == "TLS-HELLO":
         lines.append(" option ssl-hello-chk")
     elif monitor["type"] != "TCP":
-        say_once(monitor["id"], f"health monitor {monitor['id']}: type {monitor['type']} is taken as TCP")
+        log_once(monitor["id"], f"health monitor {monitor['id']}: type {monitor['type']} is taken as TCP")
     return lines
 
 

@@ -18,7 +18,7 @@ import routers
 import vm
 import vm_disks
 import volumes
-from common import FABRIC, OPERATOR, STATE, UPLINK, delete_namespace, ip_json, run, say, say_once, unsay
+from common import FABRIC, OPERATOR, STATE, UPLINK, delete_namespace, ip_json, log, log_once, reset_log, run
 from fabric import Fabric
 from filters import port_addresses
 from machine import POWERED_OFF, REBOOTED, Machine
@@ -39,14 +39,14 @@ class Hypervisor:
         self.machines = {uuid: Machine(uuid) for uuid in os.listdir(SERVERS)}
         adopted = sum(machine.alive() for machine in self.machines.values())
         if adopted:
-            say(f"{adopted} machines run already")
+            log(f"{adopted} machines run already")
 
     def tick(self):
         world = self.cloud.observe()
         world["balancers"] = self.balancers.observe(self.cloud.api)
         servers = {server["id"]: server for server in world["servers"]}
         for server in servers.values():
-            if server["id"] not in self.machines and wanted(server, is_known=False):
+            if server["id"] not in self.machines and get_desired(server, is_known=False):
                 machine = self.machines[server["id"]] = Machine(server["id"])
                 machine.save(kind=self.cloud.kind(server), user=self.cloud.user(server), name=server["name"])
         for uuid in set(self.machines) - set(servers):
@@ -79,7 +79,7 @@ class Hypervisor:
             work(*arguments)
         except Exception as error:
             machine.resting_until = time.time() + 10
-            say_once(uuid, f"{machine.label()}: CANNOT be made real: {error}")
+            log_once(uuid, f"{machine.label()}: CANNOT be made real: {error}")
             if not isinstance(error, RuntimeError):
                 traceback.print_exc()
         finally:
@@ -88,16 +88,16 @@ class Hypervisor:
     def remove(self, uuid):
         machine, began = self.machines[uuid], time.time()
         machine.destroy()
-        say(f"{machine.label()}: removed in {time.time() - began:.1f} s")
-        unsay(uuid)
+        log(f"{machine.label()}: removed in {time.time() - began:.1f} s")
+        reset_log(uuid)
         self.machines.pop(uuid)
         self.asked.pop(uuid, None)
 
     def step(self, server, world):
-        machine, want = self.machines[server["id"]], wanted(server, is_known=True)
+        machine, want = self.machines[server["id"]], get_desired(server, is_known=True)
         actions = self.new_actions(machine, server)
         if "rebuild" in actions:
-            say(f"{machine.label()}: rebuild, its disk is wiped")
+            log(f"{machine.label()}: rebuild, its disk is wiped")
             machine.wipe()
             machine.save(kind=self.cloud.kind(server), user=self.cloud.user(server))
         if machine.info["kind"] == "none" or want is None:
@@ -106,10 +106,10 @@ class Hypervisor:
         if want == "off":
             if machine.alive():
                 machine.shutdown()
-                say(f"{machine.label()}: stopped")
+                log(f"{machine.label()}: stopped")
             return
         if "reboot" in actions and machine.alive():
-            say(f"{machine.label()}: reboot")
+            log(f"{machine.label()}: reboot")
             machine.shutdown()
         ports = ports_of(server, world)
         if machine.alive():
@@ -123,12 +123,12 @@ class Hypervisor:
                 vm_disks.attach(machine, self.cloud.hardware(server))
             return
         if machine.exit_status() == POWERED_OFF and machine.info["kind"] != "talos" and machine.was_started():
-            say(f"{machine.label()}: it powered itself off; tells Nova")
+            log(f"{machine.label()}: it powered itself off; tells Nova")
             machine.kill()
             self.cloud.stop(server)
             return
         if machine.was_started() and machine.exit_status() != REBOOTED:
-            say(f"{machine.label()}: it ended (status {machine.exit_status() or 'unknown'}) and is started again")
+            log(f"{machine.label()}: it ended (status {machine.exit_status() or 'unknown'}) and is started again")
             machine.resting_until = time.time() + 2
         self.start(machine, server, ports)
 
@@ -140,9 +140,9 @@ class Hypervisor:
         resolvers = [address for subnet in subnets for address in subnet.get("dns_nameservers", [])] or [OPERATOR]
         machine.save(release=self.cloud.release(server), waiting_service=self.cloud.waiting_service(server))
         machine.start(config_drive(server), lambda ns, ps: plug_all(self.fabric, ns, ps, {}), ports, resolvers[0])
-        unsay(server["id"])
+        reset_log(server["id"])
         addresses = ", ".join(a for port in ports for a in port_addresses(port)) or "no address"
-        say(f"{machine.label()}: {machine.info['kind']} machine on {addresses}, in {machine.info['placed']} s")
+        log(f"{machine.label()}: {machine.info['kind']} machine on {addresses}, in {machine.info['placed']} s")
 
     def new_actions(self, machine, server):
         """Reboots and rebuilds since the last time, oldest first. Nova is asked only when the server changed."""
@@ -161,7 +161,7 @@ class Hypervisor:
         return [action for action in fresh if action in ("reboot", "rebuild")]
 
 
-def wanted(server, is_known):
+def get_desired(server, is_known):
     """ "on", "off", or None: leave it as it is."""
     state, task = server["OS-EXT-STS:vm_state"], server["OS-EXT-STS:task_state"]
     if state in ("building", "error") and not is_known:
@@ -201,13 +201,13 @@ def serve():
         began = time.time()
         try:
             hypervisor.tick()
-            unsay("tick")
+            reset_log("tick")
             if not os.path.exists(READY):
-                say("the hypervisor is up")
+                log("the hypervisor is up")
                 with open(READY, "w"):
                     pass
         except Exception as error:
-            say_once("tick", f"this round failed: {type(error).__name__}: {error}")
+            log_once("tick", f"this round failed: {type(error).__name__}: {error}")
             if not isinstance(error, RuntimeError) and "Connect" not in type(error).__name__:
                 traceback.print_exc()
         time.sleep(max(0.2, 1 - (time.time() - began)))

@@ -5,7 +5,7 @@ Only subnets of the documentation prefix are: no other address is taken from thi
 
 import ipaddress
 
-from common import FABRIC, UPLINK, ip, ip_json, run, say_once
+from common import FABRIC, UPLINK, ip, ip_json, log_once, run
 from filters import bridge_of, link_local
 
 DOCUMENTATION = ipaddress.ip_network("2001:db8::/32")
@@ -46,7 +46,7 @@ def addresses(port, subnets):
 def is_routed(subnet):
     if ipaddress.ip_network(subnet["cidr"]).subnet_of(DOCUMENTATION):
         return True
-    say_once(subnet["id"], f"subnet {subnet['cidr']} has no way out: it is not in {DOCUMENTATION}")
+    log_once(subnet["id"], f"subnet {subnet['cidr']} has no way out: it is not in {DOCUMENTATION}")
     return False
 
 

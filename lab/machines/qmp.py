@@ -25,9 +25,9 @@ def command(machine, name, **arguments):
 def answer(stream):
     """The next answer, past what QEMU tells by itself."""
     while line := stream.readline():
-        said = json.loads(line)
-        if "event" not in said:
-            if "error" in said:
-                raise OSError(said["error"]["desc"])
-            return said
+        message = json.loads(line)
+        if "event" not in message:
+            if "error" in message:
+                raise OSError(message["error"]["desc"])
+            return message
     raise OSError("the connection was closed")

@@ -8,7 +8,7 @@ import os
 
 import qmp
 import vm_disks
-from common import OPERATOR, E, ip, ip_json, run
+from common import E, OPERATOR, ip, ip_json, run
 from filters import bridge_of
 
 FOLDERS = ("vm",)  # what a rebuild deletes
@@ -86,10 +86,10 @@ def leases(ports, fabric):
     return found
 
 
-def answered(wanted):
+def answered(desired):
     """What a command begins with, to run beside the answers by DHCP."""
     script = 'python3 "$0" "$1" & shift; exec "$@"'
-    return ["/bin/sh", "-c", script, DHCP, json.dumps(wanted)] if wanted else []
+    return ["/bin/sh", "-c", script, DHCP, json.dumps(desired)] if desired else []
 
 
 # ---- power

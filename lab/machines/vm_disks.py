@@ -8,7 +8,7 @@ import os
 
 import qmp
 import volumes
-from common import E, run, say
+from common import E, log, run
 
 IMAGES = os.path.join(E["DATA"], "glance", "images")
 SLOTS = 4  # for volumes that are attached later
@@ -16,18 +16,18 @@ SLOTS = 4  # for volumes that are attached later
 
 def options(machine, hardware, drive):
     """What QEMU is told of the disks, the first being what it boots; drive is the folder of the config drive."""
-    said = []
+    args = []
     for index, (path, kind, serial) in enumerate(disks(machine, hardware)):
-        said += ["-drive", f"file={path},if=none,id=disk{index},format={kind},cache=unsafe,discard=unmap"]
-        said += ["-device", f"virtio-blk-pci,drive=disk{index},serial={serial[:20]},bootindex={index}"]
+        args += ["-drive", f"file={path},if=none,id=disk{index},format={kind},cache=unsafe,discard=unmap"]
+        args += ["-device", f"virtio-blk-pci,drive=disk{index},serial={serial[:20]},bootindex={index}"]
     if hardware["config_drive"]:
-        said += ["-drive", f"file={config_drive(machine, drive)},if=none,id=config,format=raw,media=cdrom,readonly=on"]
+        args += ["-drive", f"file={config_drive(machine, drive)},if=none,id=config,format=raw,media=cdrom,readonly=on"]
         # A CD-ROM, as Nova's. On SCSI, for which the initramfs has the modules.
-        said += ["-device", "virtio-scsi-pci,id=scsi", "-device", "scsi-cd,bus=scsi.0,drive=config"]
+        args += ["-device", "virtio-scsi-pci,id=scsi", "-device", "scsi-cd,bus=scsi.0,drive=config"]
     for slot in range(SLOTS):
-        said += ["-device", f"pcie-root-port,id=slot{slot},chassis={slot + 1},slot={slot + 1}"]
+        args += ["-device", f"pcie-root-port,id=slot{slot},chassis={slot + 1},slot={slot + 1}"]
     machine.save(slots=[])
-    return said
+    return args
 
 
 def disks(machine, hardware):
@@ -86,5 +86,5 @@ def attach(machine, hardware):
         device = {"driver": "virtio-blk-pci", "drive": node, "serial": volume["id"][:20], "bus": f"slot{len(slots)}"}
         qmp.command(machine, "device_add", **device)
         machine.save(slots=[*slots, volume["id"]])
-        say(f"{machine.label()}: volume {volume['id']} is plugged in")
+        log(f"{machine.label()}: volume {volume['id']} is plugged in")
     machine.save(hardware=hardware)

@@ -9,7 +9,7 @@ import glob
 import os
 import stat
 
-from common import E, read, run, say, say_once, unsay
+from common import E, log, log_once, read, reset_log, run
 
 CONFIG_DRIVE = "config-2"  # its label
 
@@ -23,16 +23,16 @@ def apply(machine, volumes, ask):
     """volumes: IDs of those that Nova has attached; ask: gives what Cinder says of one."""
     folder = machine.path("disks")
     os.makedirs(folder, exist_ok=True)
-    wanted = {*volumes, *([CONFIG_DRIVE] if machine.info.get("has_config_drive") else [])}
+    desired = {*volumes, *([CONFIG_DRIVE] if machine.info.get("has_config_drive") else [])}
     have = set(os.listdir(folder))
-    root = root_of(machine) if have != wanted else None
+    root = root_of(machine) if have != desired else None
     if root is None:
         return
-    for name in have - wanted:
+    for name in have - desired:
         remove_names(root, name)
         detach(machine, name)
-        say(f"{machine.label()}: {name} is detached")
-    for name in wanted - have:
+        log(f"{machine.label()}: {name} is detached")
+    for name in desired - have:
         if name == CONFIG_DRIVE:
             attach(machine, root, name, config_drive(machine), "/dev/sr0", "--read-only")
             continue
@@ -57,7 +57,7 @@ def attach(machine, root, name, file, device, *options):
     os.makedirs(os.path.dirname(link_of(root, name)), exist_ok=True)
     os.symlink("../.." + device.removeprefix("/dev"), link_of(root, name))
     os.rename(unfinished, machine.path("disks", name))
-    say(f"{machine.label()}: {name} is {device}")
+    log(f"{machine.label()}: {name} is {device}")
 
 
 def detach(machine, name):
@@ -77,9 +77,9 @@ def loops():
 def is_free(volume):
     """Whether no other server has the volume, or still has it mounted: two mounts destroy a file system."""
     if any(os.path.basename(file).startswith(volume) for _, file in loops()):
-        say_once(volume, f"volume {volume}: waits until the server that had it has unmounted it")
+        log_once(volume, f"volume {volume}: waits until the server that had it has unmounted it")
         return False
-    unsay(volume)
+    reset_log(volume)
     return True
 
 
