@@ -39,7 +39,7 @@ const sourcesIn = (directory) =>
   });
 
 /** Key that changes with every file, also if a newer file is replaced by an older one. */
-function stateOf(files) {
+function hashSources(files) {
   const hash = createHash("sha256").update(process.version);
   for (const file of [...files, ...PACKAGES, ...BUNDLERS]) {
     const { size, mtimeMs } = statSync(join(ROOT, file), { throwIfNoEntry: false }) ?? {};
@@ -112,7 +112,7 @@ function store(file, content) {
 }
 
 const files = SOURCES.flatMap((entry) => (entry.endsWith(".ts") ? [entry] : sourcesIn(entry))).sort();
-const directory = join(CACHE, stateOf(files));
+const directory = join(CACHE, hashSources(files));
 try {
   if (!existsSync(directory)) await build(files, directory);
 } catch (error) {

@@ -30,16 +30,16 @@ const SECONDS_BETWEEN_LINES = 10;
  * Repeats a check until it succeeds or the time limit is reached. Prints the reason for waiting every 10 seconds, and nothing if
  * the first check succeeds.
  */
-export async function waitFor<T>(seconds: number, what: string, probe: () => Promise<Result<T>>): Promise<Result<T>> {
+export async function waitFor<T>(timeoutSeconds: number, what: string, probe: () => Promise<Result<T>>): Promise<Result<T>> {
   const start = clock.now();
   const getElapsed = () => Math.floor(clock.now() - start);
   for (let lastLoggedAt = -SECONDS_BETWEEN_LINES; ;) {
     const result = await probe();
     if (result.ok && lastLoggedAt >= 0) log.info(`${what}: done after ${getElapsed()}s`);
-    if (result.ok || getElapsed() >= seconds) return result;
+    if (result.ok || getElapsed() >= timeoutSeconds) return result;
     if (getElapsed() - lastLoggedAt >= SECONDS_BETWEEN_LINES) {
       lastLoggedAt = getElapsed();
-      const limit = seconds === Infinity ? "" : ` of at most ${seconds}s`;
+      const limit = timeoutSeconds === Infinity ? "" : ` of at most ${timeoutSeconds}s`;
       log.info(`waiting for ${what}: ${lastLoggedAt}s${limit} (${result.reason})`);
     }
     await clock.sleep(SECONDS_BETWEEN_PROBES);

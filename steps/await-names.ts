@@ -58,8 +58,8 @@ export async function awaitNames({ names, addresses, hint, timeoutSeconds }: Nam
   const desired = formatAddresses(addresses);
   // Records of the other address family may belong to another service.
   const families = ([4, 6] as const).filter((family) => addresses.some((address) => isIP(address) === family));
-  const compare: Compare = async (source, ask) => {
-    const found = formatAddresses((await Promise.all(families.map(ask))).flat());
+  const compare: Compare = async (source, query) => {
+    const found = formatAddresses((await Promise.all(families.map(query))).flat());
     return found === desired ? OK : err(`${source} returns ${found || "no address"}`);
   };
   if (hint !== "") log.info(`${hint} ${desired}`);
@@ -82,10 +82,10 @@ export async function awaitNames({ names, addresses, hint, timeoutSeconds }: Nam
   }
 }
 
-type Compare = (source: string, ask: (family: Family) => Promise<readonly string[]>) => Promise<Status>;
+type Compare = (source: string, query: (family: Family) => Promise<readonly string[]>) => Promise<Status>;
 
 /** Agreement of the zone's name servers, which is not required: the resolver may use a different, internal zone. */
-async function waitForNameServers(name: string, seconds: number, desired: string, compare: Compare): Promise<void> {
+async function waitForNameServers(name: string, timeoutSeconds: number, desired: string, compare: Compare): Promise<void> {
   const servers = Object.entries(await findParentNameServers(name));
   if (servers.length === 0) {
     log.info(`the name servers of ${name} cannot be reached from here; only this machine's resolver is checked`);
@@ -97,7 +97,7 @@ async function waitForNameServers(name: string, seconds: number, desired: string
         compare(`the zone's name server ${server}`, (family) => dns.query(address, name, family)),
   );
   const what = `the zone's name servers to give ${name} as ${desired}`;
-  const agreed = await waitFor(Math.floor(seconds), what, () => checkAll(...checks));
+  const agreed = await waitFor(Math.floor(timeoutSeconds), what, () => checkAll(...checks));
   if (!agreed.ok) log.info(`${agreed.reason}; from now on only this machine's resolver is checked`);
 }
 

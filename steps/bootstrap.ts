@@ -57,9 +57,9 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
     );
     if (recovery.length > 0) warning = recordRestore(output, input.talosconfig);
   }
-  const { loadBalancer, kubernetesApiSeconds: seconds, talosconfig } = input;
+  const { loadBalancer, kubernetesApiSeconds: timeoutSeconds, talosconfig } = input;
   const url = `https://${formatHostPort(loadBalancer, 6443)}`;
-  const serving = await waitFor(seconds, `the Kubernetes API on ${url}`, () =>
+  const serving = await waitFor(timeoutSeconds, `the Kubernetes API on ${url}`, () =>
     isApiServing(cluster, first, loadBalancer),
   );
   // Also after a timeout: the next apply finds a running etcd, and knows nothing of the restore.
@@ -67,7 +67,7 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
   unwrap(
     serving,
     (reason) =>
-      `${url} does not answer 200 or 401 after ${seconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi sets the timeout`,
+      `${url} does not answer 200 or 401 after ${timeoutSeconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi sets the timeout`,
   );
 }
 
@@ -86,7 +86,7 @@ async function buildRecoveryArgs(path: string): Promise<readonly string[]> {
  */
 async function findMember(
   cluster: Cluster,
-  { talosApiSeconds: seconds, talosconfig }: BootstrapInput,
+  { talosApiSeconds: timeoutSeconds, talosconfig }: BootstrapInput,
 ): Promise<ClusterNode | undefined> {
   const { talos, talosEndpoints, controlPlanes } = cluster;
   const endpoints = talosEndpoints.join(",");
@@ -94,12 +94,12 @@ async function findMember(
   for (const node of controlPlanes) {
     const { name, address } = node;
     unwrap(
-      await waitFor(seconds, `the Talos API of ${name} through ${endpoints}`, () => talos.ping(address)),
+      await waitFor(timeoutSeconds, `the Talos API of ${name} through ${endpoints}`, () => talos.ping(address)),
       (reason) =>
-        `the Talos API of ${name} does not answer through ${endpoints}:50000 after ${seconds}s: ${reason}. See the server's console and access.talosApi, then apply again; timeouts.talosApi sets the timeout`,
+        `the Talos API of ${name} does not answer through ${endpoints}:50000 after ${timeoutSeconds}s: ${reason}. See the server's console and access.talosApi, then apply again; timeouts.talosApi sets the timeout`,
     );
     const isMember = unwrap(
-      await waitFor(seconds, `${name} to say whether it is a member of etcd`, () => isEtcdMember(cluster, node)),
+      await waitFor(timeoutSeconds, `${name} to say whether it is a member of etcd`, () => isEtcdMember(cluster, node)),
       (reason) =>
         `${name} does not report whether it is a member of etcd, so nothing is bootstrapped: ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${address} service etcd', then apply again`,
     );
@@ -137,10 +137,10 @@ async function bootstrapEtcd(
   { talos }: Cluster,
   { name, address }: ClusterNode,
   recovery: readonly string[],
-  seconds: number,
+  timeoutSeconds: number,
 ): Promise<Result<string>> {
   await requireOpentofu(`etcd on ${name}`);
-  const result = await talos.call(address, ["bootstrap", ...recovery], getTransferTimeout(seconds));
+  const result = await talos.call(address, ["bootstrap", ...recovery], getTransferTimeout(timeoutSeconds));
   if (result.ok) return result;
   // The etcd of this node has data. Talos looks at this node only, so another one would get a second etcd.
   if (result.reason.includes("code = AlreadyExists")) return ok("");

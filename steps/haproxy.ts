@@ -45,7 +45,7 @@ const quote = (arg: string): string =>
 const toCommand = (args: readonly string[]): string => args.map(quote).join(" ");
 
 const toOptions = (...settings: readonly string[]): readonly string[] => settings.flatMap((one) => ["-o", one]);
-const buildTimeoutArgs = (seconds: number): readonly string[] => ["-o", `ConnectTimeout=${seconds}`];
+const buildTimeoutArgs = (timeoutSeconds: number): readonly string[] => ["-o", `ConnectTimeout=${timeoutSeconds}`];
 
 /**
  * Options for a connection through another host. -J would ignore these options on the first hop. ssh expands percent signs in the

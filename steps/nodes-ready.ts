@@ -94,12 +94,12 @@ async function areRegistered({ kubernetes, workers }: Cluster): Promise<Status> 
  * Zones are read from the servers, since the cluster file only sets those of new nodes. The machine config cannot hold them: it
  * is rendered before the server exists.
  */
-async function labelZones(cluster: Cluster, zones: NodesReadyInput["zones"], seconds: number): Promise<void> {
+async function labelZones(cluster: Cluster, zones: NodesReadyInput["zones"], timeoutSeconds: number): Promise<void> {
   const zoneByNode = new Map(zones.map(({ name, zone }) => [name, zone]));
   for (const zone of [...new Set(zoneByNode.values())].sort()) {
     const members = cluster.nodes.filter(({ name }) => zoneByNode.get(name) === zone);
     unwrap(
-      await waitFor(seconds, `the nodes of zone ${zone} to be labelled`, () => labelZone(cluster, members, zone)),
+      await waitFor(timeoutSeconds, `the nodes of zone ${zone} to be labelled`, () => labelZone(cluster, members, zone)),
       (reason) => `the nodes of zone ${zone} cannot be labelled: ${reason}; apply again`,
     );
   }

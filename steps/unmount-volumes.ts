@@ -78,8 +78,8 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
 /** Time for the step that notes a destroy, which runs beside this one. */
 const DESTROY_MARKER_TIMEOUT = 20;
 
-async function isDestroy({ cluster, clusterMarker }: UnmountInput, seconds: number): Promise<boolean> {
-  for (const end = clock.now() + seconds; ;) {
+async function isDestroy({ cluster, clusterMarker }: UnmountInput, timeoutSeconds: number): Promise<boolean> {
+  for (const end = clock.now() + timeoutSeconds; ;) {
     const result = await isBeingDestroyed(cluster, clusterMarker);
     if (result.ok && result.value) return true;
     if (clock.now() >= end) return false;
@@ -117,7 +117,7 @@ async function listMountedVolumes(
   { talos }: Cluster,
   node: ClusterNode,
   ids: readonly string[],
-  seconds: number,
+  timeoutSeconds: number,
 ): Promise<readonly string[]> {
   if (ids.length === 0) return [];
   const { name, address } = node;
@@ -137,7 +137,7 @@ async function listMountedVolumes(
     }
     return ok(names);
   };
-  const mounted = await waitFor(isForced(node) ? 60 : seconds, `the Talos API of ${name}`, query);
+  const mounted = await waitFor(isForced(node) ? 60 : timeoutSeconds, `the Talos API of ${name}`, query);
   if (!mounted.ok && isForced(node)) {
     log.info(`${name} does not answer; FORCE_NODES names it, so its volumes are detached as they are`);
     return [];

@@ -42,7 +42,7 @@ export class CloudWorld {
   readonly #doomed = new Set<string>();
   readonly #ownsNetwork: boolean;
   readonly #isOldState: boolean;
-  readonly #hasNamesake: boolean;
+  readonly #isNameShared: boolean;
   #balancers = 0;
 
   /**
@@ -57,14 +57,14 @@ export class CloudWorld {
     this.#ownsNetwork = this.#chance(0.6);
     // The input in states of c3bdb107 has neither an existing network nor a group: constructs/openstack/made-by-kubernetes.ts.
     this.#isOldState = this.#ownsNetwork && this.#chance(0.3);
-    this.#hasNamesake = this.#chance(0.4);
+    this.#isNameShared = this.#chance(0.4);
     this.#addOurs();
     // Only in a network that stays can others have servers while the destroy succeeds: Neutron deletes no network with ports.
     const somewhere = (key: string) => (!this.#ownsNetwork && this.#chance(0.5) ? "home" : key);
     for (const name of ["demo2", "demo-2"]) {
       this.#addNeighbour({ key: name, name, network: somewhere(name), days: this.#pick(5, 400) });
     }
-    if (this.#hasNamesake) {
+    if (this.#isNameShared) {
       const days = this.#pick(5, 400);
       this.#addNeighbour({ key: "namesake", name: "demo", network: somewhere("namesake"), days });
     }
@@ -114,7 +114,7 @@ export class CloudWorld {
   public left(keepVolumes: boolean): readonly string[] {
     const left = this.#left;
     // Beside a namesake, nothing tells whose a detached volume is: CPO, csi/cinder/controllerserver.go, notes only the name.
-    const due: readonly Fate[] = keepVolumes || this.#hasNamesake ? ["ours"] : ["ours", "data"];
+    const due: readonly Fate[] = keepVolumes || this.#isNameShared ? ["ours"] : ["ours", "data"];
     return [...this.#things].flatMap(([id, { fate, what }]) =>
       due.includes(fate) && left.has(id) ? `${what} ${id}` : [],
     );
@@ -250,7 +250,7 @@ export class CloudWorld {
     const isUsed = () =>
       this.#cloud.rows.ports.some(({ security_groups: ids }) => Array.isArray(ids) && ids.includes(id));
     // The namesake has a Service of this name too, and the description does not tell their groups apart.
-    const isAmbiguous = this.#hasNamesake && fate === "ours" && service === "web0";
+    const isAmbiguous = this.#isNameShared && fate === "ours" && service === "web0";
     // Neutron's API: a security group in use cannot be deleted (409).
     this.#add(
       "securityGroups",

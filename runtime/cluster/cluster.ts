@@ -45,7 +45,7 @@ export class Cluster {
   #issued = { text: "", at: Infinity };
   #renewing: Promise<void> | undefined;
 
-  private constructor(input: ClusterInput, seconds: number) {
+  private constructor(input: ClusterInput, timeoutSeconds: number) {
     this.name = input.cluster;
     this.endpoint = input.endpoint;
     this.podNetwork = input.podNetwork;
@@ -53,18 +53,18 @@ export class Cluster {
     this.nodes = input.nodes;
     this.#sharedAddress = input.sharedAddress;
     this.workDir = ensureWorkDir(input.secrets);
-    this.talos = new Talos(join(this.workDir, "talosconfig"), this.talosEndpoints, seconds, () => this.#renewIfOld());
-    this.kubernetes = new Kubernetes(join(this.workDir, "kubeconfig"), () => this.#fetchKubeconfig(), seconds);
+    this.talos = new Talos(join(this.workDir, "talosconfig"), this.talosEndpoints, timeoutSeconds, () => this.#renewIfOld());
+    this.kubernetes = new Kubernetes(join(this.workDir, "kubeconfig"), () => this.#fetchKubeconfig(), timeoutSeconds);
   }
 
   /**
    * Connects with a talosconfig of its own, so that interrupted or parallel processes cannot damage the operator's. It is valid
    * for a day, and renewed while it is used.
    *
-   * @param seconds - time limit of an API call
+   * @param timeoutSeconds - time limit of an API call
    */
-  public static async open(input: ClusterInput, seconds = 30): Promise<Cluster> {
-    const cluster = new Cluster(input, seconds);
+  public static async open(input: ClusterInput, timeoutSeconds = 30): Promise<Cluster> {
+    const cluster = new Cluster(input, timeoutSeconds);
     await requireSecrets(cluster.secrets);
     await cluster.renewTalosconfig();
     return cluster;
@@ -108,10 +108,10 @@ export class Cluster {
 
   /** Waits for the admin kubeconfig and returns its path. */
   public async requireKubeconfig(
-    seconds: number,
+    timeoutSeconds: number,
     message = (reason: string) => `talosctl cannot get the kubeconfig: ${reason}`,
   ): Promise<string> {
-    unwrap(await waitFor(seconds, "the kubeconfig", () => this.#fetchKubeconfig()), message);
+    unwrap(await waitFor(timeoutSeconds, "the kubeconfig", () => this.#fetchKubeconfig()), message);
     return join(this.workDir, "kubeconfig");
   }
 

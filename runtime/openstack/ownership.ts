@@ -87,7 +87,7 @@ export async function findClusterByPort(cloud: OpenStack, cluster: string, port:
   const own = all.find((one) => one.ports.some(({ id }) => id === port));
   return {
     footprint: own ?? toFootprint([(await cloud.get<{ readonly port: Port }>("network", `/v2.0/ports/${port}`)).port]),
-    hasNamesake: all.some((one) => one !== own),
+    isNameShared: all.some((one) => one !== own),
   };
 }
 
@@ -176,7 +176,7 @@ export const listForeignBalancers = async (
 export const isPendingDelete = ({ provisioning_status: status }: LoadBalancer): boolean => status === "PENDING_DELETE";
 
 /** Something that shows a namesake of a cluster whose nodes are deleted; undefined if there is nothing. */
-export async function findNamesakeEvidence(
+export async function findSameNameEvidence(
   cloud: OpenStack,
   cluster: string,
   footprint: Footprint,

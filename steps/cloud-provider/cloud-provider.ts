@@ -117,7 +117,7 @@ async function prepareLoadBalancers(context: InstallContext, program: Program & 
   if (!isInstalled) {
     await refuseServedServices(cluster, "cloud-controller");
     await refuseAddressPools(cluster);
-    await refuseNamesake(context, provided?.login ?? cloud);
+    await refuseSameName(context, provided?.login ?? cloud);
   }
   await refuseMissingOffers(provided?.login ?? cloud, program);
   const conf = ["LoadBalancer", await buildBalancerSettings(cloud, input.port, program)] as const;
@@ -155,7 +155,7 @@ async function inspect(context: InstallContext, consumer: Consumer, program: Pro
 }
 
 /** The cloud controller finds the load balancer of a Service by its name, in the whole project. */
-async function refuseNamesake({ input: { cluster, port }, cloud }: InstallContext, login: OpenStack): Promise<void> {
+async function refuseSameName({ input: { cluster, port }, cloud }: InstallContext, login: OpenStack): Promise<void> {
   const { footprint } = await findClusterByPort(cloud, cluster, port);
   const taken = await listForeignBalancers(login, cluster, footprint).catch((error: unknown) => {
     const remedy = isDenied(error) ? "Ask the cloud's operator for the role load-balancer_member, then apply" : "Apply";
@@ -282,9 +282,9 @@ async function deleteOthers(
   const kept = all.find(({ id }) => id === used.id && id === replaced?.id);
   if (kept !== undefined && (kept.access_rules ?? []).length === 0) log.info(formatNoRulesWarning(kept.name));
   const others = all.filter(({ id }) => id !== used.id);
-  const hasNamesake = others.length > 0 && (await findClusterByPort(cloud, input.cluster, input.port)).hasNamesake;
+  const isNameShared = others.length > 0 && (await findClusterByPort(cloud, input.cluster, input.port)).isNameShared;
   for (const one of others) {
-    if (hasNamesake && one.id !== replaced?.id) {
+    if (isNameShared && one.id !== replaced?.id) {
       log.info(`the application credential ${one.name} stays, since another cluster is called ${input.cluster}`);
       continue;
     }

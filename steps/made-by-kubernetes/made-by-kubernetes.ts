@@ -137,14 +137,14 @@ const awaitOthers = (cloud: OpenStack, cluster: string, network: string): Promis
 async function removeLoadBalancers(
   cloud: OpenStack,
   footprint: Footprint,
-  seconds: number,
+  timeoutSeconds: number,
   isCandidate: (one: LoadBalancer) => boolean,
 ): Promise<Check> {
-  const octavia = await waitFor(Math.min(seconds, DEFAULT_TIMEOUT), "Octavia", () =>
+  const octavia = await waitFor(Math.min(timeoutSeconds, DEFAULT_TIMEOUT), "Octavia", () =>
     toResult(ignoreDenied(listLoadBalancers(cloud))),
   );
   if (!octavia.ok && (await hasNoBalancerPorts(cloud, footprint))) return no(octavia.reason);
-  return retryUntilGone(seconds, "load balancers of Services", async () => {
+  return retryUntilGone(timeoutSeconds, "load balancers of Services", async () => {
     const ours = (await examineBalancers(cloud, footprint, isCandidate)).filter(({ doubt }) => doubt === undefined);
     const addresses = ours.length === 0 ? [] : await listKubernetesFloatingIps(cloud);
     return Promise.all(
@@ -220,8 +220,8 @@ const removeCredentials = (cloud: OpenStack, cluster: string): Promise<Check> =>
  *
  * @throws {Failure} if something uses the network after the time limit, or if that is unknown
  */
-async function awaitUnused(cloud: OpenStack, cluster: string, network: string, seconds: number): Promise<void> {
-  const unused = await retryUntilGone(seconds, `ports in the network of ${cluster}`, async () => {
+async function awaitUnused(cloud: OpenStack, cluster: string, network: string, timeoutSeconds: number): Promise<void> {
+  const unused = await retryUntilGone(timeoutSeconds, `ports in the network of ${cluster}`, async () => {
     const users = await listNetworkUsers(cloud, network);
     return users.length === 0 ? [] : [users.map(({ text }) => text).join(", ")];
   });

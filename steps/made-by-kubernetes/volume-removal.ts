@@ -8,7 +8,7 @@ import {
   listClusterSnapshots,
   listVolumes,
 } from "../../runtime/openstack/made-by-kubernetes";
-import { findNamesakeEvidence, type Footprint, getCreationTime, mayPredate } from "../../runtime/openstack/ownership";
+import { findSameNameEvidence, type Footprint, getCreationTime, mayPredate } from "../../runtime/openstack/ownership";
 import type { Check } from "../../runtime/result";
 import { clock } from "../../runtime/wait";
 import { remove, retryUntilGone } from "./deletion";
@@ -32,7 +32,7 @@ export const isAttached = (one: CinderResource): boolean =>
 export function removeVolumes(cloud: OpenStack, cluster: string, footprint: Footprint): Promise<Check> {
   const watch = new AttachmentWatch(cloud);
   const isOld = (one: CinderResource) => mayPredate(one, footprint.since);
-  let hasNoNamesake = false;
+  let isNameUnique = false;
   return retryUntilGone(TIMEOUT_SECONDS, "volumes and snapshots of claims", async () => {
     const copies = (await listClusterSnapshots(cloud, cluster)).filter((one) => !isOld(one));
     const disks = (await listVolumes(cloud)).filter(
@@ -51,12 +51,12 @@ export function removeVolumes(cloud: OpenStack, cluster: string, footprint: Foot
       (one) => isMarked(one, cluster) && watch.isUsed(one) && (isOld(one) || watch.isYoungerThanItsServer(one)),
     );
     const evidence = foreign && `volume ${describeCinderResource(foreign)}`;
-    const namesake = evidence ?? (hasNoNamesake ? undefined : await findNamesakeEvidence(cloud, cluster, footprint));
-    if (namesake !== undefined) {
-      log.info(`warning: no volume is deleted, since ${namesake} may belong to another cluster called ${cluster}`);
+    const foreign = evidence ?? (isNameUnique ? undefined : await findSameNameEvidence(cloud, cluster, footprint));
+    if (foreign !== undefined) {
+      log.info(`warning: no volume is deleted, since ${foreign} may belong to another cluster called ${cluster}`);
       return [];
     }
-    hasNoNamesake = true;
+    isNameUnique = true;
     // Any of the volumes may yet show a namesake.
     if (!watch.isLongEnough) return [`watching for ${DETACHED_SECONDS}s whether another cluster uses them`];
 

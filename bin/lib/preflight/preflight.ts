@@ -131,7 +131,7 @@ const toLoginFailure = ({ text, remedy }: Problem): CheckResult =>
 const toUnknownResult = (name: string, text: string): CheckResult => createResult(name, "unknown", text);
 
 /** Runs a check with a time limit; errors make its result unknown. */
-async function runCheck(name: string, ask: () => Promise<CheckOutcome>): Promise<CheckResult> {
+async function runCheck(name: string, check: () => Promise<CheckOutcome>): Promise<CheckResult> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
@@ -139,7 +139,7 @@ async function runCheck(name: string, ask: () => Promise<CheckOutcome>): Promise
     }, CHECK_TIMEOUT * 1000);
   });
   try {
-    const outcome = await Promise.race([ask(), timeout]);
+    const outcome = await Promise.race([check(), timeout]);
     return typeof outcome === "string" ? createResult(name, "well", outcome) : createAttentionResult(name, outcome);
   } catch (error) {
     return toUnknownResult(name, getMessage(error));

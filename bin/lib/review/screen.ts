@@ -5,7 +5,7 @@ import { formatTable } from "../cli/format";
 
 /** Formats a review for the screen: the changes, then the refused ones with their remedies. */
 export function formatReview(review: PlanReview): string {
-  const verdicts = listFindings(review).map(({ outcome, about, text, remedy, word }) => {
+  const findings = listFindings(review).map(({ outcome, about, text, remedy, word }) => {
     const remedies = [remedy, word === null ? "" : `${remedy === "" ? "by" : "to allow it:"} ${word}`];
     return formatTable([
       [outcome, toPrintable(`${about}: ${text}`)],
@@ -15,5 +15,5 @@ export function formatReview(review: PlanReview): string {
   const tables = buildTables(review).map(({ head, rows }) =>
     formatTable([head.map((title) => title.toUpperCase()), ...rows.map((row) => row.map(toPrintable))]),
   );
-  return [formatHeadline(review), ...tables, ...(verdicts.length > 0 ? [verdicts.join("\n")] : [])].join("\n\n");
+  return [formatHeadline(review), ...tables, ...(findings.length > 0 ? [findings.join("\n")] : [])].join("\n\n");
 }
