@@ -5,7 +5,7 @@
 # Go refuses -overlay below its module cache. So a module is copied, edited and named in a go.mod of its own. An edit whose
 # pattern is not found is an error: a new version has to be looked at.
 
-has_edits() { [[ $1 =~ ^(flannel|metrics-server|tofu|.*/machined|talos-1\.14/(talosctl|coredns))$ ]]; } # MODULE
+has_edits() { [[ $1 =~ ^(crane|flannel|metrics-server|tofu|.*/machined|talos-1\.14/(talosctl|coredns))$ ]]; } # MODULE
 
 # Of each script that builds, since some run at the same time.
 EDITED=$CACHE/edited/$(basename "$0" .sh)
@@ -138,6 +138,15 @@ edit_metrics-server() { # MODULE
   local server
   server=$(GOTOOLCHAIN=auto copy_module "$1" sigs.k8s.io/metrics-server) || return 1
   edit "$server/go.mod" 's/^go 1\.26\..*/go 1.26.0/'
+}
+
+# Its registry refuses a range without an end, with which containerd resumes a pull. So a node could never complete a pull that
+# was interrupted, as the bootstrap does with that of etcd.
+edit_crane() { # MODULE
+  local crane
+  crane=$(copy_module "$1" github.com/google/go-containerregistry) || return 1
+  edit "$crane/pkg/registry/blobs.go" \
+    's/^\t*if _, err := fmt.Sscanf(rangeHeader, /if strings.HasSuffix(rangeHeader, "-") { rangeHeader += fmt.Sprint(size - 1) }\n&/'
 }
 
 # Two back ends that nobody uses here: one needs a module that is gone, the other one C.
