@@ -1,13 +1,13 @@
 import type { ClusterFile } from "../constructs/config/cluster";
 import { good } from "./config/good";
-import { pool } from "./support/clusters";
-import { addresses, buildFile, loadFileAt, synthCluster } from "./support/synth";
+import { buildPool } from "./support/clusters";
+import { listAddresses, buildFile, loadFileAt, synthCluster } from "./support/synth";
 
-const synthAddresses = (changes: Partial<ClusterFile>) => addresses(synthCluster(buildFile(changes)));
+const synthAddresses = (changes: Partial<ClusterFile>) => listAddresses(synthCluster(buildFile(changes)));
 
 // Addresses are a contract, since existing states contain them. A change needs moveFromId() in the same commit.
 test("the resource addresses of the shipped cluster file stay the same", () => {
-  expect(addresses(synthCluster(loadFileAt("cluster.yaml"))).join("\n")).toMatchInlineSnapshot(`
+  expect(listAddresses(synthCluster(loadFileAt("cluster.yaml"))).join("\n")).toMatchInlineSnapshot(`
     "data.openstack_dns_zone_v2.cluster_dns_zone_594E6F79
     data.openstack_identity_auth_scope_v3.cluster_cloud_EEE419A2
     data.openstack_networking_network_v2.cluster_api_floating-ip-pool_B0B56750
@@ -134,7 +134,10 @@ test("the resource addresses of the shipped cluster file stay the same", () => {
 
 test("enabling addresses for Services adds resources and renames no existing one", () => {
   const access = { ...good.access, ingress: ["192.0.2.0/24"] };
-  const file: Partial<ClusterFile> = { network: { create: { externalNetwork: "public" } }, workers: { a: pool() } };
+  const file: Partial<ClusterFile> = {
+    network: { create: { externalNetwork: "public" } },
+    workers: { a: buildPool() },
+  };
   const before = synthAddresses(file);
   const after = synthAddresses({ ...file, access, cloudProvider: { loadBalancers: { kind: "cilium" } } });
   expect(before.filter((address) => !after.includes(address))).toEqual([]);
@@ -160,20 +163,20 @@ test("resource addresses do not depend on the cluster's name or domain", () => {
 });
 
 test("removing a pool renames no other resource", () => {
-  const [a, b, c] = [pool({ volumes: [{ name: "data", sizeGiB: 1 }] }), pool({ count: 7 }), pool()];
+  const [a, b, c] = [buildPool({ volumes: [{ name: "data", sizeGiB: 1 }] }), buildPool({ count: 7 }), buildPool()];
   const before = synthAddresses({ workers: { a, b, c } });
   const after = synthAddresses({ workers: { a, c } });
   expect(after).toEqual(before.filter((address) => !/\bpools_b_|\bconfigs_b_|_b_/.test(address)));
 });
 
 test("shrinking a pool renames no other resource", () => {
-  const before = synthAddresses({ workers: { a: pool({ count: 3 }) } });
-  const after = synthAddresses({ workers: { a: pool({ count: 2 }) } });
+  const before = synthAddresses({ workers: { a: buildPool({ count: 3 }) } });
+  const after = synthAddresses({ workers: { a: buildPool({ count: 2 }) } });
   expect(after).toEqual(before.filter((address) => !address.includes("_a_2_")));
 });
 
 test("the order of pools in the cluster file does not change the stack", () => {
-  const [a, b] = [pool(), pool({ flavor: "m1.small" })];
+  const [a, b] = [buildPool(), buildPool({ flavor: "m1.small" })];
   expect(synthCluster(buildFile({ workers: { b, a } }))).toEqual(synthCluster(buildFile({ workers: { a, b } })));
 });
 
@@ -196,7 +199,7 @@ test("removing a network from an access list renames no other network's rule", (
 test.each(["network", "groups", "dns", "api", "bootstrap", "image", "pools", "configs", "rollout", "resource"])(
   "a pool named %s collides with no other resource",
   (name) => {
-    const countAddresses = (poolName: string) => synthAddresses({ workers: { [poolName]: pool() } }).length;
+    const countAddresses = (poolName: string) => synthAddresses({ workers: { [poolName]: buildPool() } }).length;
     expect(countAddresses(name)).toBe(countAddresses("general"));
   },
 );

@@ -4,10 +4,18 @@ import { Testing } from "cdktf";
 import type { Construct } from "constructs";
 import type { ClusterFile } from "../constructs/config/cluster";
 import { readSchema, SCHEMAS_DIRECTORY } from "../tools/bindings/schema";
-import { CLUSTERS, pool } from "./support/clusters";
+import { CLUSTERS, buildPool } from "./support/clusters";
 import { findSchemaProblems } from "./support/provider-schema";
 import { ROOT } from "./support/root";
-import { all, createClusterStack, loadFileAt, buildFile, only, type StackJson, synthCluster } from "./support/synth";
+import {
+  findAll,
+  createClusterStack,
+  loadFileAt,
+  buildFile,
+  findOnly,
+  type StackJson,
+  synthCluster,
+} from "./support/synth";
 
 let json: StackJson;
 beforeAll(() => {
@@ -47,13 +55,13 @@ describe("stable names in the stack", () => {
   });
 
   test("the main null_resources have readable names without a hash", () => {
-    expect(Object.keys(all(json, "null_resource"))).toEqual(
+    expect(Object.keys(findAll(json, "null_resource"))).toEqual(
       expect.arrayContaining(["a_records", "apply_haproxy_config", "talos_bootstrap", "talos_secrets"]),
     );
   });
 
   test("the bootstrap waits for the DNS gate and the load balancer's configuration", () => {
-    expect(only(json, "null_resource", "talos_bootstrap")["depends_on"]).toEqual(
+    expect(findOnly(json, "null_resource", "talos_bootstrap")["depends_on"]).toEqual(
       expect.arrayContaining(["null_resource.a_records", "null_resource.apply_haproxy_config"]),
     );
   });
@@ -91,7 +99,7 @@ describe("outputs", () => {
       talos: { version: "v1.13.9" },
       kubernetes: { version: "v1.36.3" },
       image: { schematic: { extensions: ["siderolabs/gvisor"] } },
-      workers: { general: pool({ replace: { "demo-general-0": 2 } }) },
+      workers: { general: buildPool({ replace: { "demo-general-0": 2 } }) },
     });
     expect(synthCluster(file).output?.["rollout"]?.["value"]).toMatchObject({
       "demo-control-plane-0": expect.stringMatching(
@@ -263,7 +271,7 @@ test("no resource is tagged when openstack.tags is false", () => {
 test("warnings about the cluster and about the stack become annotations on the matching construct", () => {
   const state = { kind: "s3", bucket: "states", lockFile: false } as const;
   const stack = createClusterStack(
-    buildFile({ state, controlPlane: { flavor: "m1.large", count: 1 }, workers: { a: pool() } }),
+    buildFile({ state, controlPlane: { flavor: "m1.large", count: 1 }, workers: { a: buildPool() } }),
   );
   const warnings = ({ node }: Construct) =>
     node.metadata.filter(({ type }) => type === "@cdktf/warn").map(({ data }) => data as unknown);

@@ -7,7 +7,7 @@ import { readSchema, SCHEMAS_DIRECTORY } from "../tools/bindings/schema";
 import { extractLinks } from "./support/markdown";
 import { findSchemaProblems } from "./support/provider-schema";
 import { ROOT } from "./support/root";
-import { all, getStepInput, only, type StackJson } from "./support/synth";
+import { findAll, getStepInput, findOnly, type StackJson } from "./support/synth";
 
 const SCHEMA = readSchema(join(SCHEMAS_DIRECTORY, `openstack@${BOUND_PROVIDER.version}.json`));
 const readLinks = (page: string) => extractLinks(readFileSync(join(ROOT, page), "utf8"));
@@ -43,7 +43,7 @@ test.each(PROGRAMS)("%s.ts is in the list of examples", (name) => {
 });
 
 test("the remote-network example puts ports in the network from another stack's state", () => {
-  const port = only(getStack("remote-network"), "openstack_networking_port_v2", "control-plane_0");
+  const port = findOnly(getStack("remote-network"), "openstack_networking_port_v2", "control-plane_0");
   expect(port).toMatchObject({
     network_id: "${data.terraform_remote_state.platform.outputs.network_id}",
     fixed_ip: [{ subnet_id: expect.stringContaining("data.openstack_networking_subnet_v2.") as string }],
@@ -52,15 +52,15 @@ test("the remote-network example puts ports in the network from another stack's 
 
 test("the parts example builds servers with custom user data, a load balancer and a DNS record", () => {
   const stack = getStack("parts");
-  const server = only(stack, "openstack_compute_instance_v2", "control-plane_2");
+  const server = findOnly(stack, "openstack_compute_instance_v2", "control-plane_2");
   expect(server["user_data"]).toMatch(/^\$\{try\(base64gzip\(file\(.*\/edge-2\.yaml.*configs/);
   const config = Object.values(stack.locals ?? {}).find((text) => text.includes("bind :6443")) ?? "";
   expect(config.match(/openstack_networking_port_v2\.control-plane_\d/g)).toHaveLength(6);
-  expect(only(stack, "openstack_dns_recordset_v2")).toMatchObject({ name: "edge.example.org." });
+  expect(findOnly(stack, "openstack_dns_recordset_v2")).toMatchObject({ name: "edge.example.org." });
 });
 
 test("the extra-rule example lets an existing security group reach the nodes", () => {
-  expect(only(getStack("extra-rule"), "openstack_networking_secgroup_rule_v2", "from-shop")).toMatchObject({
+  expect(findOnly(getStack("extra-rule"), "openstack_networking_secgroup_rule_v2", "from-shop")).toMatchObject({
     security_group_id: expect.stringMatching(
       /^\$\{openstack_networking_secgroup_v2\.demo_security-groups_nodes/,
     ) as string,
@@ -69,13 +69,13 @@ test("the extra-rule example lets an existing security group reach the nodes", (
 });
 
 test("the override example applies its override to every server of the cluster", () => {
-  const servers = Object.values(all(getStack("override"), "openstack_compute_instance_v2"));
+  const servers = Object.values(findAll(getStack("override"), "openstack_compute_instance_v2"));
   expect(servers.map((server) => server["timeouts"])).toEqual(servers.map(() => ({ create: "60m" })));
 });
 
 test("the helm example uses the cluster's kubeconfig and reads the address from its state", () => {
   const charts = getStack("helm-charts");
-  const { kubeconfig } = getStepInput(only(getStack("helm"), "terraform_data", "access"), "restore-access");
+  const { kubeconfig } = getStepInput(findOnly(getStack("helm"), "terraform_data", "access"), "restore-access");
   expect(charts.provider).toMatchObject({ helm: { kubernetes: { config_path: kubeconfig } } });
   expect(charts.locals?.["address"]).toMatch(/^\$\{data\.terraform_remote_state\.[\w-]+\.outputs\./);
   expect(Object.keys(getStack("helm").output ?? {})).toHaveLength(1);

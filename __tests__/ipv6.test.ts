@@ -5,14 +5,14 @@ import { resolveFamilies } from "../constructs/config/families";
 import { isPrivate, PRIVATE_ADDRESS } from "../constructs/config/ip";
 import { configWarnings } from "../constructs/config/warnings";
 import { reviewPlan } from "../constructs/review/review";
-import { loadBalancer, pool } from "./support/clusters";
+import { loadBalancer, buildPool } from "./support/clusters";
 import { buildPlan } from "./support/plan";
 import {
-  all,
-  config,
+  findAll,
+  resolveTestConfig,
   buildFile,
   getStepInput,
-  only,
+  findOnly,
   type StackJson,
   synth,
   synthCluster,
@@ -26,25 +26,29 @@ const NAME = "demo.k8s.example.org";
 const RULE = "openstack_networking_secgroup_rule_v2";
 const HAPROXY = loadBalancer({ network: "default", ingress: { pool: "general" } });
 
-const apis = (...networks: string[]) => ({ kubernetesApi: networks, talosApi: networks, ingress: ["0.0.0.0/0"] });
+const buildAccess = (...networks: string[]) => ({
+  kubernetesApi: networks,
+  talosApi: networks,
+  ingress: ["0.0.0.0/0"],
+});
 const WITHOUT = {
   network: { name: "default" },
   loadBalancer: HAPROXY,
-  access: apis(FOUR),
+  access: buildAccess(FOUR),
   dns: { kind: "designate", wildcard: "apps" },
-  workers: { general: pool({ count: 1 }) },
+  workers: { general: buildPool({ count: 1 }) },
 } satisfies File;
 const WITH = {
   ...WITHOUT,
   loadBalancer: { ...HAPROXY, ipv6: true },
-  access: { ...apis(FOUR, SIX), ingress: ["0.0.0.0/0", "::/0"] },
+  access: { ...buildAccess(FOUR, SIX), ingress: ["0.0.0.0/0", "::/0"] },
 } satisfies File;
 
 const synthStack = (changes: File = {}) => synthCluster(buildFile({ ...WITH, ...changes }));
 const [before, after] = [synthStack(WITHOUT), synthStack()];
 
 const listIpv6Rules = (json: StackJson) =>
-  Object.values(all(json, RULE))
+  Object.values(findAll(json, RULE))
     .filter((rule) => rule["ethertype"] === "IPv6" && rule["direction"] === "ingress")
     .map((rule) => {
       const group = /groups_([a-z-]+)_/.exec(String(rule["security_group_id"]))?.[1];
@@ -53,7 +57,7 @@ const listIpv6Rules = (json: StackJson) =>
     .sort();
 
 const listRecords = (json: StackJson) =>
-  Object.values(all(json, "openstack_dns_recordset_v2"))
+  Object.values(findAll(json, "openstack_dns_recordset_v2"))
     .map(({ name, type }) => [type, name].join(" "))
     .sort();
 
@@ -61,7 +65,7 @@ const listRecords = (json: StackJson) =>
 const listChangedResources = (a: StackJson, b: StackJson) =>
   Object.entries(a.resource ?? {}).flatMap(([type, bodies]) =>
     Object.entries(bodies).flatMap(([name, body]) =>
-      isDeepStrictEqual({ ...body, depends_on: [] }, { ...all(b, type)[name], depends_on: [] })
+      isDeepStrictEqual({ ...body, depends_on: [] }, { ...findAll(b, type)[name], depends_on: [] })
         ? []
         : [type === "null_resource" ? name : type],
     ),
@@ -69,7 +73,9 @@ const listChangedResources = (a: StackJson, b: StackJson) =>
 
 describe("a cluster without loadBalancer.ipv6", () => {
   test("without loadBalancer.ipv6, the resolved config does not mention IPv6, so its hash is stable", () => {
-    expect(JSON.stringify([config(WITHOUT).loadBalancer, config(WITHOUT).access])).not.toMatch(/ipv6/i);
+    expect(JSON.stringify([resolveTestConfig(WITHOUT).loadBalancer, resolveTestConfig(WITHOUT).access])).not.toMatch(
+      /ipv6/i,
+    );
   });
 
   test("omitting loadBalancer.ipv6 gives the same stack as ipv6: false, with no IPv6 ingress or records", () => {
@@ -106,7 +112,7 @@ describe("enabling loadBalancer.ipv6 on a running cluster", () => {
       "openstack_networking_port_v2",
       "talos_bootstrap",
     ]);
-    const port = (json: StackJson) => only(json, "openstack_networking_port_v2", "api_port");
+    const port = (json: StackJson) => findOnly(json, "openstack_networking_port_v2", "api_port");
     expect({ ...port(after), lifecycle: {} }).toEqual({ ...port(before), lifecycle: {} });
     expect(JSON.stringify(port(after)["lifecycle"])).toContain("has no IPv6 address");
     const locals = Object.keys(after.locals ?? {}).filter(
@@ -132,7 +138,7 @@ describe("enabling loadBalancer.ipv6 on a running cluster", () => {
   test("the review refuses a new IPv6 network even if the APIs were open to all of IPv4", () => {
     const open = (file: typeof WITHOUT, ...more: string[]) => ({
       ...file,
-      access: { ...apis("0.0.0.0/0", ...more), allowWorld: true },
+      access: { ...buildAccess("0.0.0.0/0", ...more), allowWorld: true },
     });
     expect(review(open(WITHOUT), open(WITH, SIX)).refused.map(({ about }) => about)).toEqual([SIX]);
   });
@@ -162,7 +168,7 @@ describe("the firewall", () => {
   });
 
   test("IPv6 networks that differ only in letters get separate rules, in Neutron's notation", () => {
-    const json = synthStack({ access: { ...apis(FOUR), ssh: ["2001:DB8:000A:0::/48", "2001:db8:b::/48"] } });
+    const json = synthStack({ access: { ...buildAccess(FOUR), ssh: ["2001:DB8:000A:0::/48", "2001:db8:b::/48"] } });
     expect(listIpv6Rules(json)).toEqual(["load-balancer 22 2001:db8:a::/48", "load-balancer 22 2001:db8:b::/48"]);
   });
 });
@@ -180,25 +186,25 @@ describe("address families of DNS records", () => {
 
   test.each<readonly [string, File, string, string]>([
     ["IPv4 and IPv6 clients", {}, "A AAAA", "A AAAA"],
-    ["an IPv4-only ingress", { access: apis(FOUR, SIX) }, "A AAAA", "A"],
-    ["IPv4-only APIs", { access: { ...apis(FOUR), ingress: ["::/0"] } }, "A", "AAAA"],
-    ["IPv6-only APIs", { access: apis(SIX) }, "AAAA", "A"],
-    ["one API without IPv6", { access: { ...apis(FOUR, SIX), talosApi: [FOUR] } }, "A", "A"],
-    ["an API for each family", { access: { ...apis(SIX), talosApi: [FOUR] } }, "A AAAA", "A"],
+    ["an IPv4-only ingress", { access: buildAccess(FOUR, SIX) }, "A AAAA", "A"],
+    ["IPv4-only APIs", { access: { ...buildAccess(FOUR), ingress: ["::/0"] } }, "A", "AAAA"],
+    ["IPv6-only APIs", { access: buildAccess(SIX) }, "AAAA", "A"],
+    ["one API without IPv6", { access: { ...buildAccess(FOUR, SIX), talosApi: [FOUR] } }, "A", "A"],
+    ["an API for each family", { access: { ...buildAccess(SIX), talosApi: [FOUR] } }, "A AAAA", "A"],
     ["a private address and public clients", PRIVATE, "AAAA", "AAAA"],
-    ["a private address and private clients", { ...PRIVATE, access: apis(INSIDE, SIX) }, "A AAAA", "A"],
+    ["a private address and private clients", { ...PRIVATE, access: buildAccess(INSIDE, SIX) }, "A AAAA", "A"],
     ["a floating IP in front of a private address", elsewhere({ floatingIpPool: "public" }), "A AAAA", "A AAAA"],
     ["a load balancer outside the private network", elsewhere({ network: "public" }), "A AAAA", "A AAAA"],
   ])("the API and wildcard names get the right record types with %s", (_, changes, ...expected) => {
-    const { api, wildcard } = resolveFamilies(config({ ...WITH, ...changes }));
+    const { api, wildcard } = resolveFamilies(resolveTestConfig({ ...WITH, ...changes }));
     const types = [api, wildcard].map(({ ipv4, ipv6 }) => [ipv4 && "A", ipv6 && "AAAA"].filter(Boolean).join(" "));
     expect(types).toEqual(expected);
   });
 
   test("Designate records have each name's address family, and the DNS gate waits for that family", () => {
-    const json = synthStack({ access: apis(SIX) });
+    const json = synthStack({ access: buildAccess(SIX) });
     expect(listRecords(json)).toEqual([`A *.apps.${NAME}.`, `AAAA ${NAME}.`]);
-    const steps = only(json, "null_resource", "a_records")["provisioner"] as readonly {
+    const steps = findOnly(json, "null_resource", "a_records")["provisioner"] as readonly {
       readonly "local-exec": { readonly environment: { readonly STEP_INPUT: string } };
     }[];
     expect(steps.map((step) => decodeStepInput(step["local-exec"].environment.STEP_INPUT))).toMatchObject([
@@ -211,7 +217,7 @@ describe("address families of DNS records", () => {
     { kind: "rfc2136", server: "192.0.2.53" },
     { kind: "command", script: "examples/dns/powerdns.sh" },
   ])("DNS of kind $kind gets separate resource instances for the A and the AAAA record", (dns) => {
-    const each = only(synthStack({ dns }), "terraform_data", "dns_records")["for_each"] as object;
+    const each = findOnly(synthStack({ dns }), "terraform_data", "dns_records")["for_each"] as object;
     expect(Object.keys(each)).toEqual([`${NAME} A in k8s.example.org`, `${NAME} AAAA in k8s.example.org`]);
   });
 
@@ -220,18 +226,18 @@ describe("address families of DNS records", () => {
       dns: { kind: "external" },
       loadBalancer: { ...WITH.loadBalancer, count: 2, virtualAddress: false },
     });
-    const { addresses, hint } = getStepInput(only(json, "null_resource", "a_records"), "await-names");
+    const { addresses, hint } = getStepInput(findOnly(json, "null_resource", "a_records"), "await-names");
     expect(addresses.map((address) => (address.includes("> 0") ? 6 : 4))).toEqual([4, 4, 6, 6]);
     expect(hint).toContain(NAME);
   });
 
   test("a warning appears when the APIs get no AAAA record, unless IPv6 is only for the ingress", () => {
     const warnings = (access: ClusterFile["access"]) =>
-      configWarnings(config({ ...WITH, access })).filter((text) => text.includes("AAAA"));
+      configWarnings(resolveTestConfig({ ...WITH, access })).filter((text) => text.includes("AAAA"));
     expect(warnings({ ...WITH.access, talosApi: [FOUR] })).toEqual([
       expect.stringMatching(/^loadBalancer\.ipv6: .* add an IPv6 network to access\.talosApi$/),
     ]);
-    expect([...warnings(WITH.access), ...warnings({ ...apis(FOUR), ingress: ["::/0"] })]).toEqual([]);
+    expect([...warnings(WITH.access), ...warnings({ ...buildAccess(FOUR), ingress: ["::/0"] })]).toEqual([]);
   });
 });
 
@@ -239,20 +245,23 @@ describe("SSH and the bootstrap", () => {
   const [IPV4, IPV6] = [/^\$\{\[for .* == 0\]\[0\]\}$/, /^\$\{concat\(sort/];
 
   test.each([
-    ["IPv4 if the access lists have only IPv4", apis(FOUR), IPV4],
-    ["IPv6 if the access lists have only IPv6", apis(SIX), IPV6],
-    ["IPv4 if clients are in a private network", apis(INSIDE, SIX), IPV4],
+    ["IPv4 if the access lists have only IPv4", buildAccess(FOUR), IPV4],
+    ["IPv6 if the access lists have only IPv6", buildAccess(SIX), IPV6],
+    ["IPv4 if clients are in a private network", buildAccess(INSIDE, SIX), IPV4],
     [
       "IPv6 instead of a private address if clients are public",
-      apis(FOUR, SIX),
+      buildAccess(FOUR, SIX),
       /^\$\{length\(regexall.* \? concat\(sort/,
     ],
   ])("SSH and the bootstrap use %s", (_, access, expected) => {
     const json = synthStack({ access });
-    const { host, ipv6Address } = getStepInput(only(json, "null_resource", "apply_haproxy"), "configure-load-balancer");
+    const { host, ipv6Address } = getStepInput(
+      findOnly(json, "null_resource", "apply_haproxy"),
+      "configure-load-balancer",
+    );
     expect(host).toMatch(expected);
     expect(ipv6Address).toMatch(IPV6);
-    expect(getStepInput(only(json, "null_resource", "talos_bootstrap"), "bootstrap").loadBalancer).toBe(host);
+    expect(getStepInput(findOnly(json, "null_resource", "talos_bootstrap"), "bootstrap").loadBalancer).toBe(host);
   });
 
   test("the PRIVATE_ADDRESS pattern and isPrivate agree on which addresses are private", () => {
@@ -276,7 +285,7 @@ describe("an external load balancer", () => {
       synthStack(external("2001:DB8::20", "192.0.2.20")),
     ];
     expect(listRecords(json)).toEqual([`A *.apps.${NAME}.`, `A ${NAME}.`, `AAAA *.apps.${NAME}.`, `AAAA ${NAME}.`]);
-    expect(getStepInput(only(json, "null_resource", "load_balancer"), "await-load-balancer").addresses).toEqual([
+    expect(getStepInput(findOnly(json, "null_resource", "load_balancer"), "await-load-balancer").addresses).toEqual([
       "2001:db8::20",
       "192.0.2.20",
     ]);
@@ -289,6 +298,9 @@ describe("an external load balancer", () => {
 test("the LoadBalancer construct refuses IPv6 access networks when it has no IPv6 address", () => {
   const props = { name: "demo", network: { networkId: "net", subnets: [], ready: [] }, securityGroupIds: [] };
   expect(() =>
-    synth((stack) => new LoadBalancer(stack, "lb", { ...props, loadBalancer: { kind: "octavia" }, access: apis(SIX) })),
+    synth(
+      (stack) =>
+        new LoadBalancer(stack, "lb", { ...props, loadBalancer: { kind: "octavia" }, access: buildAccess(SIX) }),
+    ),
   ).toThrow(`access.kubernetesApi[0]: ${SIX} is an IPv6 network, but the load balancer has no IPv6 address`);
 });

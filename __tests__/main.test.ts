@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { generateIncompressible } from "./support/clusters";
 import { runCommand } from "./support/program";
 import { ROOT } from "./support/root";
-import { all, type StackJson } from "./support/synth";
+import { findAll, type StackJson } from "./support/synth";
 
 interface Manifest {
   readonly stacks: Readonly<Record<string, { readonly synthesizedStackPath: string; readonly annotations: unknown[] }>>;
@@ -61,7 +61,7 @@ test("a synth writes cluster.yaml as one stack at cdktf's path, without machine-
   expect(readdirSync(stacks)).toEqual(["demo"]);
   const text = readFileSync(join(stacks, "demo", "cdk.tf.json"), "utf8");
   const json = JSON.parse(text) as StackJson;
-  expect(Object.keys(all(json, "openstack_compute_instance_v2"))).toHaveLength(6);
+  expect(Object.keys(findAll(json, "openstack_compute_instance_v2"))).toHaveLength(6);
   expect([ROOT, directory].filter((path) => text.includes(path))).toEqual([]);
 });
 

@@ -11,18 +11,18 @@ import { CreatedNetwork } from "../constructs/openstack/network/created";
 import { TalosCluster } from "../constructs/talos-cluster";
 import { readSchema, SCHEMAS_DIRECTORY } from "../tools/bindings/schema";
 import { good } from "./config/good";
-import { pool } from "./support/clusters";
+import { buildPool } from "./support/clusters";
 import { findSchemaProblems } from "./support/provider-schema";
 import {
-  addresses,
-  all,
+  listAddresses,
+  findAll,
   buildFile,
-  config,
+  resolveTestConfig,
   getBlockName,
   getStepInput,
   loadConfigAt,
-  newApp,
-  only,
+  createApp,
+  findOnly,
   readLocal,
   resolve,
   type StackJson,
@@ -42,7 +42,7 @@ test("TalosCluster creates no provider, backend, variable or output", () => {
 
 test("the bootstrap step gets the address of the cluster's marker resource", () => {
   const json = synthCluster(buildFile());
-  expect(getStepInput(only(json, "null_resource", "talos_bootstrap"), "bootstrap").clusterMarker).toBe(
+  expect(getStepInput(findOnly(json, "null_resource", "talos_bootstrap"), "bootstrap").clusterMarker).toBe(
     `terraform_data.${getBlockName(json, "terraform_data", "whole")}`,
   );
 });
@@ -51,18 +51,18 @@ describe("two clusters in one stack", () => {
   let stack: TerraformStack;
   let json: StackJson;
   beforeAll(() => {
-    stack = new TerraformStack(newApp(), "both");
+    stack = new TerraformStack(createApp(), "both");
     new OpenstackProvider(stack, "openstack");
     new NullProvider(stack, "null");
-    new TalosCluster(stack, "blue", { config: config({ name: "blue", workers: { general: pool() } }) });
+    new TalosCluster(stack, "blue", { config: resolveTestConfig({ name: "blue", workers: { general: buildPool() } }) });
     new TalosCluster(new Construct(stack, "region"), "green", {
-      config: config({ name: "green", workers: { general: pool() } }),
+      config: resolveTestConfig({ name: "green", workers: { general: buildPool() } }),
     });
     json = synthJson(stack, true);
   });
 
   test("two clusters in one stack have separate resource addresses, derived from their construct paths", () => {
-    const own = addresses(json);
+    const own = listAddresses(json);
     const [blue, green] = ["blue_", "region_green_"].map((path) =>
       own.filter((address) => address.includes(`.${path}`)),
     );
@@ -72,7 +72,9 @@ describe("two clusters in one stack", () => {
 
   test("two clusters in one stack have twice the resources of one cluster", () => {
     const alone = synth((other) => {
-      new TalosCluster(other, "blue", { config: config({ name: "blue", workers: { general: pool() } }) });
+      new TalosCluster(other, "blue", {
+        config: resolveTestConfig({ name: "blue", workers: { general: buildPool() } }),
+      });
     });
     const counts = (of: StackJson, times: number) =>
       Object.entries(of.resource ?? {}).map(([type, bodies]) => [type, times * Object.keys(bodies).length]);
@@ -80,10 +82,10 @@ describe("two clusters in one stack", () => {
   });
 
   test("two clusters in one stack share no OpenStack name and no output file", () => {
-    expect(new Set(names(json)).size).toBe(names(json).length);
-    const access = Object.entries(all(json, "terraform_data")).filter(([name]) => name.includes("_access_"));
+    expect(new Set(listNames(json)).size).toBe(listNames(json).length);
+    const access = Object.entries(findAll(json, "terraform_data")).filter(([name]) => name.includes("_access_"));
     expect(access).toHaveLength(2);
-    const configs = Object.entries(all(json, "null_resource")).filter(([name]) => name.includes("_configs_"));
+    const configs = Object.entries(findAll(json, "null_resource")).filter(([name]) => name.includes("_configs_"));
     const outputs = [
       ...configs.map(([, body]) => getStepInput(body, "render-machine-config").output),
       ...access.map(([, body]) => getStepInput(body, "restore-access").kubeconfig),
@@ -94,9 +96,12 @@ describe("two clusters in one stack", () => {
 
   test("two clusters in one stack cause a warning if they share the directory of secrets.yaml", () => {
     const warnings = (...directories: readonly string[]) => {
-      const other = new TerraformStack(newApp(), "keys");
+      const other = new TerraformStack(createApp(), "keys");
       return directories.map((talosconfigDir, i) => {
-        const { node } = new TalosCluster(other, `c${i}`, { config: config({ name: `c${i}` }), talosconfigDir });
+        const { node } = new TalosCluster(other, `c${i}`, {
+          config: resolveTestConfig({ name: `c${i}` }),
+          talosconfigDir,
+        });
         return node.metadata.filter(({ data }) => String(data).includes("same directory of secrets.yaml")).length;
       });
     };
@@ -123,8 +128,8 @@ describe("a cluster in a network passed as a construct", () => {
     const json = synth((stack) => {
       new TalosCluster(stack, "cluster", { config: withoutNetwork(), network: shared(stack) });
     });
-    expect(Object.keys(all(json, "openstack_networking_network_v2"))).toHaveLength(1);
-    const server = only(json, "openstack_compute_instance_v2", "control-plane_0");
+    expect(Object.keys(findAll(json, "openstack_networking_network_v2"))).toHaveLength(1);
+    const server = findOnly(json, "openstack_compute_instance_v2", "control-plane_0");
     expect(server["depends_on"]).toContainEqual(
       expect.stringMatching(/^openstack_networking_router_interface_v2\.shared_/),
     );
@@ -135,9 +140,9 @@ describe("a cluster in a network passed as a construct", () => {
   });
 
   test("TalosCluster fails with no network and with two networks", () => {
-    const stack = new TerraformStack(newApp(), "test");
+    const stack = new TerraformStack(createApp(), "test");
     expect(() => new TalosCluster(stack, "none", { config: withoutNetwork() })).toThrow(/demo has no network/);
-    expect(() => new TalosCluster(stack, "two", { config: config(), network: shared(stack) })).toThrow(
+    expect(() => new TalosCluster(stack, "two", { config: resolveTestConfig(), network: shared(stack) })).toThrow(
       /demo has two networks/,
     );
   });
@@ -148,16 +153,17 @@ describe("the public interface of TalosCluster", () => {
   let cluster: TalosCluster;
   let json: StackJson;
   beforeAll(() => {
-    stack = new TerraformStack(newApp(), "test");
+    stack = new TerraformStack(createApp(), "test");
     cluster = new TalosCluster(stack, "cluster", {
-      config: config({ workers: { general: pool() } }),
+      config: resolveTestConfig({ workers: { general: buildPool() } }),
       extraSecurityGroupIds: { controlplane: ["backup"], worker: ["storage"] },
     });
     json = synthJson(stack);
   });
 
   test("extraSecurityGroupIds adds groups to the ports of the matching role only", () => {
-    const groups = (port: string) => only(json, "openstack_networking_port_v2", port)["security_group_ids"] as string[];
+    const groups = (port: string) =>
+      findOnly(json, "openstack_networking_port_v2", port)["security_group_ids"] as string[];
     expect(groups("control-plane_0")).toContain("backup");
     expect(groups("general_0")).toContain("storage");
     expect(groups("general_0")).not.toContain("backup");
@@ -165,18 +171,18 @@ describe("the public interface of TalosCluster", () => {
 
   // The provider sets the port's list as a whole when it changes, without the groups that were added.
   test("extraSecurityGroupIds are also in the port's association, so a change restores them", () => {
-    const added = only(json, "openstack_networking_port_secgroup_associate_v2", "general_0");
+    const added = findOnly(json, "openstack_networking_port_secgroup_associate_v2", "general_0");
     expect(added["security_group_ids"]).toEqual(["storage"]);
   });
 
   test("a rule for workers only creates a workers group that is associated with their ports", () => {
     const rules = [{ to: "workers", protocol: 4 }] as const;
     const ruled = synthCluster(
-      buildFile({ access: { ...good.access, rules }, workers: { general: pool({ count: 1 }) } }),
+      buildFile({ access: { ...good.access, rules }, workers: { general: buildPool({ count: 1 }) } }),
     );
     const group = getBlockName(ruled, "openstack_networking_secgroup_v2", "workers");
     const port = getBlockName(ruled, "openstack_networking_port_v2", "general_0");
-    expect(only(ruled, "openstack_networking_port_secgroup_associate_v2")).toMatchObject({
+    expect(findOnly(ruled, "openstack_networking_port_secgroup_associate_v2")).toMatchObject({
       port_id: `\${openstack_networking_port_v2.${port}.id}`,
       security_group_ids: [`\${openstack_networking_secgroup_v2.${group}.id}`],
     });
@@ -192,18 +198,18 @@ describe("the public interface of TalosCluster", () => {
   });
 
   test("kubeconfigPath is the path that the apply writes the kubeconfig to", () => {
-    const { kubeconfig } = getStepInput(only(json, "terraform_data", "access"), "restore-access");
+    const { kubeconfig } = getStepInput(findOnly(json, "terraform_data", "access"), "restore-access");
     expect(kubeconfig).toBe(resolve(stack, cluster.kubeconfigPath));
   });
 
   test("the certificate SANs include every name in dns.names, even those outside the zone", () => {
     const named = synth((other) => {
       new TalosCluster(other, "cluster", {
-        config: config({ dns: { kind: "designate", names: ["api.k8s.example.org", "api.example.net"] } }),
+        config: resolveTestConfig({ dns: { kind: "designate", names: ["api.k8s.example.org", "api.example.net"] } }),
       });
     });
-    const { sans } = getStepInput(only(named, "null_resource", "configs_control-plane_0"), "render-machine-config");
-    expect(getStepInput(only(named, "null_resource", "rollout"), "roll-out", named).roles.controlplane?.sans).toBe(
+    const { sans } = getStepInput(findOnly(named, "null_resource", "configs_control-plane_0"), "render-machine-config");
+    expect(getStepInput(findOnly(named, "null_resource", "rollout"), "roll-out", named).roles.controlplane?.sans).toBe(
       sans,
     );
     expect(readLocal(named, sans).slice(-3)).toEqual([
@@ -214,12 +220,12 @@ describe("the public interface of TalosCluster", () => {
   });
 
   test("TalosCluster tags a node's port with the cluster's name", () => {
-    expect(only(json, "openstack_networking_port_v2", "general_0")["tags"]).toEqual(["cluster=demo"]);
+    expect(findOnly(json, "openstack_networking_port_v2", "general_0")["tags"]).toEqual(["cluster=demo"]);
   });
 });
 
 /** Names in OpenStack, by type. */
-const names = (json: StackJson): string[] =>
+const listNames = (json: StackJson): string[] =>
   Object.entries(json.resource ?? {}).flatMap(([type, bodies]) =>
     Object.values(bodies).flatMap(({ name }) => (typeof name === "string" ? [`${type} ${name}`] : [])),
   );
@@ -241,8 +247,8 @@ describe("HaproxyServer used alone in another stack", () => {
     });
 
   test("a standalone HaproxyServer creates a server on the given port and configures it", () => {
-    expect(only(json(), "openstack_compute_instance_v2")).toMatchObject({ network: [{ port: "8f0c" }] });
-    expect(getStepInput(only(json(), "null_resource"), "configure-load-balancer").host).toBe("192.0.2.10");
+    expect(findOnly(json(), "openstack_compute_instance_v2")).toMatchObject({ network: [{ port: "8f0c" }] });
+    expect(getStepInput(findOnly(json(), "null_resource"), "configure-load-balancer").host).toBe("192.0.2.10");
   });
 
   test("a standalone HaproxyServer fits the schema of every provider version", () => {
@@ -254,16 +260,18 @@ describe("a pool with an image of its own", () => {
   let made: StackJson;
   beforeAll(() => {
     made = synth((stack) => {
-      const gpu = pool({ image: { schematic: { extensions: ["siderolabs/nvidia-container-toolkit-lts"] } } });
-      const arm = pool({ image: { architecture: "arm64" } });
-      new TalosCluster(stack, "cluster", { config: config({ workers: { arm, general: pool(), gpu } }) });
+      const gpu = buildPool({ image: { schematic: { extensions: ["siderolabs/nvidia-container-toolkit-lts"] } } });
+      const arm = buildPool({ image: { architecture: "arm64" } });
+      new TalosCluster(stack, "cluster", {
+        config: resolveTestConfig({ workers: { arm, general: buildPool(), gpu } }),
+      });
     });
   });
-  const getServer = (of: StackJson, name: string) => only(of, "openstack_compute_instance_v2", `pools_${name}_0`);
+  const getServer = (of: StackJson, name: string) => findOnly(of, "openstack_compute_instance_v2", `pools_${name}_0`);
 
   test("a pool with its own image boots from it, while other pools use the cluster's image", () => {
     const getImageName = (name: string) => /\.([\w-]+)\.id/.exec(String(getServer(made, name)["image_id"]))?.[1] ?? "";
-    const images = all(made, "openstack_images_image_v2");
+    const images = findAll(made, "openstack_images_image_v2");
     expect(Object.keys(images)).toHaveLength(3);
     expect(images[getImageName("gpu")]).toMatchObject({ name: `demo-gpu-talos-${DEFAULT_VERSIONS.talos}-amd64` });
     expect(images[getImageName("arm")]).toMatchObject({
@@ -274,7 +282,7 @@ describe("a pool with an image of its own", () => {
   });
 
   test("the rollout gives a pool's schematic to that pool's nodes only", () => {
-    const { changes } = getStepInput(only(made, "null_resource", "rollout"), "roll-out", made);
+    const { changes } = getStepInput(findOnly(made, "null_resource", "rollout"), "roll-out", made);
     const getSchematic = (pool: string) => changes.find(({ node }) => node === `demo-${pool}-0`)?.schematic;
     expect(getSchematic("gpu")).toMatch(/^[0-9a-f]{64}$/);
     expect([getSchematic("general"), getSchematic("arm")]).toEqual(["", ""]);
@@ -287,10 +295,10 @@ test("a machine config refers to the ID of each data volume that Talos mounts", 
       { name: "data", sizeGiB: 10, filesystem: "xfs" as const },
       { name: "raw", sizeGiB: 10 },
     ];
-    new TalosCluster(stack, "cluster", { config: config({ workers: { db: pool({ volumes }) } }) });
+    new TalosCluster(stack, "cluster", { config: resolveTestConfig({ workers: { db: buildPool({ volumes }) } }) });
   });
   const volume = getBlockName(json, "openstack_blockstorage_volume_v3", "pools_db_1_volumes_data");
-  const body = only(json, "null_resource", "configs_db_1");
+  const body = findOnly(json, "null_resource", "configs_db_1");
   const id = `\${openstack_blockstorage_volume_v3.${volume}.id}`;
   expect(getStepInput(body, "render-machine-config").volumes).toEqual([{ name: "data", filesystem: "xfs", id }]);
   expect(body["triggers"]).toMatchObject({ volumes: `data xfs ${id}` });
@@ -298,12 +306,12 @@ test("a machine config refers to the ID of each data volume that Talos mounts", 
 
 test("the config of a node in several networks gets its cluster address and the other ports' MACs", () => {
   const json = synth((stack) => {
-    const workers = { db: pool({ networks: [{ name: "storage" }] }) };
-    new TalosCluster(stack, "cluster", { config: config({ workers }) });
+    const workers = { db: buildPool({ networks: [{ name: "storage" }] }) };
+    new TalosCluster(stack, "cluster", { config: resolveTestConfig({ workers }) });
   });
   const port = (of: string) => `openstack_networking_port_v2.${getBlockName(json, "openstack_networking_port_v2", of)}`;
   const rendered = (node: string) =>
-    getStepInput(only(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
+    getStepInput(findOnly(json, "null_resource", `configs_${node}`), "render-machine-config").interfaces;
   const [address, further] = rendered("db_1");
   expect(address).toEqual({ kind: "address", address: expect.stringMatching(/^\$\{\[for ip in /) as string });
   expect(JSON.stringify(address)).toContain(`${port("pools_db_1_port")}.all_fixed_ips`);

@@ -71,7 +71,12 @@ async function main([snapshot = ""]: readonly string[], to: string | undefined):
   const args = [`-chdir=${path}`, "apply", `-replace=${BOOTSTRAP}`, ...buildReplaceOptions(stack, config)];
   isApplying = true;
   const environment = { RESTORE_FROM: file };
-  const { status, stderr, reason } = await runTofu({ args, environment, timeoutSeconds: Infinity, isInteractive: true });
+  const { status, stderr, reason } = await runTofu({
+    args,
+    environment,
+    timeoutSeconds: Infinity,
+    isInteractive: true,
+  });
   // A tofu that has started writes to the terminal, so captured errors mean that it has not.
   if (typeof status !== "number" || stderr !== "") throw new Failure(reason);
   process.exitCode = status;

@@ -8,7 +8,7 @@ import { LOCK_KEY } from "./lab/state";
 import { bumpVersion } from "./lab/versions";
 import { waitForExit, waitForOutput } from "./support/commands";
 import { type ClusterClient, isReady } from "./support/kubernetes";
-import { servers } from "./support/nova";
+import { listServers } from "./support/nova";
 import { createScenario } from "./support/scenario";
 import { waitUntil } from "./support/wait";
 import * as neutron from "./support/neutron";
@@ -53,7 +53,7 @@ describe("a cluster survives interruptions and changes, and refuses other source
     },
   });
   const serverIds = async () =>
-    Object.fromEntries(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]));
+    Object.fromEntries(Array.from(await listServers(run.project.cloud), ([name, { id }]) => [name, id]));
   const apply = async () => {
     await run.first.synth(file);
     const plan = parsePlannedChanges(await run.first.tofu("plan", "-input=false"));
@@ -221,7 +221,7 @@ describe("a cluster survives interruptions and changes, and refuses other source
     const control = (await serverIds())[CONTROL_PLANE] ?? "";
     await run.project.cloud.send("DELETE", "compute", `/servers/${control}`);
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await servers(run.project.cloud)).toEqual(new Map());
+    expect(await listServers(run.project.cloud)).toEqual(new Map());
     expect(readFileSync(run.project.commands.log, "utf8")).not.toContain("PRIVATE KEY");
   });
 });

@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { good } from "../__tests__/config/good";
 import { createForm, loadAccepted } from "../__tests__/support/hostile-file";
 import { TEXTS } from "../__tests__/support/hostile-texts";
-import { config, createClusterStack } from "../__tests__/support/synth";
+import { resolveTestConfig, createClusterStack } from "../__tests__/support/synth";
 import { getVersionContract, NEW_CLUSTERS } from "../constructs/config/releases";
 import { escapeJson, escapeTemplate } from "../constructs/core/escape";
 import { resolveTokens } from "../constructs/core/expression";
@@ -112,7 +112,11 @@ function evaluate(build: (stack: TerraformStack) => unknown): unknown {
 test("OpenTofu passes the Kubernetes objects of the cloud provider and the backup to their steps unchanged", () => {
   const s3 = { bucket: "backups", credentialsFile: "backup.ini" };
   const access = { ...good.access, nodePorts: ["10.0.0.0/24"] };
-  const cluster = config({ access, cloudProvider: { loadBalancers: {}, volumes: {} }, backup: { etcd: { s3 } } });
+  const cluster = resolveTestConfig({
+    access,
+    cloudProvider: { loadBalancers: {}, volumes: {} },
+    backup: { etcd: { s3 } },
+  });
   const objects = [buildCloudController, buildCinderCsi, buildVolumeClasses, buildEtcdBackup].flatMap((build) =>
     build(cluster),
   );

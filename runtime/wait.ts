@@ -30,7 +30,11 @@ const SECONDS_BETWEEN_LINES = 10;
  * Repeats a check until it succeeds or the time limit is reached. Prints the reason for waiting every 10 seconds, and nothing if
  * the first check succeeds.
  */
-export async function waitFor<T>(timeoutSeconds: number, what: string, probe: () => Promise<Result<T>>): Promise<Result<T>> {
+export async function waitFor<T>(
+  timeoutSeconds: number,
+  what: string,
+  probe: () => Promise<Result<T>>,
+): Promise<Result<T>> {
   const start = clock.now();
   const getElapsed = () => Math.floor(clock.now() - start);
   for (let lastLoggedAt = -SECONDS_BETWEEN_LINES; ;) {

@@ -85,7 +85,12 @@ export async function awaitNames({ names, addresses, hint, timeoutSeconds }: Nam
 type Compare = (source: string, query: (family: Family) => Promise<readonly string[]>) => Promise<Status>;
 
 /** Agreement of the zone's name servers, which is not required: the resolver may use a different, internal zone. */
-async function waitForNameServers(name: string, timeoutSeconds: number, desired: string, compare: Compare): Promise<void> {
+async function waitForNameServers(
+  name: string,
+  timeoutSeconds: number,
+  desired: string,
+  compare: Compare,
+): Promise<void> {
   const servers = Object.entries(await findParentNameServers(name));
   if (servers.length === 0) {
     log.info(`the name servers of ${name} cannot be reached from here; only this machine's resolver is checked`);

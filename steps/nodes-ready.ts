@@ -99,7 +99,9 @@ async function labelZones(cluster: Cluster, zones: NodesReadyInput["zones"], tim
   for (const zone of [...new Set(zoneByNode.values())].sort()) {
     const members = cluster.nodes.filter(({ name }) => zoneByNode.get(name) === zone);
     unwrap(
-      await waitFor(timeoutSeconds, `the nodes of zone ${zone} to be labelled`, () => labelZone(cluster, members, zone)),
+      await waitFor(timeoutSeconds, `the nodes of zone ${zone} to be labelled`, () =>
+        labelZone(cluster, members, zone),
+      ),
       (reason) => `the nodes of zone ${zone} cannot be labelled: ${reason}; apply again`,
     );
   }

@@ -1,6 +1,6 @@
 import { findTemplates } from "../../constructs/config/file-texts";
 import { parseFile } from "../../constructs/load";
-import { pool } from "../support/clusters";
+import { buildPool } from "../support/clusters";
 import { good } from "./good";
 
 const findTemplatePaths = (raw: unknown) => [...findTemplates(raw)].map(({ path }) => path.join("."));
@@ -10,7 +10,7 @@ test.each<[string, object, string]>([
   ["a directive", { controlPlane: { flavor: "%{ if true }" } }, "controlPlane.flavor"],
   ["a key of a mapping", { image: { properties: { 'x${file("/etc/hostname")}': "y" } } }, "image.properties.x${file"],
   ["a value of a mapping", { image: { properties: { a: "${a}" } } }, "image.properties.a"],
-  ["the name of a pool", { workers: { "${a}": pool() } }, "workers.${a}"],
+  ["the name of a pool", { workers: { "${a}": buildPool() } }, "workers.${a}"],
   ["a section with an explicit kind", { dns: { kind: "rfc2136", server: "${a}" } }, "dns.server"],
   ["a section of the default kind", { loadBalancer: { flavor: "${a}" } }, "loadBalancer.flavor"],
   ["an unknown key", { unknown: { deep: ["${a}"] } }, "unknown.deep.0"],
@@ -26,7 +26,7 @@ test.each<[string, object]>([
     "labels, annotations and taints",
     {
       workers: {
-        general: pool({
+        general: buildPool({
           labels: { "${a}": "${b}" },
           annotations: { a: "${b}" },
           taints: [{ key: "${a}", value: "${b}", effect: "NoSchedule" }],

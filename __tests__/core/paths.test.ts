@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { Lazy, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { toStackPath } from "../../constructs/core/paths";
-import { newApp } from "../support/synth";
+import { createApp } from "../support/synth";
 
-const createStack = () => new TerraformStack(newApp(), "demo");
+const createStack = () => new TerraformStack(createApp(), "demo");
 
 test("fromStack makes a path relative to the stack's directory, where OpenTofu runs", () => {
   expect(toStackPath(createStack(), "kubeconfigs")).toBe("../../../kubeconfigs");

@@ -3,12 +3,12 @@ import { escapeTemplate } from "../../constructs/core/escape";
 import { type StepOptions, step } from "../../constructs/core/step";
 import { TerraformData } from "../../constructs/core/terraform-data";
 import type { StepInput } from "../../steps";
-import { getStepInput, getLocalExec, only, synth } from "../support/synth";
+import { getStepInput, getLocalExec, findOnly, synth } from "../support/synth";
 
 const INPUT = { image: "5f1c", format: "raw", file: "talos.raw", cache: "", source: "", sha256: "" };
 
 const synthResource = (input: Partial<StepInput<"check-image">> = {}, options?: StepOptions) =>
-  only(
+  findOnly(
     synth((stack) => {
       const id = new TerraformVariable(stack, "id", {}).stringValue;
       const provisioners = [step(stack, "check-image", { ...INPUT, image: id, ...input }, options)];

@@ -3,10 +3,10 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import { DataOpenstackNetworkingNetworkV2 } from "@cdktf/provider-openstack/data-openstack-networking-network-v2";
 import { NetworkingNetworkV2 } from "@cdktf/provider-openstack/networking-network-v2";
 import { Tags } from "../../constructs/core/tags";
-import { newApp, only, synthJson } from "../support/synth";
+import { createApp, findOnly, synthJson } from "../support/synth";
 
 function createTaggedStack(tags: readonly string[], own?: string[]): TerraformStack {
-  const stack = new TerraformStack(newApp(), "test");
+  const stack = new TerraformStack(createApp(), "test");
   new NetworkingNetworkV2(stack, "network", { name: "a", ...(own === undefined ? {} : { tags: own }) });
   new DataOpenstackNetworkingNetworkV2(stack, "external", { name: "b" });
   new Resource(stack, "null");
@@ -16,19 +16,19 @@ function createTaggedStack(tags: readonly string[], own?: string[]): TerraformSt
 
 test("the Tags aspect tags resources that support tags", () => {
   expect(
-    only(synthJson(createTaggedStack(["cluster=demo", "team-a"])), "openstack_networking_network_v2")["tags"],
+    findOnly(synthJson(createTaggedStack(["cluster=demo", "team-a"])), "openstack_networking_network_v2")["tags"],
   ).toEqual(["cluster=demo", "team-a"]);
 });
 
 test("the Tags aspect keeps a resource's existing tags and adds no duplicates", () => {
   const json = synthJson(createTaggedStack(["cluster=demo", "own"], ["own"]));
-  expect(only(json, "openstack_networking_network_v2")["tags"]).toEqual(["own", "cluster=demo"]);
+  expect(findOnly(json, "openstack_networking_network_v2")["tags"]).toEqual(["own", "cluster=demo"]);
 });
 
 test("the Tags aspect skips data sources and resource types without tags", () => {
   const json = synthJson(createTaggedStack(["cluster=demo"]));
-  expect(only(json, "data.openstack_networking_network_v2")).toEqual({ name: "b" });
-  expect(only(json, "null_resource")).toEqual({});
+  expect(findOnly(json, "data.openstack_networking_network_v2")).toEqual({ name: "b" });
+  expect(findOnly(json, "null_resource")).toEqual({});
 });
 
 test("the Tags aspect adds nothing on a second synth", () => {

@@ -4,13 +4,13 @@ import { ClusterDns } from "../../constructs/dns";
 import { parseConfig } from "../../constructs/load";
 import { good } from "../config/good";
 import {
-  addresses,
-  all,
+  listAddresses,
+  findAll,
   type Body,
-  config,
+  resolveTestConfig,
   getBlockName,
   getStepInput,
-  only,
+  findOnly,
   type StackJson,
   synth,
 } from "../support/synth";
@@ -20,10 +20,10 @@ const DATA = "terraform_data";
 const NSUPDATE = { kind: "rfc2136", zone: "example.org", server: "192.0.2.53:5353", keyFile: "keys/tsig.key" } as const;
 const COMMAND = { kind: "command", zone: "example.org", script: "examples/dns/powerdns.sh" } as const;
 
-const records = (dns: ClusterFile["dns"], addresses = ["192.0.2.10"]): StackJson =>
+const synthRecords = (dns: ClusterFile["dns"], addresses = ["192.0.2.10"]): StackJson =>
   synth((stack) => {
     new ClusterDns(stack, "dns", {
-      dns: config({ dns }).dns,
+      dns: resolveTestConfig({ dns }).dns,
       name: "demo.k8s.example.org",
       endpoint: { addresses, nodeAddress: "10.0.0.10" },
       timeoutSeconds: 60,
@@ -31,10 +31,10 @@ const records = (dns: ClusterFile["dns"], addresses = ["192.0.2.10"]): StackJson
   });
 
 /** The null_resource of that id below `dns`; the gate has no id of its own. */
-const getBlock = (json: StackJson, id: string): Body => only(json, "null_resource", `dns_${id}_`);
+const getBlock = (json: StackJson, id: string): Body => findOnly(json, "null_resource", `dns_${id}_`);
 const getGateName = (json: StackJson) =>
-  Object.keys(all(json, "null_resource")).find((name) => /^dns_[0-9A-F]{8}$/.test(name)) ?? "";
-const getGate = (json: StackJson): Body => all(json, "null_resource")[getGateName(json)] ?? {};
+  Object.keys(findAll(json, "null_resource")).find((name) => /^dns_[0-9A-F]{8}$/.test(name)) ?? "";
+const getGate = (json: StackJson): Body => findAll(json, "null_resource")[getGateName(json)] ?? {};
 
 describe.each([
   ["in Designate", { kind: "designate", zone: "example.org", ttl: 300 }],
@@ -43,7 +43,7 @@ describe.each([
   ["external", { kind: "external" }],
 ] as const)("when the record is %s", (_name, dns) => {
   test("the DNS gate waits, with a timeout, until the name resolves to the address", () => {
-    expect(getStepInput(getGate(records(dns)), "await-names")).toMatchObject({
+    expect(getStepInput(getGate(synthRecords(dns)), "await-names")).toMatchObject({
       names: ["demo.k8s.example.org"],
       addresses: ["192.0.2.10"],
       timeoutSeconds: 60,
@@ -51,30 +51,33 @@ describe.each([
   });
 
   test("the DNS gate runs again when the name or the address changes", () => {
-    expect(getGate(records(dns))["triggers"]).toMatchObject({ name: "demo.k8s.example.org", address: "192.0.2.10" });
+    expect(getGate(synthRecords(dns))["triggers"]).toMatchObject({
+      name: "demo.k8s.example.org",
+      address: "192.0.2.10",
+    });
   });
 
   test("the DNS gate waits for all addresses of the endpoint", () => {
     const addresses = ["192.0.2.10", "192.0.2.11"];
-    expect(getStepInput(getGate(records(dns, addresses)), "await-names").addresses).toEqual(addresses);
+    expect(getStepInput(getGate(synthRecords(dns, addresses)), "await-names").addresses).toEqual(addresses);
   });
 
   test("the DNS gate also waits for dns.names, and runs again when they change", () => {
     const names = ["api.example.org", "k8s.example.net"];
-    const more = getGate(records({ ...dns, names }));
+    const more = getGate(synthRecords({ ...dns, names }));
     expect(getStepInput(more, "await-names").names).toEqual(["demo.k8s.example.org", ...names]);
     expect(more["triggers"]).toMatchObject({ names: "api.example.org k8s.example.net" });
     // What a cluster has that exists already.
-    expect(getGate(records(dns))["triggers"]).not.toHaveProperty("names");
+    expect(getGate(synthRecords(dns))["triggers"]).not.toHaveProperty("names");
   });
 });
 
 describe("when the record is in Designate", () => {
-  const json = () => records({ kind: "designate", zone: "example.org", ttl: 300 });
+  const json = () => synthRecords({ kind: "designate", zone: "example.org", ttl: 300 });
 
   test("the Designate record is created in the zone, with a trailing dot in its name", () => {
-    expect(only(json(), "data.openstack_dns_zone_v2")).toEqual({ name: "example.org." });
-    expect(only(json(), RECORD)).toMatchObject({
+    expect(findOnly(json(), "data.openstack_dns_zone_v2")).toEqual({ name: "example.org." });
+    expect(findOnly(json(), RECORD)).toMatchObject({
       zone_id: `\${data.openstack_dns_zone_v2.${getBlockName(json(), "data.openstack_dns_zone_v2")}.id}`,
       name: "demo.k8s.example.org.",
       type: "A",
@@ -84,7 +87,7 @@ describe("when the record is in Designate", () => {
   });
 
   test("the provider does not wait for the Designate record, which it would forget if interrupted", () => {
-    expect(only(json(), RECORD)["disable_status_check"]).toBe(true);
+    expect(findOnly(json(), RECORD)["disable_status_check"]).toBe(true);
   });
 
   test("the DNS gate depends on the Designate record", () => {
@@ -92,8 +95,8 @@ describe("when the record is in Designate", () => {
   });
 
   test("a wildcard gets a separate Designate record", () => {
-    const both = records({ kind: "designate", zone: "example.org", wildcard: "apps" });
-    expect(Object.values(all(both, RECORD)).map(({ name }) => name)).toEqual([
+    const both = synthRecords({ kind: "designate", zone: "example.org", wildcard: "apps" });
+    expect(Object.values(findAll(both, RECORD)).map(({ name }) => name)).toEqual([
       "demo.k8s.example.org.",
       "*.apps.demo.k8s.example.org.",
     ]);
@@ -102,13 +105,13 @@ describe("when the record is in Designate", () => {
 
   test("the Designate record of an extra name keeps its resource address when other names are added", () => {
     const address = (names: string[]) =>
-      getBlockName(records({ kind: "designate", zone: "example.org", names }), RECORD, "api");
+      getBlockName(synthRecords({ kind: "designate", zone: "example.org", names }), RECORD, "api");
     expect(address(["api.example.org"])).toBe(address(["b.example.org", "api.example.org", "api.example.net"]));
   });
 
   test("IPv6 addresses get a separate AAAA record in Designate", () => {
-    const both = records({ kind: "designate", zone: "example.org" }, ["192.0.2.10", "2001:db8::1", "192.0.2.11"]);
-    const made = Object.values(all(both, RECORD)).map(({ type, records }) => [type, records]);
+    const both = synthRecords({ kind: "designate", zone: "example.org" }, ["192.0.2.10", "2001:db8::1", "192.0.2.11"]);
+    const made = Object.values(findAll(both, RECORD)).map(({ type, records }) => [type, records]);
     expect(Object.fromEntries(made)).toEqual({ A: ["192.0.2.10", "192.0.2.11"], AAAA: ["2001:db8::1"] });
   });
 });
@@ -130,7 +133,7 @@ describe.each([
   const common = { ZONE: "example.org", TTL: "60", ...kindValues };
 
   test("the state keeps what is needed to remove a DNS record: file paths, but no file contents", () => {
-    expect(only(records(dns), DATA)).toMatchObject({
+    expect(findOnly(synthRecords(dns), DATA)).toMatchObject({
       for_each: {
         "demo.k8s.example.org A in example.org": {
           NAME: "demo.k8s.example.org",
@@ -144,11 +147,11 @@ describe.each([
   });
 
   test("each DNS name gets one resource instance per record type", () => {
-    const json = records({ ...dns, wildcard: "apps", names: ["api.example.org", "k8s.example.net"] }, [
+    const json = synthRecords({ ...dns, wildcard: "apps", names: ["api.example.org", "k8s.example.net"] }, [
       "192.0.2.10",
       "2001:db8::1",
     ]);
-    expect(Object.keys(only(json, DATA)["for_each"] as object)).toEqual(
+    expect(Object.keys(findOnly(json, DATA)["for_each"] as object)).toEqual(
       ["*.apps.demo.k8s.example.org", "api.example.org", "demo.k8s.example.org"].flatMap((name) => [
         `${name} A in example.org`,
         `${name} AAAA in example.org`,
@@ -157,7 +160,7 @@ describe.each([
   });
 
   test("the steps that create and remove a DNS record both read their input from the state", () => {
-    const body = only(records(dns), DATA);
+    const body = findOnly(synthRecords(dns), DATA);
     const provisioners = body["provisioner"] as readonly { readonly "local-exec": object }[];
     expect(provisioners.map((one) => one["local-exec"])).toEqual([
       expect.not.objectContaining({ when: expect.anything() as unknown }),
@@ -176,7 +179,7 @@ describe.each([
   });
 
   test("a separate resource updates DNS records in place when any of their values changes", () => {
-    const update = getBlock(records({ ...dns, wildcard: "apps" }, ["192.0.2.10", "192.0.2.11"]), "update");
+    const update = getBlock(synthRecords({ ...dns, wildcard: "apps" }, ["192.0.2.10", "192.0.2.11"]), "update");
     expect(update["triggers"]).toEqual({
       RECORDS: "demo.k8s.example.org A 192.0.2.10 192.0.2.11\n*.apps.demo.k8s.example.org A 192.0.2.10 192.0.2.11",
       ...common,
@@ -189,7 +192,7 @@ describe.each([
   });
 
   test("the DNS gate and the update depend on the records, so a destroy removes the records last", () => {
-    const json = records(dns);
+    const json = synthRecords(dns);
     const made = `${DATA}.${getBlockName(json, DATA)}`;
     const update = `null_resource.${getBlockName(json, "null_resource", "dns_update_")}`;
     expect(getGate(json)["depends_on"]).toEqual([made, update]);
@@ -204,12 +207,12 @@ test("parseConfig refuses a dns.script that does not exist", () => {
 
 test("nsupdate gets no key when dns.keyFile is not set", () => {
   const { kind, zone, server } = NSUPDATE;
-  expect(getBlock(records({ kind, zone, server }), "update")["triggers"]).toMatchObject({ KEY_FILE: "" });
+  expect(getBlock(synthRecords({ kind, zone, server }), "update")["triggers"]).toMatchObject({ KEY_FILE: "" });
 });
 
 // Replaced, they would remove the records in between.
 test("the nsupdate records of earlier releases are moved to their new addresses, not replaced", () => {
-  const json = records({ ...NSUPDATE, wildcard: "apps", names: ["api.example.org"] });
+  const json = synthRecords({ ...NSUPDATE, wildcard: "apps", names: ["api.example.org"] });
   const made = `${DATA}.${getBlockName(json, DATA)}`;
   expect(json.moved).toEqual([
     { from: "null_resource.dns_record_1B7E4516", to: `${made}["demo.k8s.example.org A in example.org"]` },
@@ -218,17 +221,17 @@ test("the nsupdate records of earlier releases are moved to their new addresses,
       to: `${made}["*.apps.demo.k8s.example.org A in example.org"]`,
     },
   ]);
-  expect(records(COMMAND).moved).toBeUndefined();
+  expect(synthRecords(COMMAND).moved).toBeUndefined();
 });
 
 test("external DNS creates no resource except the DNS gate", () => {
-  expect(addresses(records({ kind: "external" })).filter((address) => !address.startsWith("local."))).toEqual([
-    `null_resource.${getGateName(records({ kind: "external" }))}`,
+  expect(listAddresses(synthRecords({ kind: "external" })).filter((address) => !address.startsWith("local."))).toEqual([
+    `null_resource.${getGateName(synthRecords({ kind: "external" }))}`,
   ]);
 });
 
 test("the DNS gate's hint lists the records that the user must create", () => {
-  const hint = (dns: ClusterFile["dns"]) => getStepInput(getGate(records(dns)), "await-names").hint;
+  const hint = (dns: ClusterFile["dns"]) => getStepInput(getGate(synthRecords(dns)), "await-names").hint;
   expect(hint({ kind: "external", wildcard: "apps" })).toMatch(
     /: demo\.k8s\.example\.org and \*\.apps\.demo\.k8s\.example\.org must resolve to$/,
   );
@@ -245,7 +248,7 @@ describe("when the cluster has no name", () => {
     let hosts: unknown;
     const json = synth((stack) => {
       const { host, nodeHost, nodeAddresses, certificateNames, done } = new ClusterDns(stack, "dns", {
-        dns: config({ dns: { kind: "none" } }).dns,
+        dns: resolveTestConfig({ dns: { kind: "none" } }).dns,
         name: "demo",
         endpoint,
         timeoutSeconds: 60,
@@ -264,6 +267,6 @@ describe("when the cluster has no name", () => {
       certificateNames: ["192.0.2.10", "10.0.0.10"],
       done: [],
     });
-    expect(addresses(json)).toEqual([]);
+    expect(listAddresses(json)).toEqual([]);
   });
 });

@@ -1,11 +1,11 @@
-import { buildFile, getBlockName, only, synthCluster } from "../support/synth";
+import { buildFile, getBlockName, findOnly, synthCluster } from "../support/synth";
 
 const json = synthCluster(buildFile({ controlPlane: { flavor: "m1.large", count: 5 } }));
-const counted = only(json, "terraform_data", "counted");
+const counted = findOnly(json, "terraform_data", "counted");
 
 test("the guard counts control planes by the ports with their tag and security group", () => {
   const group = getBlockName(json, "openstack_networking_secgroup_v2", "control-plane");
-  expect(only(json, "data.openstack_networking_port_ids_v2", "control-planes")).toEqual({
+  expect(findOnly(json, "data.openstack_networking_port_ids_v2", "control-planes")).toEqual({
     tags: ["cluster=demo"],
     security_group_ids: [`\${openstack_networking_secgroup_v2.${group}.id}`],
   });
@@ -17,7 +17,7 @@ test("the guard counts control planes by the ports with their tag and security g
 
 test("without tags, the guard counts control planes by their security group alone", () => {
   const untagged = synthCluster(buildFile({ openstack: { tags: false } }));
-  expect(Object.keys(only(untagged, "data.openstack_networking_port_ids_v2", "control-planes"))).toEqual([
+  expect(Object.keys(findOnly(untagged, "data.openstack_networking_port_ids_v2", "control-planes"))).toEqual([
     "security_group_ids",
   ]);
 });
@@ -25,7 +25,7 @@ test("without tags, the guard counts control planes by their security group alon
 test("the guard refuses fewer control planes only in the first plan, before they can leave etcd", () => {
   expect(counted["depends_on"]).toEqual(["terraform_data.members"]);
   expect(counted["lifecycle"]).toMatchObject({ ignore_changes: ["input"] });
-  const first = only(json, "terraform_data", "first-count");
+  const first = findOnly(json, "terraform_data", "first-count");
   expect(first["input"]).toEqual({
     too_many: `\${terraform_data.${getBlockName(json, "terraform_data", "counted")}.input.too_many}`,
   });

@@ -1,11 +1,19 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { TalosCluster } from "../../constructs/talos-cluster";
 import { loadBalancer } from "../support/clusters";
-import { config, buildFile, getBlockName, only, type StackJson, synth, synthCluster } from "../support/synth";
+import {
+  resolveTestConfig,
+  buildFile,
+  getBlockName,
+  findOnly,
+  type StackJson,
+  synth,
+  synthCluster,
+} from "../support/synth";
 
 const DATA = "terraform_data";
 const NETWORK = { name: "nodes", cidr: "10.7.0.0/24" };
-const synthFacts = (changes: Partial<ClusterFile> = {}) => only(synthCluster(buildFile(changes)), DATA, "facts");
+const synthFacts = (changes: Partial<ClusterFile> = {}) => findOnly(synthCluster(buildFile(changes)), DATA, "facts");
 const synthFactsInput = (changes: Partial<ClusterFile> = {}) =>
   synthFacts(changes)["input"] as Readonly<Record<string, string>>;
 
@@ -113,9 +121,9 @@ test("template sequences from the cluster file are escaped in the facts", () => 
       router: undefined,
       portSecurity: false,
     };
-    new TalosCluster(scope, "demo", { config: { ...config(), network } });
+    new TalosCluster(scope, "demo", { config: { ...resolveTestConfig(), network } });
   });
-  expect((only(stack, DATA, "facts")["input"] as { network: string }).network).toBe(
+  expect((findOnly(stack, DATA, "facts")["input"] as { network: string }).network).toBe(
     "made with 10.7.0.0/24, behind $${file(1)}",
   );
 });
@@ -137,14 +145,14 @@ describe("error messages about changed facts", () => {
   });
 
   test("the error about a changed fact suggests -replace with the resource's actual address", () => {
-    const alone = only(synthCluster(buildFile()), DATA, "facts");
+    const alone = findOnly(synthCluster(buildFile()), DATA, "facts");
     expect(getChecks(alone)[0]?.error_message).toContain("add -replace=terraform_data.facts, once");
     const composed: StackJson = synth((stack) => {
-      new TalosCluster(stack, "blue", { config: config() });
+      new TalosCluster(stack, "blue", { config: resolveTestConfig() });
     });
     const name = getBlockName(composed, DATA, "facts");
     expect(name).toMatch(/^blue_guard_facts_\w+$/);
-    expect(getChecks(only(composed, DATA, "facts"))[0]?.error_message).toContain(
+    expect(getChecks(findOnly(composed, DATA, "facts"))[0]?.error_message).toContain(
       `add -replace=terraform_data.${name}, once`,
     );
   });

@@ -1,5 +1,5 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { all, type Body, buildFile, getBlockName, only, type StackJson, synthCluster } from "../support/synth";
+import { findAll, type Body, buildFile, getBlockName, findOnly, type StackJson, synthCluster } from "../support/synth";
 
 const PORT_IDS = "data.openstack_networking_port_ids_v2";
 const SUBNET_IDS = "data.openstack_networking_subnet_ids_v2";
@@ -14,8 +14,8 @@ const getImports = (json: StackJson) =>
 test("ports and subnets record the time of their first plan in their description", () => {
   const json = synthStack({ network: { create: { externalNetwork: "public" } } });
   const made = [
-    ...Object.values(all(json, "openstack_networking_port_v2")),
-    only(json, "openstack_networking_subnet_v2"),
+    ...Object.values(findAll(json, "openstack_networking_port_v2")),
+    findOnly(json, "openstack_networking_subnet_v2"),
   ];
   expect(made.length).toBeGreaterThan(2);
   for (const body of made) {
@@ -28,10 +28,10 @@ test("the orphan check looks up only newly planned ports and subnets, by name, t
   const json = synthStack({ network: { create: { externalNetwork: "public" } } });
   const project = { tenant_id: expect.stringMatching(/project_id\}$/) as string };
   const lookupFilter = { name: "${each.key}", tags: ["cluster=demo"], ...project };
-  const ports = only(json, PORT_IDS, "orphans");
+  const ports = findOnly(json, PORT_IDS, "orphans");
   expect(ports).toMatchObject(lookupFilter);
-  expect(only(json, SUBNET_IDS, "orphans")).toMatchObject(lookupFilter);
-  const named = Object.keys(all(json, "openstack_networking_port_v2")).map(
+  expect(findOnly(json, SUBNET_IDS, "orphans")).toMatchObject(lookupFilter);
+  const named = Object.keys(findAll(json, "openstack_networking_port_v2")).map(
     (name) => `openstack_networking_port_v2.${name}`,
   );
   // By a local: a data source that refers to a resource itself is read in the apply.
@@ -46,22 +46,22 @@ test("the orphan check looks up only newly planned ports and subnets, by name, t
 // A virtual address comes and goes with other ports of the same names, and the old ones are there until they are deleted.
 test("the orphan check skips the ports of load balancers that share an address", () => {
   const json = synthStack({ loadBalancer: { flavor: "m1.small", image: "debian-12", keyPair: "ops", count: 2 } });
-  const [, local = ""] = /local\.([\w-]+)/.exec(String(only(json, PORT_IDS, "orphans")["for_each"])) ?? [];
+  const [, local = ""] = /local\.([\w-]+)/.exec(String(findOnly(json, PORT_IDS, "orphans")["for_each"])) ?? [];
   const lookedUp = json.locals?.[local] ?? "";
-  const ports = Object.entries(all(json, "openstack_networking_port_v2"));
+  const ports = Object.entries(findAll(json, "openstack_networking_port_v2"));
   const isLookedUp = ([id]: [string, Body]) => lookedUp.includes(`openstack_networking_port_v2.${id}`);
   expect(ports.filter((port) => !isLookedUp(port)).map(([, { name }]) => name)).toEqual(["demo-lb-a", "demo-lb-b"]);
 });
 
 test("the orphan check does not filter by tag when openstack.tags is false", () => {
-  expect(Object.keys(only(synthStack({ openstack: { tags: false } }), PORT_IDS, "orphans"))).toEqual(
+  expect(Object.keys(findOnly(synthStack({ openstack: { tags: false } }), PORT_IDS, "orphans"))).toEqual(
     expect.not.arrayContaining(["tags"]) as string[],
   );
 });
 
 test("a plan that would duplicate orphaned ports fails and suggests npm run adopt", () => {
   const json = synthStack();
-  const checks = getLifecycle(only(json, "terraform_data", "facts"))["postcondition"] as readonly Body[];
+  const checks = getLifecycle(findOnly(json, "terraform_data", "facts"))["postcondition"] as readonly Body[];
   const check = checks.find(({ error_message: text }) => String(text).startsWith("OpenStack has"));
   const name = getBlockName(json, PORT_IDS, "orphans");
   expect(check?.["condition"]).toContain(`in ${PORT_IDS}.${name} : name if length(all.ids) > 0`);
@@ -72,12 +72,12 @@ test("a server that is missing from the state is imported if its port is in the 
   const json = synthStack();
   const imports = getImports(json);
   expect(imports.map(({ to }) => to).sort()).toEqual(
-    Object.keys(all(json, "openstack_compute_instance_v2"))
+    Object.keys(findAll(json, "openstack_compute_instance_v2"))
       .map((name) => `openstack_compute_instance_v2.${name}`)
       .sort(),
   );
   for (const { to, for_each: ids, id } of imports) {
-    const server = all(json, "openstack_compute_instance_v2")[to.replace(/.*\./, "")];
+    const server = findAll(json, "openstack_compute_instance_v2")[to.replace(/.*\./, "")];
     const [{ port = "" } = {}] = server?.["network"] as readonly { readonly port?: string }[];
     expect(ids).toContain(`for port in [${port.slice(2, -4)}] : port.device_id if port.description != ${NOW}`);
     expect(id).toBe("${each.value}");
@@ -87,7 +87,7 @@ test("a server that is missing from the state is imported if its port is in the 
 test("a server attached to an unexpected port fails a postcondition that suggests -replace", () => {
   const json = synthStack();
   const server = getBlockName(json, "openstack_compute_instance_v2", "load-balancer");
-  const [check] = getLifecycle(only(json, "openstack_compute_instance_v2", "load-balancer"))[
+  const [check] = getLifecycle(findOnly(json, "openstack_compute_instance_v2", "load-balancer"))[
     "postcondition"
   ] as readonly Body[];
   expect(check?.["condition"]).toMatch(

@@ -7,12 +7,12 @@ import { OpenstackProvider } from "@cdktf/provider-openstack/provider";
 import { ClusterStack } from "../../constructs/cluster-stack";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { TalosCluster } from "../../constructs/talos-cluster";
-import { pool } from "../support/clusters";
-import { config, buildFile, only, synthCluster } from "../support/synth";
+import { buildPool } from "../support/clusters";
+import { resolveTestConfig, buildFile, findOnly, synthCluster } from "../support/synth";
 
 const NAME = "protected_unless_var_protect_is_false";
 const synthProtection = (changes: Partial<ClusterFile>) =>
-  only(synthCluster(buildFile(changes)), "terraform_data", NAME);
+  findOnly(synthCluster(buildFile(changes)), "terraform_data", NAME);
 const one = { flavor: "m1.large", count: 1 };
 
 /** What a synth writes beside the JSON. */
@@ -32,7 +32,11 @@ test("protection covers control planes, non-empty pools and data volumes, but no
   const volumes = [{ name: "data", sizeGiB: 1 }];
   expect(
     synthProtection({
-      workers: { db: pool({ volumes }), web: pool({ serverGroupPolicy: "none" }), off: pool({ count: 0, volumes }) },
+      workers: {
+        db: buildPool({ volumes }),
+        web: buildPool({ serverGroupPolicy: "none" }),
+        off: buildPool({ count: 0, volumes }),
+      },
     })["for_each"],
   ).toBe(
     '${toset(["demo-control-plane-0","demo-control-plane-1","demo-control-plane-2","pool db","pool web","server groups of control-plane","server groups of db","demo-db-0-data","demo-db-1-data"])}',
@@ -45,7 +49,7 @@ test("protection covers the data volumes of control planes", () => {
 });
 
 test("protection covers the additional networks of a pool", () => {
-  const workers = { db: pool({ networks: [{ name: "storage" }] }) };
+  const workers = { db: buildPool({ networks: [{ name: "storage" }] }) };
   expect(synthProtection({ workers })["for_each"]).toContain('"network storage of db"');
 });
 
@@ -60,11 +64,11 @@ test.each<[string, boolean, Partial<ClusterFile>]>([
 });
 
 test("the protection resource depends on every node's server, so excluding it excludes them too", () => {
-  const json = synthCluster(buildFile({ workers: { web: pool() } }));
+  const json = synthCluster(buildFile({ workers: { web: buildPool() } }));
   const servers = Object.keys(json.resource?.["openstack_compute_instance_v2"] ?? {}).filter((name) =>
     name.includes("pools"),
   );
-  expect(only(json, "terraform_data", NAME)["depends_on"]).toEqual(
+  expect(findOnly(json, "terraform_data", NAME)["depends_on"]).toEqual(
     expect.arrayContaining(servers.map((name) => `openstack_compute_instance_v2.${name}`)),
   );
 });
@@ -88,7 +92,7 @@ test("with one control plane in the file, protection defaults to on while severa
     const stack = new TerraformStack(app, "own");
     new OpenstackProvider(stack, "openstack");
     new NullProvider(stack, "null");
-    new TalosCluster(stack, "blue", { config: config({ controlPlane: one }) });
+    new TalosCluster(stack, "blue", { config: resolveTestConfig({ controlPlane: one }) });
     return "own";
   });
   expect(own).toMatch(new RegExp(`prevent_destroy = coalesce\\(null, ${several}\\)`));
@@ -99,8 +103,8 @@ test("each cluster in a stack gets its own protection override", () => {
     const stack = new TerraformStack(app, "both");
     new OpenstackProvider(stack, "openstack");
     new NullProvider(stack, "null");
-    new TalosCluster(stack, "blue", { config: config({ name: "blue" }), protect: false });
-    new TalosCluster(stack, "green", { config: config({ name: "green" }) });
+    new TalosCluster(stack, "blue", { config: resolveTestConfig({ name: "blue" }), protect: false });
+    new TalosCluster(stack, "green", { config: resolveTestConfig({ name: "green" }) });
     return "both";
   });
   const blocks = text.split("\nresource ").slice(1);

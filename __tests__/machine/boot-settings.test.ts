@@ -1,9 +1,9 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { fingerprintBootSettings } from "../../constructs/machine/boot-settings";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
 function hashBootSettings(changes: Partial<ClusterFile> = {}): string {
-  const cluster = config(changes);
+  const cluster = resolveTestConfig(changes);
   const [node] = cluster.controlPlane.nodes;
   if (node === undefined) throw new Error("no node");
   return fingerprintBootSettings(cluster, cluster.controlPlane, node);

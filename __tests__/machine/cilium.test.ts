@@ -2,8 +2,8 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { buildCiliumInstall } from "../../constructs/machine/cilium";
 import { readShippedDocuments } from "../../constructs/machine/shipped";
 import { good } from "../config/good";
-import { pool } from "../support/clusters";
-import { config } from "../support/synth";
+import { buildPool } from "../support/clusters";
+import { resolveTestConfig } from "../support/synth";
 
 type Cilium = NonNullable<NonNullable<ClusterFile["cni"]>["cilium"]>;
 const INSTANCE = "app.kubernetes.io/instance";
@@ -24,7 +24,9 @@ interface Job {
 }
 
 const buildJob = (cilium: Cilium = {}, rest: Partial<ClusterFile> = {}): Job => {
-  const documents = buildCiliumInstall(config({ cni: { cilium }, ...rest })) as unknown as (Job & { kind: string })[];
+  const documents = buildCiliumInstall(resolveTestConfig({ cni: { cilium }, ...rest })) as unknown as (Job & {
+    kind: string;
+  })[];
   const [found, ...others] = documents.filter(({ kind }) => kind === "Job");
   if (found === undefined || others.length > 0) throw new Error("not one Job");
   return found;
@@ -35,7 +37,7 @@ const getEnvironment = (of: Job): Record<string, string> =>
     of.spec.template.spec.containers.flatMap(({ env }) => env.map(({ name, value }) => [name, value])),
   );
 
-const values = (of: Job) => JSON.parse(getEnvironment(of)["CILIUM_VALUES"] ?? "") as Record<string, unknown>;
+const getValues = (of: Job) => JSON.parse(getEnvironment(of)["CILIUM_VALUES"] ?? "") as Record<string, unknown>;
 
 describe("the Job's name", () => {
   test("the Cilium Job's name matches its selector and its pod label", () => {
@@ -65,7 +67,7 @@ describe("the Job's name", () => {
   });
 
   test("the Cilium Job's name is the same for 2 and for 30 workers", () => {
-    const of = (count: number) => buildJob({}, { workers: { general: pool({ count }) } }).metadata.name;
+    const of = (count: number) => buildJob({}, { workers: { general: buildPool({ count }) } }).metadata.name;
     expect(of(2)).toBe(of(30));
   });
 });
@@ -112,7 +114,7 @@ describe("the Job", () => {
 
 describe("the values", () => {
   test("Cilium and its install Job both reach the API server through KubePrism by default", () => {
-    expect(values(buildJob())).toMatchObject({ k8sServiceHost: "localhost", k8sServicePort: 7445 });
+    expect(getValues(buildJob())).toMatchObject({ k8sServiceHost: "localhost", k8sServicePort: 7445 });
     expect(getEnvironment(buildJob())).toMatchObject({
       KUBERNETES_SERVICE_HOST: "localhost",
       KUBERNETES_SERVICE_PORT: "7445",
@@ -131,15 +133,15 @@ describe("the values", () => {
   });
 
   test("Cilium's default values replace kube-proxy", () => {
-    expect(values(buildJob())["kubeProxyReplacement"]).toBe(true);
+    expect(getValues(buildJob())["kubeProxyReplacement"]).toBe(true);
   });
 
   test("Cilium's default values do not request SYS_MODULE, which Talos denies to pods", () => {
-    expect(JSON.stringify(values(buildJob()))).not.toContain("SYS_MODULE");
+    expect(JSON.stringify(getValues(buildJob()))).not.toContain("SYS_MODULE");
   });
 
   test("Cilium values from the cluster file are merged over the defaults, and lists are replaced", () => {
-    const merged = values(
+    const merged = getValues(
       buildJob({
         values: {
           k8sServicePort: 6443,
@@ -161,9 +163,11 @@ describe("the values", () => {
 
   test("Cilium defaults to one operator replica in a single-node cluster", () => {
     const single = { controlPlane: { ...good.controlPlane, count: 1 } };
-    expect(values(buildJob({}, single))["operator"]).toEqual({ replicas: 1 });
-    expect(values(buildJob({}, { controlPlane: { ...good.controlPlane, count: 3 } }))).not.toHaveProperty("operator");
-    expect(values(buildJob({ values: { operator: { replicas: 2 } } }, single))["operator"]).toEqual({ replicas: 2 });
+    expect(getValues(buildJob({}, single))["operator"]).toEqual({ replicas: 1 });
+    expect(getValues(buildJob({}, { controlPlane: { ...good.controlPlane, count: 3 } }))).not.toHaveProperty(
+      "operator",
+    );
+    expect(getValues(buildJob({ values: { operator: { replicas: 2 } } }, single))["operator"]).toEqual({ replicas: 2 });
   });
 });
 
@@ -174,8 +178,8 @@ describe("for addresses of Services", () => {
   };
 
   test("addresses for Services enable Cilium's L2 announcements and raise its API rate limit", () => {
-    expect(values(buildJob())).not.toHaveProperty("l2announcements");
-    expect(values(buildJob({}, announced))).toMatchObject({
+    expect(getValues(buildJob())).not.toHaveProperty("l2announcements");
+    expect(getValues(buildJob({}, announced))).toMatchObject({
       l2announcements: { enabled: true },
       k8sClientRateLimit: { qps: 20, burst: 40 },
     });
@@ -183,7 +187,7 @@ describe("for addresses of Services", () => {
 
   test("the cluster file can set the lease duration of Cilium's L2 announcements", () => {
     const given = { l2announcements: { leaseDuration: "3s" } };
-    expect(values(buildJob({ values: given }, announced))["l2announcements"]).toEqual({
+    expect(getValues(buildJob({ values: given }, announced))["l2announcements"]).toEqual({
       enabled: true,
       leaseDuration: "3s",
     });

@@ -1,12 +1,14 @@
 import { getKubeconfigHours } from "../../constructs/machine/kubeconfig-lifetime";
 import { good } from "../config/good";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
 const buildPatches = (certLifetime: string) => [{ cluster: { adminKubeconfig: { certLifetime } } }];
 
 test("the kubeconfig lifetime defaults to 90 days, and the last patch that sets it wins", () => {
-  expect(getKubeconfigHours(config())).toBe(90 * 24);
-  expect(getKubeconfigHours(config({ patches: { controlPlane: buildPatches("8h") } }))).toBe(8);
+  expect(getKubeconfigHours(resolveTestConfig())).toBe(90 * 24);
+  expect(getKubeconfigHours(resolveTestConfig({ patches: { controlPlane: buildPatches("8h") } }))).toBe(8);
   const controlPlane = { ...good.controlPlane, patches: buildPatches("1h30m0s") };
-  expect(getKubeconfigHours(config({ controlPlane, patches: { controlPlane: buildPatches("8h") } }))).toBe(1.5);
+  expect(getKubeconfigHours(resolveTestConfig({ controlPlane, patches: { controlPlane: buildPatches("8h") } }))).toBe(
+    1.5,
+  );
 });

@@ -1,8 +1,8 @@
 import { formatKubernetesImages, buildUpgradeImageArgs } from "../../constructs/machine/kubernetes-images";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
 const images = { kubelet: "registry.example.org/kubelet", apiServer: "registry.example.org/kube-apiserver" };
-const cluster = config({ kubernetes: { images } });
+const cluster = resolveTestConfig({ kubernetes: { images } });
 
 test("a worker gets only the custom kubelet image, and a control plane gets all custom images", () => {
   expect(formatKubernetesImages(cluster, "worker")).toEqual([
@@ -25,5 +25,8 @@ test("a Kubernetes upgrade gets the custom images as options", () => {
 });
 
 test("no image is overridden when the cluster file has no kubernetes.images", () => {
-  expect([formatKubernetesImages(config(), "controlplane"), buildUpgradeImageArgs(config())]).toEqual([[], []]);
+  expect([
+    formatKubernetesImages(resolveTestConfig(), "controlplane"),
+    buildUpgradeImageArgs(resolveTestConfig()),
+  ]).toEqual([[], []]);
 });

@@ -1,13 +1,13 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { buildNodePatches } from "../../constructs/machine/node-patches";
-import { pool } from "../support/clusters";
-import { config } from "../support/synth";
+import { buildPool } from "../support/clusters";
+import { resolveTestConfig } from "../support/synth";
 
 type Pool = NonNullable<ClusterFile["workers"]>[string];
 
 /** The patches of a pool's node, without its name's. */
 function buildOwnPatches(changes: Partial<Pool>, index = 0, rest: Partial<ClusterFile> = {}) {
-  const cluster = config({ workers: { general: pool(changes) }, ...rest });
+  const cluster = resolveTestConfig({ workers: { general: buildPool(changes) }, ...rest });
   const [general] = cluster.workers;
   const node = general?.nodes[index];
   if (general === undefined || node === undefined) throw new Error("no node");
@@ -15,7 +15,7 @@ function buildOwnPatches(changes: Partial<Pool>, index = 0, rest: Partial<Cluste
 }
 
 test("a HostnameConfig document gives a node the name of its server", () => {
-  const cluster = config({ workers: { general: pool() } });
+  const cluster = resolveTestConfig({ workers: { general: buildPool() } });
   const [general] = cluster.workers;
   const [, second] = general?.nodes ?? [];
   expect(general && second && buildNodePatches(cluster, general, second)[0]).toEqual({
@@ -58,7 +58,7 @@ test("a node's own patches are applied after those of its pool", () => {
 });
 
 test("control planes accept taints, and labels that a worker may not set on itself", () => {
-  const cluster = config({
+  const cluster = resolveTestConfig({
     controlPlane: {
       flavor: "m1.large",
       labels: { "node-role.kubernetes.io/infra": "" },

@@ -1,9 +1,9 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { listNodeServices } from "../../constructs/machine/node-services";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
 const listServices = (changes: Partial<ClusterFile>): string[] =>
-  listNodeServices(config(changes)).map(
+  listNodeServices(resolveTestConfig(changes)).map(
     ({ name, protocol, ports = [] }) => `${name} ${[protocol, ...new Set(ports)].join(" ")}`,
   );
 

@@ -1,21 +1,23 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { buildRolePatches } from "../../constructs/machine/role-patches";
 import { good } from "../config/good";
-import { pool } from "../support/clusters";
+import { buildPool } from "../support/clusters";
 import { listKeyPaths, getInlineManifests, parseObjects, collectPatches, getValuesAt } from "../support/machine";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
-const controlPlane = (changes: Partial<ClusterFile> = {}) => buildRolePatches(config(changes), "controlplane");
-const worker = (changes: Partial<ClusterFile> = {}) => buildRolePatches(config(changes), "worker");
+const buildControlPlanePatches = (changes: Partial<ClusterFile> = {}) =>
+  buildRolePatches(resolveTestConfig(changes), "controlplane");
+const buildWorkerPatches = (changes: Partial<ClusterFile> = {}) =>
+  buildRolePatches(resolveTestConfig(changes), "worker");
 
 describe("patches of a worker", () => {
   test.each(["cilium", "flannel", "none"] as const)(
     "a worker's patches contain no control plane keys with CNI %s",
     (kind) => {
-      const cluster = config({
+      const cluster = resolveTestConfig({
         cni: { kind },
         manifests: { extra: ["https://example.org/v1.0.0/a.yaml"] },
-        workers: { general: pool() },
+        workers: { general: buildPool() },
       });
       const [first] = cluster.workers;
       const keys = (first ? collectPatches(cluster, first) : []).flatMap((patch) => listKeyPaths(patch));
@@ -27,8 +29,8 @@ describe("patches of a worker", () => {
   );
 
   test("a worker gets the common patches and the worker patch", () => {
-    expect(getValuesAt(worker(), "machine.type")).toEqual(["worker"]);
-    expect(getValuesAt(worker(), "machine.sysctls")).toHaveLength(1);
+    expect(getValuesAt(buildWorkerPatches(), "machine.type")).toEqual(["worker"]);
+    expect(getValuesAt(buildWorkerPatches(), "machine.sysctls")).toHaveLength(1);
   });
 });
 
@@ -36,7 +38,7 @@ test.each(["controlplane", "worker"] as const)(
   "the patches of a %s contain the pod and service CIDRs of the cluster file",
   (machineType) => {
     const patches = buildRolePatches(
-      config({ kubernetes: { podCidr: "10.128.0.0/14", serviceCidr: "10.112.0.0/16" } }),
+      resolveTestConfig({ kubernetes: { podCidr: "10.128.0.0/14", serviceCidr: "10.112.0.0/16" } }),
       machineType,
     );
     expect(getValuesAt(patches, "cluster.network")[0]).toEqual({
@@ -52,7 +54,7 @@ describe("the pod network", () => {
     ["flannel", [], []],
     ["none", ["none"], []],
   ] as const)("cni.kind %s sets the CNI name %j and proxy.disabled %j on control planes", (kind, cni, disabled) => {
-    const patches = controlPlane({ cni: { kind } });
+    const patches = buildControlPlanePatches({ cni: { kind } });
     expect(getValuesAt(patches, "cluster.network.cni.name")).toEqual(cni);
     expect(getValuesAt(patches, "cluster.proxy.disabled")).toEqual(disabled);
   });
@@ -62,7 +64,7 @@ describe("control planes", () => {
   test("control planes run ordinary pods only if schedulable is true", () => {
     const allowed = (schedulable: boolean) =>
       getValuesAt(
-        controlPlane({ controlPlane: { ...good.controlPlane, schedulable } }),
+        buildControlPlanePatches({ controlPlane: { ...good.controlPlane, schedulable } }),
         "cluster.allowSchedulingOnControlPlanes",
       );
     expect([allowed(false), allowed(true)]).toEqual([[], [true]]);
@@ -72,32 +74,39 @@ describe("control planes", () => {
     const key = "cluster.etcd.extraArgs.listen-metrics-urls";
     const own = { cluster: { etcd: { extraArgs: { "listen-metrics-urls": "http://10.0.0.10:2381" } } } };
     const watched = { access: { ...good.access, monitoring: true }, patches: { controlPlane: [own] } };
-    expect(controlPlane().flatMap((patch) => listKeyPaths(patch))).not.toContain("cluster.controllerManager.extraArgs");
-    expect(getValuesAt(controlPlane(watched), key)).toEqual(["http://0.0.0.0:2381", "http://10.0.0.10:2381"]);
+    expect(buildControlPlanePatches().flatMap((patch) => listKeyPaths(patch))).not.toContain(
+      "cluster.controllerManager.extraArgs",
+    );
+    expect(getValuesAt(buildControlPlanePatches(watched), key)).toEqual([
+      "http://0.0.0.0:2381",
+      "http://10.0.0.10:2381",
+    ]);
     for (const component of ["controllerManager", "scheduler"]) {
-      expect(getValuesAt(controlPlane(watched), `cluster.${component}.extraArgs`)).toEqual([
+      expect(getValuesAt(buildControlPlanePatches(watched), `cluster.${component}.extraArgs`)).toEqual([
         { "bind-address": "0.0.0.0" },
       ]);
     }
-    expect(worker({ access: watched.access })).toEqual(worker());
+    expect(buildWorkerPatches({ access: watched.access })).toEqual(buildWorkerPatches());
   });
 
   test("the URLs in manifests.extra become the control planes' extraManifests", () => {
     const extra = ["https://example.org/v1.0.0/a.yaml"];
-    expect(getValuesAt(controlPlane({ manifests: { extra } }), "cluster.extraManifests")).toEqual([extra]);
-    expect(getValuesAt(controlPlane(), "cluster.extraManifests")).toEqual([]);
+    expect(getValuesAt(buildControlPlanePatches({ manifests: { extra } }), "cluster.extraManifests")).toEqual([extra]);
+    expect(getValuesAt(buildControlPlanePatches(), "cluster.extraManifests")).toEqual([]);
   });
 
   test("control planes have no inline manifests when all shipped ones are disabled", () => {
     const none = { kubeletServingCertApprover: false, metricsServer: false };
-    expect(getValuesAt(controlPlane({ manifests: none, cni: { kind: "none" } }), "cluster.inlineManifests")).toEqual(
-      [],
-    );
+    expect(
+      getValuesAt(buildControlPlanePatches({ manifests: none, cni: { kind: "none" } }), "cluster.inlineManifests"),
+    ).toEqual([]);
   });
 });
 
 describe("inline manifests", () => {
-  const buildDesired = (changes: Partial<ClusterFile>) => [...getInlineManifests(controlPlane(changes)).keys()];
+  const buildDesired = (changes: Partial<ClusterFile>) => [
+    ...getInlineManifests(buildControlPlanePatches(changes)).keys(),
+  ];
 
   test.each([
     [{}, ["kubelet-serving-cert-approver", "metrics-server", "cilium-install"]],
@@ -110,19 +119,19 @@ describe("inline manifests", () => {
   });
 
   test("inline manifests have unique names, since Talos refuses duplicates", () => {
-    const all = getValuesAt(controlPlane(), "cluster.inlineManifests").flat() as { name: string }[];
+    const all = getValuesAt(buildControlPlanePatches(), "cluster.inlineManifests").flat() as { name: string }[];
     expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);
   });
 
   test("inline manifests contain no comments, to keep user data small", () => {
-    for (const [name, contents] of getInlineManifests(controlPlane())) {
+    for (const [name, contents] of getInlineManifests(buildControlPlanePatches())) {
       expect([name, contents.match(/^\s*#.*/gm)]).toEqual([name, null]);
     }
   });
 
   // Before 1.13 Talos makes a Job that has vanished anew, and refuses one that has changed.
   test("cilium-install is the only inline manifest that contains a Job", () => {
-    const withJobs = [...getInlineManifests(controlPlane())].filter(([, text]) =>
+    const withJobs = [...getInlineManifests(buildControlPlanePatches())].filter(([, text]) =>
       parseObjects(text).some(({ kind }) => kind === "Job"),
     );
     expect(withJobs.map(([name]) => name)).toEqual(["cilium-install"]);
@@ -134,16 +143,19 @@ describe("patches of the file", () => {
   const own = { machine: { env: { ROLE: "own" } } };
 
   test("patches from the cluster file come last, the global ones before the role's", () => {
-    expect(controlPlane({ patches: { global: [global], controlPlane: [own] } }).slice(-2)).toEqual([global, own]);
-    expect(worker({ patches: { global: [global], worker: [own] } }).slice(-2)).toEqual([global, own]);
+    expect(buildControlPlanePatches({ patches: { global: [global], controlPlane: [own] } }).slice(-2)).toEqual([
+      global,
+      own,
+    ]);
+    expect(buildWorkerPatches({ patches: { global: [global], worker: [own] } }).slice(-2)).toEqual([global, own]);
   });
 
   test("patches for one role are not applied to the other role", () => {
-    expect(worker({ patches: { controlPlane: [own] } })).toEqual(worker());
-    expect(controlPlane({ patches: { worker: [own] } })).toEqual(controlPlane());
+    expect(buildWorkerPatches({ patches: { controlPlane: [own] } })).toEqual(buildWorkerPatches());
+    expect(buildControlPlanePatches({ patches: { worker: [own] } })).toEqual(buildControlPlanePatches());
   });
 
   test("a patch with several documents is split into separate patches, in order", () => {
-    expect(worker({ patches: { global: [[global, own]] } }).slice(-2)).toEqual([global, own]);
+    expect(buildWorkerPatches({ patches: { global: [[global, own]] } }).slice(-2)).toEqual([global, own]);
   });
 });

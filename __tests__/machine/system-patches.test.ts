@@ -3,29 +3,29 @@ import { buildRolePatches } from "../../constructs/machine/role-patches";
 import { buildSystemPatches } from "../../constructs/machine/system-patches";
 import { findDecodeProblems } from "../../constructs/machine/talos-schema";
 import { isMapping } from "../../runtime/common/json";
-import { config, loadConfigAt } from "../support/synth";
+import { resolveTestConfig, loadConfigAt } from "../support/synth";
 
-const patches = (changes: Partial<ClusterFile>) => buildSystemPatches(config(changes));
+const buildPatches = (changes: Partial<ClusterFile>) => buildSystemPatches(resolveTestConfig(changes));
 
 // A new version of this program must not change the machine configs of existing clusters.
 test("a cluster file with default keys produces no system patches", () => {
-  expect(patches({})).toEqual([]);
+  expect(buildPatches({})).toEqual([]);
 });
 
 test("talos.timeServers puts NTP servers and PTP devices into one list", () => {
-  expect(patches({ talos: { timeServers: ["192.0.2.123", "/dev/ptp0"] } })).toEqual([
+  expect(buildPatches({ talos: { timeServers: ["192.0.2.123", "/dev/ptp0"] } })).toEqual([
     { machine: { time: { servers: ["192.0.2.123", "/dev/ptp0"] } } },
   ]);
 });
 
 test("talos.discovery: false disables cluster discovery", () => {
-  expect(patches({ talos: { discovery: false } })).toEqual([{ cluster: { discovery: { enabled: false } } }]);
+  expect(buildPatches({ talos: { discovery: false } })).toEqual([{ cluster: { discovery: { enabled: false } } }]);
 });
 
 test("no_proxy covers localhost and the cluster's own names and networks", () => {
   const network = { name: "nodes", cidr: "10.0.0.0/24" };
   const proxy = { http: "http://proxy.example.org:3128", without: ["example.org"] };
-  expect(patches({ network, talos: { proxy } })).toEqual([
+  expect(buildPatches({ network, talos: { proxy } })).toEqual([
     {
       machine: {
         env: {
@@ -41,7 +41,7 @@ test("no_proxy covers localhost and the cluster's own names and networks", () =>
 
 test("a registry mirror whose URL has a path gets overridePath", () => {
   const mirrors = ["https://mirror.example.org", "https://harbor.example.org/v2/hub"];
-  expect(patches({ registries: { "docker.io": { mirrors, fallback: false }, "registry.k8s.io": {} } })).toEqual([
+  expect(buildPatches({ registries: { "docker.io": { mirrors, fallback: false }, "registry.k8s.io": {} } })).toEqual([
     {
       apiVersion: "v1alpha1",
       kind: "RegistryMirrorConfig",
@@ -59,10 +59,10 @@ test("kubernetes.oidc becomes API server arguments on control planes only", () =
     "oidc-client-id": "k8s",
     "oidc-groups-claim": "groups",
   };
-  expect(buildRolePatches(config({ kubernetes }), "controlplane")).toContainEqual({
+  expect(buildRolePatches(resolveTestConfig({ kubernetes }), "controlplane")).toContainEqual({
     cluster: { apiServer: { extraArgs } },
   });
-  expect(JSON.stringify(buildRolePatches(config({ kubernetes }), "worker"))).not.toContain("oidc");
+  expect(JSON.stringify(buildRolePatches(resolveTestConfig({ kubernetes }), "worker"))).not.toContain("oidc");
 });
 
 test("the system patches of the full cluster file fit the Talos schema", () => {

@@ -1,9 +1,9 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { resolveTalosRelease } from "../../constructs/machine/talos-release";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
 function buildRelease(changes: Partial<ClusterFile>) {
-  const cluster = config(changes);
+  const cluster = resolveTestConfig(changes);
   return resolveTalosRelease(cluster, cluster.image);
 }
 /** Known to everybody: https://github.com/siderolabs/image-factory */

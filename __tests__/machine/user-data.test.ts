@@ -5,14 +5,14 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { ConfigError } from "../../constructs/config/reader/errors";
 import { loadConfig } from "../../constructs/load";
 import { getMaxUserDataBytes } from "../../constructs/machine/user-data";
-import { generateIncompressible, pool } from "../support/clusters";
+import { generateIncompressible, buildPool } from "../support/clusters";
 import { ROOT } from "../support/root";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
 /** The problems of the minimal cluster with a pool of workers, after changing these keys. */
 function findProblems(changes: Partial<ClusterFile>): readonly string[] {
   try {
-    config({ workers: { general: pool() }, ...changes });
+    resolveTestConfig({ workers: { general: buildPool() }, ...changes });
     return [];
   } catch (error) {
     if (error instanceof ConfigError) return error.problems.map(({ path, message }) => `${path}: ${message}`);
@@ -53,7 +53,7 @@ test("a single node's patch counts toward the user data limit", () => {
 
 test("the user data limit is not checked for an empty pool", () => {
   expect(
-    findProblems({ workers: { general: pool({ count: 0 }) }, patches: { worker: buildLargePatch(85_000) } }),
+    findProblems({ workers: { general: buildPool({ count: 0 }) }, patches: { worker: buildLargePatch(85_000) } }),
   ).toEqual([]);
 });
 
@@ -77,5 +77,5 @@ test("the error about user data size points to the pool's line in the cluster fi
 
 test("the user data limit applies after compression, so long repetitive patches fit", () => {
   const zeros = [{ machine: { files: [{ path: "/var/zeros", permissions: 0o644, content: "0".repeat(130_000) }] } }];
-  expect(findProblems({ patches: { worker: zeros }, workers: { general: pool({ patches: zeros }) } })).toEqual([]);
+  expect(findProblems({ patches: { worker: zeros }, workers: { general: buildPool({ patches: zeros }) } })).toEqual([]);
 });

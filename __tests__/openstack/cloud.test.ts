@@ -1,5 +1,5 @@
 import { Cloud } from "../../constructs/openstack/cloud";
-import { all, getBlockName, only, synth } from "../support/synth";
+import { findAll, getBlockName, findOnly, synth } from "../support/synth";
 
 const SCOPE = "data.openstack_identity_auth_scope_v3";
 const synthCloud = (project?: string, keystoneRegion?: string) =>
@@ -8,11 +8,11 @@ const synthCloud = (project?: string, keystoneRegion?: string) =>
   });
 
 test("any project is accepted when openstack.project is not set", () => {
-  expect(only(synthCloud(), SCOPE)).toEqual({ name: "credentials" });
+  expect(findOnly(synthCloud(), SCOPE)).toEqual({ name: "credentials" });
 });
 
 test("a plan fails unless the credentials' project matches openstack.project by name or ID", () => {
-  expect(only(synthCloud("prod"), SCOPE)["lifecycle"]).toEqual({
+  expect(findOnly(synthCloud("prod"), SCOPE)["lifecycle"]).toEqual({
     postcondition: [
       {
         condition: '${contains([self.project_id, self.project_name], "prod")}',
@@ -25,12 +25,12 @@ test("a plan fails unless the credentials' project matches openstack.project by 
 });
 
 test("template sequences in openstack.project are escaped", () => {
-  expect(JSON.stringify(only(synthCloud('a"${b}'), SCOPE))).not.toMatch(/(?<!\$)\$\{b\}/);
+  expect(JSON.stringify(findOnly(synthCloud('a"${b}'), SCOPE))).not.toMatch(/(?<!\$)\$\{b\}/);
 });
 
 test("the cluster's region is the configured one, or else the compute region in the catalogue", () => {
   const json = synthCloud();
-  const name = Object.keys(all(json, SCOPE))[0] ?? "";
+  const name = Object.keys(findAll(json, SCOPE))[0] ?? "";
   expect(Object.values(json.locals ?? {})).toEqual([
     `\${${SCOPE}.${name}.region != "" ? ${SCOPE}.${name}.region : join(" ", sort(distinct(flatten([for service in ${SCOPE}.${name}.service_catalog : service.endpoints[*].region_id if service.type == "compute"]))))}`,
   ]);
@@ -38,7 +38,7 @@ test("the cluster's region is the configured one, or else the compute region in 
 
 test("a separate Keystone region is used for the auth scope, but not as the cluster's region", () => {
   const json = synthCloud(undefined, "global");
-  expect(only(json, SCOPE)).toEqual({ name: "credentials", region: "global" });
+  expect(findOnly(json, SCOPE)).toEqual({ name: "credentials", region: "global" });
   const subnetLookup = "data.openstack_networking_subnet_ids_v2";
   expect(Object.values(json.locals ?? {})).toEqual([
     expect.stringContaining(`\${${subnetLookup}.${getBlockName(json, subnetLookup)}.region != "" ?`) as string,

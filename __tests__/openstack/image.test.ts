@@ -1,15 +1,24 @@
 import { NodeImage } from "../../constructs/openstack/image";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { addresses, all, config, getStepInput, only, resolve, type StackJson, synth } from "../support/synth";
+import {
+  listAddresses,
+  findAll,
+  resolveTestConfig,
+  getStepInput,
+  findOnly,
+  resolve,
+  type StackJson,
+  synth,
+} from "../support/synth";
 
 const EMPTY = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
 const GUEST_AGENT = "ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515";
 const schematic = { extensions: ["siderolabs/qemu-guest-agent"] };
 
-function image(kind: ClusterFile["image"]): { json: StackJson; id: string } {
+function synthImage(kind: ClusterFile["image"]): { json: StackJson; id: string } {
   let id = "";
   const json = synth((stack) => {
-    const { image: resolved, talos } = config({ image: kind });
+    const { image: resolved, talos } = resolveTestConfig({ image: kind });
     id = String(
       resolve(stack, new NodeImage(stack, "image", { source: resolved, talosVersion: talos.version }).imageId),
     );
@@ -17,17 +26,17 @@ function image(kind: ClusterFile["image"]): { json: StackJson; id: string } {
   return { json, id };
 }
 
-const synthImageResource = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
+const synthImageResource = (kind: ClusterFile["image"]) => findOnly(synthImage(kind).json, "openstack_images_image_v2");
 
 test("an image given by ID is used without a lookup or an upload", () => {
-  const { json, id } = image({ id: "5f1c0000-0000-4000-8000-000000000000" });
+  const { json, id } = synthImage({ id: "5f1c0000-0000-4000-8000-000000000000" });
   expect(id).toBe("5f1c0000-0000-4000-8000-000000000000");
-  expect(addresses(json)).toEqual([]);
+  expect(listAddresses(json)).toEqual([]);
 });
 
 test("an image given by name is looked up, and the newest match is used", () => {
-  const { json, id } = image({ name: "talos" });
-  expect(only(json, "data.openstack_images_image_v2")).toEqual({ name: "talos", most_recent: true });
+  const { json, id } = synthImage({ name: "talos" });
+  expect(findOnly(json, "data.openstack_images_image_v2")).toEqual({ name: "talos", most_recent: true });
   expect(id).toMatch(/^\$\{data\.openstack_images_image_v2\.image_\w+\.id\}$/);
 });
 
@@ -142,41 +151,42 @@ describe("an image from Image Factory", () => {
   );
 
   test("a factory image depends on the registration of its schematic", () => {
-    const { json } = image({ schematic });
-    expect(getStepInput(only(json, "null_resource"), "register-schematic")).toMatchObject({
+    const { json } = synthImage({ schematic });
+    expect(getStepInput(findOnly(json, "null_resource"), "register-schematic")).toMatchObject({
       factory: "https://factory.talos.dev",
       id: GUEST_AGENT,
       schematic: expect.stringMatching(/^customization:\n {4}systemExtensions:\n/) as string,
     });
-    expect(only(json, "openstack_images_image_v2")["depends_on"]).toEqual([
+    expect(findOnly(json, "openstack_images_image_v2")["depends_on"]).toEqual([
       expect.stringMatching(/^null_resource\.image_schematic_/),
     ]);
   });
 
   test("a changed schematic is registered again", () => {
-    const triggers = (desired: ClusterFile["image"]) => only(image(desired).json, "null_resource")["triggers"];
+    const triggers = (desired: ClusterFile["image"]) => findOnly(synthImage(desired).json, "null_resource")["triggers"];
     expect(triggers({ schematic })).toEqual({ url: "https://factory.talos.dev", schematic: GUEST_AGENT });
     expect(triggers({ schematic: { kernelArgs: ["-quiet"] } })).not.toEqual(triggers({ schematic }));
   });
 
   test("template sequences in a schematic's kernel arguments are escaped", () => {
-    const { json } = image({ schematic: { kernelArgs: ["a=${b}"] } });
-    expect(getStepInput(only(json, "null_resource"), "register-schematic").schematic).toContain("a=$${b}");
+    const { json } = synthImage({ schematic: { kernelArgs: ["a=${b}"] } });
+    expect(getStepInput(findOnly(json, "null_resource"), "register-schematic").schematic).toContain("a=$${b}");
   });
 
   test.each([
     ["the schematic is empty", {}],
     ["registerSchematic is false", { schematic, registerSchematic: false }],
   ])("no schematic is registered when %s", (_name, kind) => {
-    const { json } = image(kind);
-    expect(all(json, "null_resource")).toEqual({});
-    expect(only(json, "openstack_images_image_v2")).not.toHaveProperty("depends_on");
+    const { json } = synthImage(kind);
+    expect(findAll(json, "null_resource")).toEqual({});
+    expect(findOnly(json, "openstack_images_image_v2")).not.toHaveProperty("depends_on");
   });
 });
 
 describe("verification of uploaded images", () => {
   const sha256 = "ab".repeat(32);
-  const synthImageResource = (kind: ClusterFile["image"]) => only(image(kind).json, "openstack_images_image_v2");
+  const synthImageResource = (kind: ClusterFile["image"]) =>
+    findOnly(synthImage(kind).json, "openstack_images_image_v2");
 
   test("each image download gets a fresh cache directory, so the provider reuses no stale file", () => {
     expect(synthImageResource({})["image_cache_path"]).toBe(
@@ -200,7 +210,7 @@ describe("verification of uploaded images", () => {
       cache: "${self.image_cache_path}",
       sha256,
     });
-    expect(all(image({ sha256 }).json, "null_resource")).toEqual({});
+    expect(findAll(synthImage({ sha256 }).json, "null_resource")).toEqual({});
   });
 
   test("the image check gets the disk format that the image has in Glance", () => {

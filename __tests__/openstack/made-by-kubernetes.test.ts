@@ -1,11 +1,11 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import {
-  all,
+  findAll,
   type Body,
   buildFile,
   getStepInput,
   getBlockName,
-  only,
+  findOnly,
   type StackJson,
   synthCluster,
 } from "../support/synth";
@@ -15,7 +15,7 @@ const CLEANUP = "terraform_data.made_by_kubernetes";
 const CREATED = { create: { externalNetwork: "public" } };
 
 const synthStack = (changes: Partial<ClusterFile> = {}): StackJson => synthCluster(buildFile(changes));
-const getCleanup = (json: StackJson): Body => only(json, "terraform_data", "made_by_kubernetes");
+const getCleanup = (json: StackJson): Body => findOnly(json, "terraform_data", "made_by_kubernetes");
 const getDependencies = ({ depends_on: before = [] }: Body) => before as readonly string[];
 
 test.each([
@@ -24,7 +24,7 @@ test.each([
 ])("in %s, the cleanup of Kubernetes' cloud resources runs after all ports and servers are destroyed", (_, network) => {
   const json = synthStack({ network });
   for (const type of ["openstack_networking_port_v2", "openstack_compute_instance_v2"]) {
-    const without = Object.entries(all(json, type)).filter(([, body]) => !getDependencies(body).includes(CLEANUP));
+    const without = Object.entries(findAll(json, type)).filter(([, body]) => !getDependencies(body).includes(CLEANUP));
     expect(without.map(([name]) => name)).toEqual([]);
   }
 });

@@ -1,6 +1,6 @@
 import type { IServiceAddress } from "../../constructs/contracts";
 import { ServiceAddresses, type ServiceAddressesProps } from "../../constructs/openstack/service-addresses";
-import { all, only, resolve, type StackJson, synth } from "../support/synth";
+import { findAll, findOnly, resolve, type StackJson, synth } from "../support/synth";
 
 const PORT = "openstack_networking_port_v2";
 const FLOATING_IP = "openstack_networking_floatingip_v2";
@@ -21,7 +21,7 @@ function synthAddresses(changes: Partial<ServiceAddressesProps> = {}) {
 }
 
 test("each address for Services is reserved by its own port, which ignores changes of fixed_ip", () => {
-  const ports = Object.values(all(synthAddresses().json, PORT));
+  const ports = Object.values(findAll(synthAddresses().json, PORT));
   expect(ports.map(({ name }) => name)).toEqual(["demo-service-a", "demo-service-b"]);
   expect(ports[0]).toMatchObject({
     network_id: "net",
@@ -33,19 +33,19 @@ test("each address for Services is reserved by its own port, which ignores chang
 
 test("with a floating IP pool, each address for Services gets a floating IP on its port", () => {
   const { json, made } = synthAddresses({ floatingIpPool: "public" });
-  expect(only(json, LOOKUP)).toMatchObject({ name: "public", external: true });
-  const ports = Object.keys(all(json, PORT)).map((name) => `\${${PORT}.${name}.id}`);
-  expect(Object.values(all(json, FLOATING_IP)).map((one) => [one["port_id"], one["description"]])).toEqual([
+  expect(findOnly(json, LOOKUP)).toMatchObject({ name: "public", external: true });
+  const ports = Object.keys(findAll(json, PORT)).map((name) => `\${${PORT}.${name}.id}`);
+  expect(Object.values(findAll(json, FLOATING_IP)).map((one) => [one["port_id"], one["description"]])).toEqual([
     [ports[0], "demo-service-a"],
     [ports[1], "demo-service-b"],
   ]);
   expect(made.map(({ floatingIp }) => floatingIp)).toEqual(
-    Object.keys(all(json, FLOATING_IP)).map((name) => `\${${FLOATING_IP}.${name}.address}`),
+    Object.keys(findAll(json, FLOATING_IP)).map((name) => `\${${FLOATING_IP}.${name}.address}`),
   );
 });
 
 test("adding an address for Services keeps the resource addresses of the existing ones", () => {
-  const places = (...names: string[]) => Object.keys(all(synthAddresses({ names }).json, PORT));
+  const places = (...names: string[]) => Object.keys(findAll(synthAddresses({ names }).json, PORT));
   expect(places("demo-service-a", "demo-service-b", "demo-service-c")).toEqual(
     expect.arrayContaining(places("demo-service-a", "demo-service-b")),
   );
@@ -53,5 +53,5 @@ test("adding an address for Services keeps the resource addresses of the existin
 
 test("no port or lookup is created when there are no addresses for Services", () => {
   const { json } = synthAddresses({ names: [], floatingIpPool: "public" });
-  expect([all(json, PORT), all(json, LOOKUP)]).toEqual([{}, {}]);
+  expect([findAll(json, PORT), findAll(json, LOOKUP)]).toEqual([{}, {}]);
 });

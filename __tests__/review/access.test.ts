@@ -8,7 +8,7 @@ const octavia: Partial<ClusterFile> = {
   network: { name: "nodes", cidr: "10.0.0.0/24" },
   loadBalancer: { kind: "octavia", floatingIpPool: "public" },
 };
-const access = (kubernetesApi: readonly string[]): Partial<ClusterFile> => ({
+const buildAccess = (kubernetesApi: readonly string[]): Partial<ClusterFile> => ({
   access: { ...good.access, kubernetesApi: [...kubernetesApi] },
 });
 
@@ -27,7 +27,7 @@ test("the review reports no access change for an unchanged cluster file", () => 
 });
 
 test("the review shows a port's sources before and after a network is added", () => {
-  expect(reviewPorts({}, access(["10.0.0.0/8", "203.0.113.0/24"]))).toEqual([
+  expect(reviewPorts({}, buildAccess(["10.0.0.0/8", "203.0.113.0/24"]))).toEqual([
     "kubernetes-api (tcp 6443) of the load balancer: 10.0.0.0/8 the nodes -> 10.0.0.0/8 203.0.113.0/24 the nodes",
   ]);
 });
@@ -46,7 +46,7 @@ test("the review of a first apply names security groups that do not exist yet", 
 });
 
 test("the review shows changes to the allowed networks of Octavia listeners", () => {
-  expect(reviewPorts(octavia, { ...octavia, ...access(["10.0.0.0/8", "203.0.113.0/24"]) })).toContainEqual(
+  expect(reviewPorts(octavia, { ...octavia, ...buildAccess(["10.0.0.0/8", "203.0.113.0/24"]) })).toContainEqual(
     expect.stringMatching(
       /^kubernetes-api \(tcp 6443\) of the load balancer: .*10\.0\.0\.0\/8.* -> .*203\.0\.113\.0\/24/,
     ),

@@ -1,15 +1,15 @@
 import { reviewMarkdown } from "../../constructs/review/markdown";
 import { reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
-import { pool } from "../support/clusters";
+import { buildPool } from "../support/clusters";
 import { buildPlan } from "../support/plan";
 import { buildFile } from "../support/synth";
 
-const BEFORE = buildFile({ workers: { general: pool() } });
+const BEFORE = buildFile({ workers: { general: buildPool() } });
 
 test("the Markdown review lists refusals first, then the changes to nodes and ports", () => {
   const after = buildFile({
-    workers: { general: pool({ count: 3 }) },
+    workers: { general: buildPool({ count: 3 }) },
     access: { ...good.access, talosApi: ["10.0.0.0/8", "192.0.2.0/24"] },
     review: { allow: { servers: ["demo-general-7"] } },
   });
@@ -53,7 +53,7 @@ test.each([
   "\u001b[2J",
 ])("the Markdown review renders text from the cloud as inline code: %j", (text) => {
   const besides = { found: { "ingress-ssh-10-0-0-0-8": { description: text } } };
-  const open = buildFile({ workers: { general: pool() }, access: { ...good.access, ssh: ["10.0.0.0/8"] } });
+  const open = buildFile({ workers: { general: buildPool() }, access: { ...good.access, ssh: ["10.0.0.0/8"] } });
   const markdown = reviewMarkdown(reviewPlan(buildPlan(open, open, besides), open));
   const row = markdown.split("\n").find((line) => line.includes("(tcp 22) of the load balancer")) ?? "";
   expect(row).toMatch(/^\| `[^`|]+` \| [^|]+ \| [^|]+ \|$/);

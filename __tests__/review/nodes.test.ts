@@ -1,12 +1,12 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
-import { pool } from "../support/clusters";
+import { buildPool } from "../support/clusters";
 import { type OutsideChanges, buildPlan } from "../support/plan";
 import { buildFile } from "../support/synth";
 
 const TALOS = { talos: { version: "v1.13.9" } };
-const BEFORE: Partial<ClusterFile> = { ...TALOS, workers: { general: pool() } };
+const BEFORE: Partial<ClusterFile> = { ...TALOS, workers: { general: buildPool() } };
 
 /** An edit that workers take at once. */
 const PATCHED = { patches: { worker: [{ machine: { sysctls: { "vm.max_map_count": "262144" } } }] } };
@@ -44,19 +44,19 @@ test("the review of a first apply lists every node as new and shows no upgrade",
 });
 
 test("the review shows an added node as new and changes no other node", () => {
-  expect(reviewNodes({ workers: { general: pool({ count: 3 }) } })).toEqual([
+  expect(reviewNodes({ workers: { general: buildPool({ count: 3 }) } })).toEqual([
     "1 demo-general-2: new server, new in the file",
   ]);
 });
 
 test("the review shows that a removed node leaves the cluster before its server is deleted", () => {
-  expect(reviewNodes({ workers: { general: pool({ count: 1, without: ["demo-general-0"] }) } })).toEqual([
+  expect(reviewNodes({ workers: { general: buildPool({ count: 1, without: ["demo-general-0"] }) } })).toEqual([
     "1 demo-general-0: leaves the cluster, then its server is deleted, removed from the file",
   ]);
 });
 
 test("the review gives a changed number in replace as the reason for a new server", () => {
-  expect(reviewNodes({ workers: { general: pool({ replace: { "demo-general-1": 2 } }) } })).toEqual([
+  expect(reviewNodes({ workers: { general: buildPool({ replace: { "demo-general-1": 2 } }) } })).toEqual([
     "1 demo-general-1: leaves the cluster, and returns with a new server, replace in the file: none -> 2",
   ]);
 });
@@ -95,8 +95,8 @@ test("the review shows no reboot for a change that nodes apply live", () => {
 
 test("the review shows a reboot to unmount a volume whose filesystem key is removed", () => {
   const volume = { name: "data", sizeGiB: 1 };
-  const before = { ...TALOS, workers: { general: pool({ volumes: [{ ...volume, filesystem: "xfs" }] }) } };
-  expect(reviewNodes({ workers: { general: pool({ volumes: [volume] }) } }, {}, before)).toEqual(
+  const before = { ...TALOS, workers: { general: buildPool({ volumes: [{ ...volume, filesystem: "xfs" }] }) } };
+  expect(reviewNodes({ workers: { general: buildPool({ volumes: [volume] }) } }, {}, before)).toEqual(
     [0, 1].map((n) => `3 demo-general-${n}: gets its machine config, unmounts data, which needs a reboot`),
   );
 });

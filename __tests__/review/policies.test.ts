@@ -2,21 +2,21 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { REVIEW_POLICIES } from "../../constructs/review/policies";
 import { reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
-import { pool } from "../support/clusters";
+import { buildPool } from "../support/clusters";
 import { type OutsideChanges, buildPlan } from "../support/plan";
 import { buildFile } from "../support/synth";
 
 const volumes = [{ name: "data", sizeGiB: 10, keep: false }];
 const BEFORE: Partial<ClusterFile> = {
   dns: { kind: "designate", wildcard: "apps" },
-  workers: { db: pool({ volumes }) },
+  workers: { db: buildPool({ volumes }) },
 };
 const SERVER = "openstack_compute_instance_v2.cluster_pools_";
 
 type Edit = readonly [what: string, changes: Partial<ClusterFile>, besides: OutsideChanges, refused: readonly string[]];
 
 /** What is refused, as `policy: about`. */
-function refused(
+function listRefusals(
   changes: Partial<ClusterFile>,
   besides: OutsideChanges = {},
   before: Partial<ClusterFile> = BEFORE,
@@ -38,10 +38,10 @@ const OPEN = { access: { ...good.access, talosApi: ["10.0.0.0/8", "192.0.2.0/24"
 
 const EDITS: readonly Edit[] = [
   ["no change", {}, {}, []],
-  ["an added worker", { workers: { db: pool({ volumes, count: 3 }) } }, {}, []],
+  ["an added worker", { workers: { db: buildPool({ volumes, count: 3 }) } }, {}, []],
   ["-replace of a worker", {}, requestReplacement("db_0"), ["servers: demo-db-0"]],
   ["-replace of a worker that the file allows", allow({ servers: ["demo-db-0"] }), requestReplacement("db_0"), []],
-  ["a worker that the file replaces", { workers: { db: pool({ volumes, replace: { all: 1 } }) } }, {}, []],
+  ["a worker that the file replaces", { workers: { db: buildPool({ volumes, replace: { all: 1 } }) } }, {}, []],
   [
     "a server that was shut off",
     {},
@@ -106,7 +106,7 @@ const EDITS: readonly Edit[] = [
 ];
 
 test.each(EDITS)("the review policies give the expected refusals for: %s", (_what, changes, besides, expected) => {
-  expect(refused(changes, besides)).toEqual(expected);
+  expect(listRefusals(changes, besides)).toEqual(expected);
 });
 
 test("the review of a full destroy has a refusal for each server", () => {
@@ -122,7 +122,7 @@ test("the review of a full destroy has a refusal for each server", () => {
 
 test("the review refuses the removal of a record created by nsupdate", () => {
   const dns = { kind: "rfc2136", server: "192.0.2.53", keyFile: "keys/tsig.key" } as const;
-  expect(refused({ dns }, {}, { ...BEFORE, dns: { ...dns, wildcard: "apps" } })).toEqual([
+  expect(listRefusals({ dns }, {}, { ...BEFORE, dns: { ...dns, wildcard: "apps" } })).toEqual([
     "records: *.apps.demo.k8s.example.org",
   ]);
 });
@@ -163,7 +163,7 @@ test("a custom review policy refuses changes in the same way as the shipped ones
     check: ({ servers }: { servers: readonly { name: string; fate: string }[] }) =>
       servers.filter(({ fate }) => fate === "new").map(({ name }) => ({ about: name, text: "is new" })),
   };
-  const more = buildFile({ ...BEFORE, workers: { db: pool({ volumes, count: 3 }) } });
+  const more = buildFile({ ...BEFORE, workers: { db: buildPool({ volumes, count: 3 }) } });
   const { refused: output } = reviewPlan(buildPlan(file, more), more, { policies: [...REVIEW_POLICIES, noMore] });
   expect(output).toEqual([
     { policy: "frozen", about: "demo-db-2", text: "is new", remedy: "wait until January", word: null },

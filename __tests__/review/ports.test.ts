@@ -2,12 +2,12 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { reviewMarkdown } from "../../constructs/review/markdown";
 import { reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
-import { pool } from "../support/clusters";
+import { buildPool } from "../support/clusters";
 import { type OutsideChanges, buildPlan } from "../support/plan";
 import { buildFile } from "../support/synth";
 
 const GROUP = "5f0c1bd5-7a0e-4a33-9d4c-0f6a0b1c2d3e";
-const controlPlane = (settings: object): Partial<ClusterFile> => ({
+const buildControlPlane = (settings: object): Partial<ClusterFile> => ({
   controlPlane: { ...good.controlPlane, count: 3, ...settings },
 });
 
@@ -21,32 +21,32 @@ function reviewChange(
   const plan = buildPlan(before && buildFile(before), file, besides);
   return reviewPlan({ ...plan, prior_state: { values: { root_module: { resources: [found] } } } }, file);
 }
-const ports = (...files: Parameters<typeof reviewChange>) =>
+const reviewPorts = (...files: Parameters<typeof reviewChange>) =>
   reviewChange(...files).ports.map(({ port, what }) => `${port} ${what}`);
 
 test("the review names an existing security group at each port that gains or loses it", () => {
   const gets = "gets security group storage, whose rules are not in this plan";
-  const [without, with_] = [controlPlane({}), controlPlane({ securityGroups: [GROUP] })];
+  const [without, with_] = [buildControlPlane({}), buildControlPlane({ securityGroups: [GROUP] })];
   const nodes = [0, 1, 2].map((index) => `demo-control-plane-${index}`);
-  expect(ports(without, with_)).toEqual(nodes.map((node) => `${node} ${gets}`));
-  expect(ports(with_, without)).toEqual(nodes.map((node) => `${node} loses security group storage`));
-  expect(ports(with_, with_)).toEqual([]);
+  expect(reviewPorts(without, with_)).toEqual(nodes.map((node) => `${node} ${gets}`));
+  expect(reviewPorts(with_, without)).toEqual(nodes.map((node) => `${node} loses security group storage`));
+  expect(reviewPorts(with_, with_)).toEqual([]);
   expect(reviewMarkdown(reviewChange(without, with_))).toContain(`| demo-control-plane-0 to 2 | ${gets} |`);
 });
 
 test("the review names an existing security group on a new port that has no ID yet", () => {
-  expect(ports(undefined, controlPlane({ securityGroups: [GROUP] }))).toHaveLength(3);
-  expect(ports(undefined, controlPlane({}))).toEqual([]);
+  expect(reviewPorts(undefined, buildControlPlane({ securityGroups: [GROUP] }))).toHaveLength(3);
+  expect(reviewPorts(undefined, buildControlPlane({}))).toEqual([]);
 });
 
 describe("when a new group of the cluster makes a port's group IDs unknown", () => {
   const access = { ...good.access, rules: [{ to: "workers", protocol: 4 }] } as const;
-  const workers = (securityGroups: readonly string[]) => ({ general: pool({ count: 1, securityGroups }) });
+  const workers = (securityGroups: readonly string[]) => ({ general: buildPool({ count: 1, securityGroups }) });
 
   test.each([GROUP, "storage"])(
     "the review shows that a port gains the group %s while another group's ID is unknown",
     (group) => {
-      expect(ports({ workers: workers([]) }, { access, workers: workers([group]) })).toEqual([
+      expect(reviewPorts({ workers: workers([]) }, { access, workers: workers([group]) })).toEqual([
         "demo-general-0 gets security group storage, whose rules are not in this plan",
       ]);
     },
@@ -54,7 +54,7 @@ describe("when a new group of the cluster makes a port's group IDs unknown", () 
 
   test("the review shows no change of a port's existing groups while a new group's ID is unknown", () => {
     const before = { workers: workers([GROUP]) };
-    expect(ports(before, { ...before, access }, { gone: "security-groups_workers" })).toEqual([]);
+    expect(reviewPorts(before, { ...before, access }, { gone: "security-groups_workers" })).toEqual([]);
   });
 });
 
@@ -83,10 +83,10 @@ test("the review names a group added by two resources once, and not at all if th
 
 test("the review lists the address pairs that a node gains and loses", () => {
   const [before, after] = [
-    controlPlane({ addressPairs: ["10.9.0.1/32"] }),
-    controlPlane({ addressPairs: ["0.0.0.0/0"] }),
+    buildControlPlane({ addressPairs: ["10.9.0.1/32"] }),
+    buildControlPlane({ addressPairs: ["0.0.0.0/0"] }),
   ];
-  expect(ports(before, after).slice(0, 2)).toEqual([
+  expect(reviewPorts(before, after).slice(0, 2)).toEqual([
     "demo-control-plane-0 may use the address 0.0.0.0/0, and counts as it in rules for its groups",
     expect.stringMatching(/^demo-control-plane-0 may no longer use the address 10\.9\.0\.1/) as string,
   ]);
@@ -94,5 +94,5 @@ test("the review lists the address pairs that a node gains and loses", () => {
 
 test("the review lists no lost groups or addresses for ports that are deleted with their node", () => {
   const settings = { securityGroups: [GROUP], addressPairs: ["10.9.0.1/32"] };
-  expect(ports(controlPlane(settings), controlPlane({ ...settings, count: 1 }))).toEqual([]);
+  expect(reviewPorts(buildControlPlane(settings), buildControlPlane({ ...settings, count: 1 }))).toEqual([]);
 });

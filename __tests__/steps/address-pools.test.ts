@@ -15,11 +15,11 @@ const B = { name: "demo-service-b", address: "10.0.0.6", floatingIp: "" };
 const run = (...addresses: AddressPoolsInput["addresses"]) =>
   cluster.operator.run(() => applyAddressPools({ ...cluster.input, addresses, timeoutSeconds: 60 }));
 const listPools = () => cluster.objects.filter(({ kind }) => kind === "CiliumLoadBalancerIPPool");
-const blocks = () => listPools().map(({ metadata, spec }) => [metadata.name, (spec as { blocks: unknown }).blocks]);
+const listBlocks = () => listPools().map(({ metadata, spec }) => [metadata.name, (spec as { blocks: unknown }).blocks]);
 
 test("each Service address gets its own Cilium pool, annotated with its floating IP", async () => {
   expect((await run(A, B)).failure).toBeUndefined();
-  expect(blocks()).toEqual([
+  expect(listBlocks()).toEqual([
     ["demo-service-a", [{ cidr: "10.0.0.5/32" }]],
     ["demo-service-b", [{ cidr: "10.0.0.6/32" }]],
   ]);
@@ -44,7 +44,7 @@ test("an address removed from the cluster file loses its pool, and the other poo
   await run(A, B);
   const { output } = await run(A);
   expect(output).toBe("Services no longer have the addresses of demo-service-b\n");
-  expect(blocks().map(([name]) => name)).toEqual(["demo-service-a"]);
+  expect(listBlocks().map(([name]) => name)).toEqual(["demo-service-a"]);
 });
 
 test("removing the last Service address also removes the L2 announcement policy", async () => {

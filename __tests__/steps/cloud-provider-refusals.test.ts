@@ -5,14 +5,14 @@ import { CloudStub } from "../support/cloud-stub";
 import { FakeCluster, type FakeObject } from "../support/fake-cluster";
 import { KubernetesInCloud } from "../support/kubernetes-in-cloud";
 import { refusal } from "../support/operator";
-import { config } from "../support/synth";
+import { resolveTestConfig } from "../support/synth";
 
 const PATH = "/identity/v3/users/u1/application_credentials";
 const [ADMIN, MEMBER] = [
   { id: "r0", name: "admin" },
   { id: "r1", name: "member" },
 ];
-const RESOLVED = config({
+const RESOLVED = resolveTestConfig({
   network: { create: { externalNetwork: "public" } },
   cloudProvider: { loadBalancers: {}, volumes: {} },
 });

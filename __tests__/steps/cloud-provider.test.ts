@@ -69,7 +69,7 @@ const LOAD_BALANCERS = {
   flavor: "",
   zone: "",
 };
-const volumes = (...classes: readonly object[]) => ({
+const buildVolumesInput = (...classes: readonly object[]) => ({
   objects: buildObjects("cinder-csi"),
   credentialsFile: "",
   isPaired: false,
@@ -124,23 +124,23 @@ create-monitor = "true"
 });
 
 test("the credential's secret appears in no command line and no output", async () => {
-  const { output } = await run({ volumes: volumes() });
+  const { output } = await run({ volumes: buildVolumesInput() });
   expect(readCloudConf()).toContain("hunter2");
   expect([output, ...cluster.operator.calls].join("\n")).not.toContain("hunter2");
 });
 
 test("a second apply keeps a working application credential", async () => {
-  await run({ volumes: volumes() });
+  await run({ volumes: buildVolumesInput() });
   const before = getSettingsHash();
-  expect((await run({ volumes: volumes() })).failure).toBeUndefined();
+  expect((await run({ volumes: buildVolumesInput() })).failure).toBeUndefined();
   expect([readCloudConf().includes("hunter2-c1"), [...credentials.keys()]]).toEqual([true, ["c1"]]);
   expect(before).toMatch(/^[0-9a-f]{16}$/);
 });
 
 test("a renewal creates a new credential, restarts the pods, and then deletes the old one", async () => {
-  await run({ volumes: volumes() });
+  await run({ volumes: buildVolumesInput() });
   const before = getSettingsHash();
-  const { output } = await run({ volumes: volumes(), renewal: 1 });
+  const { output } = await run({ volumes: buildVolumesInput(), renewal: 1 });
   expect(output).toMatch(/^made the .*\n(.*\n)*deleted the application credential demo\/cinder-csi-north-/);
   expect(getSettingsHash()).not.toBe(before);
   expect(readCloudConf()).toContain("hunter2-c2");
@@ -150,26 +150,26 @@ test("a renewal creates a new credential, restarts the pods, and then deletes th
 test("a credential that a killed apply created but never stored is deleted by the next apply", async () => {
   credentials.set("left", "demo/cinder-csi-north-0123abcd");
   cloud.answers.set(`${PATH}/left`, () => ({ gone: credentials.delete("left") }));
-  await run({ volumes: volumes() });
+  await run({ volumes: buildVolumesInput() });
   expect([...credentials.values()]).toEqual([expect.stringMatching(/^demo\/cinder-csi-north-/)]);
   expect(credentials.has("left")).toBe(false);
 });
 
 test("an old credential that cannot be deleted while Keystone fails is deleted by the next apply", async () => {
-  await run({ volumes: volumes() });
+  await run({ volumes: buildVolumesInput() });
   const listed = cloud.answers.get(PATH) as () => unknown;
   cloud.answers.set(PATH, () => (credentials.size > 1 && !cloud.bodies.at(-1) ? 500 : listed()));
-  expect((await run({ volumes: volumes(), renewal: 1 })).failure).toMatch(
+  expect((await run({ volumes: buildVolumesInput(), renewal: 1 })).failure).toMatch(
     /^application credentials that cinder-csi no longer uses may still be valid, since .*: 500 .*\. Apply again$/,
   );
   cloud.answers.set(PATH, listed);
-  expect((await run({ volumes: volumes(), renewal: 1 })).failure).toBeUndefined();
+  expect((await run({ volumes: buildVolumesInput(), renewal: 1 })).failure).toBeUndefined();
   expect([...credentials.keys()]).toEqual(["c2"]);
 });
 
 test("if the login cannot create credentials, the error suggests a credentialsFile", async () => {
   cloud.answers.set(PATH, 403);
-  expect((await run({ volumes: volumes() })).failure).toMatch(
+  expect((await run({ volumes: buildVolumesInput() })).failure).toMatch(
     /^no application credential can be made for cinder-csi: .*: 403 .*set cloudProvider\.volumes\.credentialsFile to a clouds\.yaml/,
   );
 });
@@ -178,7 +178,7 @@ test("the credential from a credentialsFile is used unchanged, and none is creat
   const auth = { application_credential_id: "given", application_credential_secret: 'a"b' };
   cloud.grants.set("given", { roles: [{ id: "r1", name: "member" }] });
   cluster.operator.write("own.yaml", JSON.stringify({ clouds: { openstack: { auth } } }));
-  expect((await run({ volumes: { ...volumes(), credentialsFile: "own.yaml" } })).failure).toBeUndefined();
+  expect((await run({ volumes: { ...buildVolumesInput(), credentialsFile: "own.yaml" } })).failure).toBeUndefined();
   expect(readCloudConf()).toContain('application-credential-id = "given"\napplication-credential-secret = "a\\"b"\n');
   expect(credentials.size).toBe(0);
 });
@@ -189,7 +189,7 @@ test.each(["kube-system", "cinder-csi"])(
     const containers = [{ name: "it", image: "registry.k8s.io/provider-os/cinder-csi-plugin:v1.35.0" }];
     const other = { metadata: { name: "csi", namespace }, spec: { template: { spec: { containers } } } };
     cluster.answers.push(["get deployments,daemonsets --all-namespaces", JSON.stringify({ items: [other] })]);
-    expect((await run({ volumes: volumes() })).failure).toMatch(
+    expect((await run({ volumes: buildVolumesInput() })).failure).toMatch(
       `the cluster already has a program for this, csi in namespace ${namespace}: remove it, which keeps its load balancers and volumes, or remove cloudProvider.volumes`,
     );
     expect(cluster.object("namespace", "cinder-csi")).toBeUndefined();
@@ -255,9 +255,11 @@ test("the apply waits for Cinder CSI pods, except those on nodes that are down",
   const status = { desiredNumberScheduled: 6, updatedNumberScheduled: 5, numberAvailable: 5 };
   const result = JSON.stringify({ items: [{ metadata: { name: "node" }, spec, status }] });
   cluster.answers.push(["get deployments,daemonsets --namespace", result]);
-  expect((await run({ volumes: volumes() })).failure).toMatch(/^cinder-csi does not run after 60s: node is not ready/);
+  expect((await run({ volumes: buildVolumesInput() })).failure).toMatch(
+    /^cinder-csi does not run after 60s: node is not ready/,
+  );
   cluster.node("w-0").ready = ["Unknown"];
-  expect((await run({ volumes: volumes() })).failure).toBeUndefined();
+  expect((await run({ volumes: buildVolumesInput() })).failure).toBeUndefined();
 });
 
 test("pods that do not start fail the apply, with the end of their log", async () => {
@@ -272,7 +274,7 @@ test("pods that do not start fail the apply, with the end of their log", async (
     spec: { containers: [] },
     status: { containerStatuses },
   });
-  expect((await run({ volumes: volumes() })).failure).toMatch(
+  expect((await run({ volumes: buildVolumesInput() })).failure).toMatch(
     /^cinder-csi does not run after 60s: it is not ready: it-1: F1222 x509: certificate signed by unknown authority\./,
   );
 });
@@ -287,25 +289,28 @@ describe("zones", () => {
     ["az1", "false"],
   ])("with nodes in zone %s and Cinder in zone nova, volume topology is %s", async (zone, follows) => {
     cloud.answers.set("/compute/servers/detail", servers(zone));
-    await run({ volumes: volumes() });
+    await run({ volumes: buildVolumesInput() });
     expect(getTopology()).toBe(follows);
   });
 
   test("with existing zonal volumes, a node in a zone that Cinder lacks requires nodeZones", async () => {
     cloud.answers.set("/compute/servers/detail", servers("gpu"));
-    expect((await run({ volumes: volumes() })).failure).toBeUndefined();
+    expect((await run({ volumes: buildVolumesInput() })).failure).toBeUndefined();
     const key = "topology.cinder.csi.openstack.org/zone";
     const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ key, values: ["nova"] }] }] } };
     cluster.objects.push({ kind: "PersistentVolume", metadata: { name: "pvc-1" }, spec: { nodeAffinity } });
-    expect((await run({ volumes: volumes() })).failure).toBe(
+    expect((await run({ volumes: buildVolumesInput() })).failure).toBe(
       "Cinder lacks a zone of the nodes, gpu, and existing volumes belong to zones: give each class of cloudProvider.volumes its zone and nodeZones, then apply again",
     );
-    expect((await run({ volumes: { ...volumes(), isPaired: true } })).failure).toBeUndefined();
+    expect((await run({ volumes: { ...buildVolumesInput(), isPaired: true } })).failure).toBeUndefined();
     expect(getTopology()).toBe("true");
   });
 
   describe("the zone of a StorageClass", () => {
-    const archive = volumes(buildStorageClass("cinder"), buildStorageClass("cold", { availability: "archive" }));
+    const archive = buildVolumesInput(
+      buildStorageClass("cinder"),
+      buildStorageClass("cold", { availability: "archive" }),
+    );
     const placeNodes = (...zones: readonly string[]) => {
       const availabilityZoneInfo = ["az1", "az2", "archive"].map((zoneName) => ({ zoneName }));
       cloud.answers.set("/volume/os-availability-zone", { availabilityZoneInfo });
@@ -343,7 +348,7 @@ describe("zones", () => {
 
   test("zones paired in the cluster file turn on topology even if Nova and Cinder name them differently", async () => {
     cloud.answers.set("/compute/servers/detail", servers("az1"));
-    await run({ volumes: { ...volumes(), isPaired: true } });
+    await run({ volumes: { ...buildVolumesInput(), isPaired: true } });
     expect([getTopology(), readCloudConf().includes('ignore-volume-az = "true"')]).toEqual(["true", true]);
   });
 });
@@ -351,7 +356,7 @@ describe("zones", () => {
 describe("StorageClasses", () => {
   test("a changed StorageClass is recreated, and one removed from the cluster file is deleted", async () => {
     cluster.objects.push(buildStorageClass("same"), buildStorageClass("other"), buildStorageClass("left"));
-    await run({ volumes: volumes(buildStorageClass("same"), buildStorageClass("other", { type: "fast" })) });
+    await run({ volumes: buildVolumesInput(buildStorageClass("same"), buildStorageClass("other", { type: "fast" })) });
     const deleted = cluster.changes.filter((call) => call.startsWith("delete storageclass"));
     expect(deleted.map((call) => call.split(" ")[2])).toEqual(["other", "left"]);
     expect(cluster.object("storageclass", "other")).toMatchObject({ parameters: { type: "fast" } });
@@ -364,7 +369,7 @@ describe("StorageClasses", () => {
       { ...rest, metadata: { ...metadata, annotations } },
       { kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec: { storageClassName: "cinder" } },
     );
-    const { output, failure } = await run({ volumes: volumes(buildStorageClass("fast")) });
+    const { output, failure } = await run({ volumes: buildVolumesInput(buildStorageClass("fast")) });
     expect(failure).toBeUndefined();
     expect(output).toContain(
       "the StorageClass cinder has left the cluster file, and stays for the claims that name it\n",
@@ -379,19 +384,19 @@ describe("StorageClasses", () => {
     cluster.objects.push({ kind: "StorageClass", metadata: { name: "longhorn", annotations } });
     const own = buildStorageClass("cinder");
     const asDefault = { ...own, metadata: { ...own.metadata, annotations } };
-    expect((await run({ volumes: volumes(asDefault) })).failure).toMatch(
+    expect((await run({ volumes: buildVolumesInput(asDefault) })).failure).toMatch(
       /^new claims without a class use the StorageClass longhorn, and cinder of cloudProvider\.volumes would take its place: set default: false for cinder, or run /,
     );
     expect(cluster.object("namespace", "cinder-csi")).toBeUndefined();
-    expect((await run({ volumes: volumes(own) })).failure).toBeUndefined();
+    expect((await run({ volumes: buildVolumesInput(own) })).failure).toBeUndefined();
     cluster.objects.push(buildStorageClass("old"));
     Object.assign(cluster.object("storageclass", "cinder")?.metadata ?? {}, { annotations });
-    expect((await run({ volumes: volumes(asDefault) })).failure).toBeUndefined();
+    expect((await run({ volumes: buildVolumesInput(asDefault) })).failure).toBeUndefined();
   });
 
   test("a user-created StorageClass with the same name stops the apply", async () => {
     cluster.objects.push({ kind: "StorageClass", metadata: { name: "cinder" } });
-    expect((await run({ volumes: volumes() })).failure).toMatch(
+    expect((await run({ volumes: buildVolumesInput() })).failure).toMatch(
       /^the cluster already has a StorageClass cinder that this program did not create: /,
     );
   });

@@ -62,12 +62,16 @@ function addStorage(list: "volumes" | "snapshots", id: string, changes: object =
   const metadata = { "cinder.csi.openstack.org/cluster": cluster };
   cloud.add(list, { id, name: id, size: 1, status: "available", created_at: AFTER, metadata, ...changes });
 }
-const attachedTo = (server: string) => ({ status: "in-use", attachments: [{ server_id: server }] });
+const buildAttachment = (server: string) => ({ status: "in-use", attachments: [{ server_id: server }] });
 
 /** Lets the volume be attached to a server while a condition on the seconds holds. */
 function attach(id: string, server: string, when: (seconds: number) => boolean) {
   stub.answers.set("/volume/volumes/detail", () => {
-    cloud.change("volumes", id, when(operator.seconds) ? attachedTo(server) : { status: "available", attachments: [] });
+    cloud.change(
+      "volumes",
+      id,
+      when(operator.seconds) ? buildAttachment(server) : { status: "available", attachments: [] },
+    );
     return { volumes: cloud.rows.volumes };
   });
 }
@@ -206,7 +210,7 @@ describe("with keepPersistentVolumes: false", () => {
 
   test("a destroy keeps a volume that is being attached, and the snapshot of an untagged volume in use", async () => {
     addStorage("volumes", "reserved", { status: "reserved" });
-    addStorage("volumes", "static", { ...attachedTo("next"), metadata: {} });
+    addStorage("volumes", "static", { ...buildAttachment("next"), metadata: {} });
     addStorage("snapshots", "night", { volume_id: "static" });
     await destroy();
     expect(listKeptStorage()).toEqual(["reserved", "static", "night"]);
@@ -237,14 +241,14 @@ describe("with keepPersistentVolumes: false", () => {
     [
       "volume old (1 GiB)",
       () => {
-        addStorage("volumes", "old", { ...attachedTo("next"), created_at: BEFORE });
+        addStorage("volumes", "old", { ...buildAttachment("next"), created_at: BEFORE });
       },
     ],
     [
       "volume young (1 GiB)",
       () => {
         stub.answers.set("/compute/servers/next", { server: { created: CLUSTER_CREATED } });
-        addStorage("volumes", "young", attachedTo("next"));
+        addStorage("volumes", "young", buildAttachment("next"));
       },
     ],
     [
@@ -265,7 +269,7 @@ describe("with keepPersistentVolumes: false", () => {
   test.each(["/lb/v2.0/lbaas/loadbalancers", "/compute/servers/next", "/volume/snapshots/detail"])(
     "a destroy fails and deletes no volume while %s fails",
     async (path) => {
-      addStorage("volumes", "moved", attachedTo("next"));
+      addStorage("volumes", "moved", buildAttachment("next"));
       stub.answers.set(path, 503);
       expect((await destroy()).failure).toMatch(/^volumes of cluster demo may be left, .* Run tofu destroy again$/);
       expect(listKeptStorage()).toEqual(["own", "moved"]);
@@ -284,12 +288,12 @@ test("the status lists only the cluster's own cloud resources, even if other clu
   ] as const) {
     addService(id, "home", AFTER, cluster);
     cloud.addMembers(id, "home-subnet", member);
-    addStorage("volumes", `${id}-volume`, attachedTo(id === "beside" ? "theirs" : "node"), cluster);
+    addStorage("volumes", `${id}-volume`, buildAttachment(id === "beside" ? "theirs" : "node"), cluster);
     addStorage("snapshots", `${id}-snapshot`, { volume_id: `${id}-volume` }, cluster);
   }
   addService("far", "theirs");
   addStorage("volumes", "earlier", { created_at: BEFORE });
-  addStorage("volumes", "restored", { ...attachedTo("node"), created_at: BEFORE });
+  addStorage("volumes", "restored", { ...buildAttachment("node"), created_at: BEFORE });
   const made = await listKubernetesResources(OpenStack.login(resolveCredentials({}, stub.environment)), "demo");
   expect([made?.loadBalancers, made?.floatingIps, made?.volumes, made?.snapshots].flat().map((one) => one?.id)).toEqual(
     ["own", "own-ip", "own-volume", "restored", "own-snapshot"],

@@ -42,7 +42,7 @@ export function createMachineConfigs(stack: TerraformStack, config: ResolvedClus
 }
 
 /** The machine config of the worker demo-general-0, as programs of released versions create it. */
-export function deprecatedMachineConfig(
+export function createDeprecatedMachineConfig(
   stack: TerraformStack,
   changes: Partial<MachineConfigProps> = {},
 ): MachineConfig {

@@ -5,7 +5,7 @@ import { loadFileAt, buildFile } from "./synth";
 type Pool = NonNullable<ClusterFile["workers"]>[string];
 
 /** A pool of two workers, with these keys changed. */
-export const pool = (changes: Partial<Pool> = {}): Pool => ({ count: 2, flavor: "m1.large", ...changes });
+export const buildPool = (changes: Partial<Pool> = {}): Pool => ({ count: 2, flavor: "m1.large", ...changes });
 
 type Haproxy = Extract<ClusterFile["loadBalancer"], { flavor: string }>;
 
@@ -29,11 +29,11 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
   "everything by its ID": {
     network: { create: { externalNetwork: ID, router: ID } },
     loadBalancer: loadBalancer({ flavor: ID, network: ID, floatingIpPool: ID }),
-    workers: { general: pool({ flavor: ID, securityGroups: [ID] }) },
+    workers: { general: buildPool({ flavor: ID, securityGroups: [ID] }) },
   },
   "nodes with fixed addresses": {
     network: { create: { externalNetwork: "public" } },
-    workers: { general: pool({ addresses: { "demo-general-1": "10.0.0.21" } }) },
+    workers: { general: buildPool({ addresses: { "demo-general-1": "10.0.0.21" } }) },
   },
   "nodes with fixed addresses in an existing network": {
     network: { name: "nodes", subnet: "lan" },
@@ -42,7 +42,7 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
   "nodes in several networks": {
     controlPlane: { ...good.controlPlane, networks: [{ name: "backup", subnet: "lan" }] },
     workers: {
-      general: pool({
+      general: buildPool({
         securityGroups: ["ceph"],
         networks: [{ name: "ceph", network: ID, portSecurity: "of-network", vnicType: "direct" }, { name: "backup" }],
       }),
@@ -132,23 +132,23 @@ const CHANGES: Readonly<Record<string, Partial<ClusterFile>>> = {
   },
   "nodes that boot from volumes": {
     controlPlane: { ...good.controlPlane, rootVolume: { sizeGiB: 20 } },
-    workers: { general: pool({ rootVolume: { sizeGiB: 50, type: "fast" } }) },
+    workers: { general: buildPool({ rootVolume: { sizeGiB: 50, type: "fast" } }) },
   },
   "zones, volumes and no server groups": {
     controlPlane: { ...good.controlPlane, zones: ["az1", "az2"], serverGroupPolicy: "none" },
-    workers: { general: pool({ zones: ["az2"], volumes: [{ name: "data", sizeGiB: 10, type: "fast" }] }) },
+    workers: { general: buildPool({ zones: ["az2"], volumes: [{ name: "data", sizeGiB: 10, type: "fast" }] }) },
   },
   "labels, taints and annotations": {
     workers: {
-      general: pool({
+      general: buildPool({
         labels: { "example.org/disk": "fast" },
         annotations: { "example.org/owner": "${team}" },
         taints: [{ key: "example.org/gpu", effect: "NoSchedule" }],
       }),
     },
   },
-  "more nodes than a server group holds": { workers: { general: pool({ count: 12 }) } },
-  "an empty pool": { workers: { general: pool({ count: 0 }) } },
+  "more nodes than a server group holds": { workers: { general: buildPool({ count: 12 }) } },
+  "an empty pool": { workers: { general: buildPool({ count: 0 }) } },
   "a Designate record": { dns: { kind: "designate" } },
   "a record by nsupdate": { dns: { kind: "rfc2136", server: "192.0.2.53", keyFile: "keys/tsig.key" } },
   "an external record": { dns: { kind: "external" } },
@@ -171,7 +171,7 @@ export const CLUSTERS: readonly (readonly [string, () => ResolvedFile])[] = [
   ["the minimal file", () => loadFileAt("__tests__/fixtures/minimal.yaml")],
   ["the file with every key", () => loadFileAt("__tests__/fixtures/full.yaml")],
   ...Object.entries(CHANGES).map(
-    ([name, changes]) => [name, () => buildFile({ workers: { general: pool() }, ...changes })] as const,
+    ([name, changes]) => [name, () => buildFile({ workers: { general: buildPool() }, ...changes })] as const,
   ),
 ];
 

@@ -1,6 +1,6 @@
 import type { ExecResult } from "../../runtime/exec";
-import { normalizeKind, kubectl } from "./fake-kubectl";
-import { talosctl } from "./fake-talosctl";
+import { normalizeKind, runKubectl } from "./fake-kubectl";
+import { runTalosctl } from "./fake-talosctl";
 import { Workloads } from "./fake-workloads";
 import { Operator, type Program } from "./operator";
 import { refusal } from "./refusal";
@@ -154,10 +154,11 @@ export class FakeCluster<Machine extends Host = Operator> {
   public constructor(operator?: Machine) {
     this.operator = operator ?? (new Operator() as Host as Machine);
     this.operator.write("talos/secrets.yaml", "certs: { os: { crt: Y3J0, key: a2V5 } }\n");
-    this.operator.install("talosctl", (args) => this.special("talosctl", args) ?? talosctl(this, args));
+    this.operator.install("talosctl", (args) => this.special("talosctl", args) ?? runTalosctl(this, args));
     this.operator.install("kubectl", (args, { input }) => {
       return (
-        this.special("kubectl", args) ?? (this.servesApi ? kubectl(this, args, input) : refusal("connection refused"))
+        this.special("kubectl", args) ??
+        (this.servesApi ? runKubectl(this, args, input) : refusal("connection refused"))
       );
     });
   }

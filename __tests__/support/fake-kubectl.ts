@@ -3,7 +3,7 @@ import type { AnyCluster, FakeNode, FakeObject } from "./fake-cluster";
 import { refusal } from "./refusal";
 
 /** An object as programs print it. */
-export const json = (value: unknown): string => `${JSON.stringify(value)}\n`;
+export const toJsonLine = (value: unknown): string => `${JSON.stringify(value)}\n`;
 
 const remembered = new Map<string, string>();
 
@@ -22,7 +22,7 @@ export const normalizeKind = (typed: string): string =>
   memoizeText(typed, () => (typed.split(".")[0] ?? "").toLowerCase().replace(/s$/, ""));
 
 /** Answers a call of kubectl, as 1.36.3 does. */
-export function kubectl(cluster: AnyCluster, args: readonly string[], input = ""): string | Partial<ExecResult> {
+export function runKubectl(cluster: AnyCluster, args: readonly string[], input = ""): string | Partial<ExecResult> {
   const [verb = "", kind = "", name = "", ...more] = args.slice(3);
   const named = ["drain", "cordon", "uncordon"].includes(verb) ? kind : kind === "node" ? name : "";
   const node = cluster.nodes.find((one) => one.name === named);
@@ -143,11 +143,11 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
       .filter((node) => node.ready !== undefined && (names?.includes(node.name) ?? true))
       .map(buildKubernetesNode);
     cluster.nodesRead += found.length;
-    return isList ? json({ items: found }) : found[0] === undefined ? "" : json(found[0]);
+    return isList ? toJsonLine({ items: found }) : found[0] === undefined ? "" : toJsonLine(found[0]);
   }
   if (args.some((word) => word.startsWith("k8s-app in (flannel,"))) {
     const hosts = cluster.nodes.filter(({ agent, ready }) => agent !== undefined && ready !== undefined);
-    return json({ items: hosts.map(buildAgentPod) });
+    return toJsonLine({ items: hosts.map(buildAgentPod) });
   }
   if (desired === "pod" && args[args.indexOf("--namespace") + 1] === "kube-system") {
     const hosts = cluster.nodes.filter(({ machineType }) => machineType === "controlplane");
@@ -155,7 +155,9 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
     const states = hosts.map((node) => `${node.name} ${node.apiServer} ${node.started} ${canRunPods(node)}`);
     return memoizeText(`pods ${isServer} ${states.join()}`, () => {
       const items = hosts.flatMap(buildControlPlanePods);
-      return json({ items: items.filter(({ metadata }) => !isServer || metadata.name.startsWith("kube-apiserver")) });
+      return toJsonLine({
+        items: items.filter(({ metadata }) => !isServer || metadata.name.startsWith("kube-apiserver")),
+      });
     });
   }
   const reason = /reason=(\w+)/.exec(desired === "event" ? args.join(" ") : "")?.[1];
@@ -164,9 +166,9 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
       normalizeKind(object.kind) === desired && (reason === undefined || (object["reason"] ?? reason) === reason),
   );
   const host = desired === "pod" ? cluster.nodes.find((node) => node.name === value("spec.nodeName=")) : undefined;
-  if (isList) return json({ items: host?.agent === undefined ? objects : [...objects, buildAgentPod(host)] });
+  if (isList) return toJsonLine({ items: host?.agent === undefined ? objects : [...objects, buildAgentPod(host)] });
   const object = objects.find(({ metadata }) => metadata.name === name);
-  return object === undefined ? "" : json(object);
+  return object === undefined ? "" : toJsonLine(object);
 }
 
 /** Applies a JSON patch with operations on members of `metadata`. */

@@ -9,7 +9,7 @@ const UNREACHABLE = 'rpc error: code = Unavailable desc = "no route to host"';
 const NO_LEADER = "rpc error: code = Unavailable desc = etcdserver: no leader";
 
 /** Answers a call of talosctl, as 1.13.9 does. Paths in comments are below internal/ of Talos v1.13.9. */
-export function talosctl(cluster: AnyCluster, args: readonly string[]): string | Partial<ExecResult> {
+export function runTalosctl(cluster: AnyCluster, args: readonly string[]): string | Partial<ExecResult> {
   const { operator } = cluster;
   const of = (option: string) => args[args.indexOf(option) + 1] ?? "";
   if (args[0] === "gen") {
@@ -61,7 +61,7 @@ function runOnNode(
       cluster.operator.write(what, `clusters:\n- cluster:\n    server: https://${node.address}:6443\n`);
       return "";
     case "etcd":
-      return etcd(cluster, node, what, more);
+      return runEtcdCommand(cluster, node, what, more);
     case "upgrade": {
       const image = of("--image");
       const [, schematic = "", version = ""] = /([^/]*):([^:]*)$/.exec(image) ?? [];
@@ -118,7 +118,7 @@ export const isBooting = ({ services }: FakeNode): boolean =>
   Object.values(services).some(([state]) => state === "Waiting" || state === "Preparing");
 
 /** Lists and changes of members need a leader: `WithRequireLeader` in app/machined/internal/server/v1alpha1/v1alpha1_server.go. */
-function etcd(cluster: AnyCluster, node: FakeNode, what: string, more: string): string | Partial<ExecResult> {
+function runEtcdCommand(cluster: AnyCluster, node: FakeNode, what: string, more: string): string | Partial<ExecResult> {
   const { address: nodeAddress } = node;
   if (what === "leave" || what === "remove-member") {
     if (!cluster.hasQuorum) return refusal(NO_LEADER);

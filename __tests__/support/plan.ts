@@ -128,14 +128,16 @@ function planChange(
   const isIn = (part: string | undefined) => part !== undefined && address.includes(part);
   const found = Object.entries(outside.found ?? {}).find(([part]) => isIn(part))?.[1] ?? {};
   const before =
-    old && !isIn(outside.gone) ? { ...known(old, new Set()).values, id: createId(old.address), ...found } : null;
+    old && !isIn(outside.gone)
+      ? { ...splitKnownValues(old, new Set()).values, id: createId(old.address), ...found }
+      : null;
   const resource = { address, mode: "managed", type };
   const kept = lifecycle["destroy"] === false ? "forget" : "delete";
   if (now === undefined) {
     const action_reason = address.endsWith("]") ? "delete_because_each_key" : "delete_because_no_resource_config";
     return { ...resource, change: { actions: [kept], before, after: null }, action_reason };
   }
-  const { values, unknown } = known(now, fresh);
+  const { values, unknown } = splitKnownValues(now, fresh);
   if (before === null)
     return {
       ...resource,
@@ -172,7 +174,7 @@ const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify
 const createId = (address: string) => `id of ${address}`;
 
 /** Attributes as they will be; those that name something new are not known yet. */
-function known({ values }: Pick<Instance, "values">, fresh: ReadonlySet<string>) {
+function splitKnownValues({ values }: Pick<Instance, "values">, fresh: ReadonlySet<string>) {
   const unknown: Record<string, unknown> = {};
   const look = (value: unknown): { readonly value?: unknown; readonly unknown?: unknown } => {
     if (typeof value === "string") {

@@ -41,11 +41,13 @@ export function findSchemaProblems(synthesizedJson: object, schema: ProviderSche
 
 /** Checks everything in the `resource` or `data` part whose type belongs to one provider. */
 function checkTypes(prefix: string, part: unknown, schemas: TypeSchemas, address: "" | "data."): string[] {
-  const own = entries(part).filter(([type]) => type.startsWith(prefix));
+  const own = listEntries(part).filter(([type]) => type.startsWith(prefix));
   return own.flatMap(([type, named]) => {
     const block = schemas[type]?.block;
-    if (block === undefined) return [`${address}${type} is unknown; ${allowed(Object.keys(schemas))}`];
-    return entries(named).flatMap(([name, body]) => checkBody(`${address}${type}.${name}`, body, block, RESOURCE_META));
+    if (block === undefined) return [`${address}${type} is unknown; ${formatAllowed(Object.keys(schemas))}`];
+    return listEntries(named).flatMap(([name, body]) =>
+      checkBody(`${address}${type}.${name}`, body, block, RESOURCE_META),
+    );
   });
 }
 
@@ -56,8 +58,8 @@ function checkBody(at: string, body: unknown, block: Block, meta: readonly strin
   const { dynamic, ...given } = body;
 
   const settable = Object.keys(attributes).filter((name) => attributes[name]?.required || attributes[name]?.optional);
-  const choices = allowed([...settable, ...Object.keys(block_types)]);
-  const set = entries(given).filter(
+  const choices = formatAllowed([...settable, ...Object.keys(block_types)]);
+  const set = listEntries(given).filter(
     ([name, value]) => !isAbsent(value) && !meta.includes(name) && !(name in block_types),
   );
 
@@ -105,7 +107,7 @@ function checkShape(at: string, value: unknown, type: AttributeType): string[] {
   }
   const [kind, element] = type;
   if (kind === "map" ? !isObject(value) : !Array.isArray(value)) return misfit;
-  return entries(value).flatMap(([key, each]) =>
+  return listEntries(value).flatMap(([key, each]) =>
     checkShape(`${at}[${kind === "map" ? `"${key}"` : key}]`, each, element),
   );
 }
@@ -124,7 +126,7 @@ function listBodies(at: string, value: unknown): (readonly [at: string, body: un
 /** Blocks with labels are written as an object by label, each again one object or a list. */
 function listLabelledBodies(at: string, value: unknown): (readonly [at: string, body: unknown])[] {
   return isObject(value)
-    ? entries(value).flatMap(([label, body]) => listBodies(`${at}["${label}"]`, body))
+    ? listEntries(value).flatMap(([label, body]) => listBodies(`${at}["${label}"]`, body))
     : listBodies(at, value);
 }
 
@@ -135,8 +137,8 @@ function describeType(type: AttributeType): string {
   return `a ${type[0]} with ${describeType(type[1])} in each place`;
 }
 
-const allowed = (names: readonly string[]) => `allowed: ${[...names].sort().join(", ")}`;
-const entries = (value: unknown): [string, unknown][] => Object.entries(value ?? {});
+const formatAllowed = (names: readonly string[]) => `allowed: ${[...names].sort().join(", ")}`;
+const listEntries = (value: unknown): [string, unknown][] => Object.entries(value ?? {});
 const isAbsent = (value: unknown) => value === undefined || value === null;
 const isNumeric = (value: unknown) =>
   typeof value === "number" || (typeof value === "string" && value.trim() !== "" && Number.isFinite(Number(value)));

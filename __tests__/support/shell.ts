@@ -102,4 +102,4 @@ export class Shell {
 }
 
 /** Text of a script of `constructs/`. */
-export const scriptFile = (path: string): string => readFileSync(join(ROOT, "constructs", path), "utf8");
+export const readScript = (path: string): string => readFileSync(join(ROOT, "constructs", path), "utf8");

@@ -48,8 +48,8 @@ export class StoreStub extends LoopbackServer {
   private answerTo({ method, name, key, query, body, isConditional }: StoreRequest): StoreResponse {
     const bucket = this.buckets.get(name);
     if (bucket === undefined) {
-      if (method !== "PUT" || key !== "" || query.size > 0) return refusal(404, "NoSuchBucket");
-      if (!this.behavior.makesBuckets) return refusal(403, "AccessDenied");
+      if (method !== "PUT" || key !== "" || query.size > 0) return buildErrorResponse(404, "NoSuchBucket");
+      if (!this.behavior.makesBuckets) return buildErrorResponse(403, "AccessDenied");
       this.make(name);
       return { status: 200 };
     }
@@ -61,11 +61,11 @@ export class StoreStub extends LoopbackServer {
     if (query.has("lifecycle")) {
       if (method === "PUT") bucket.lifecycle = body;
       return bucket.lifecycle === ""
-        ? refusal(404, "NoSuchLifecycleConfiguration")
+        ? buildErrorResponse(404, "NoSuchLifecycleConfiguration")
         : { status: 200, text: bucket.lifecycle };
     }
     if (method !== "DELETE") return { status: 200 };
-    if (bucket.objects.size > 0) return refusal(409, "BucketNotEmpty");
+    if (bucket.objects.size > 0) return buildErrorResponse(409, "BucketNotEmpty");
     this.buckets.delete(name);
     return { status: 204 };
   }
@@ -77,7 +77,7 @@ export class StoreStub extends LoopbackServer {
     const present = objects.get(key) ?? [];
     const newest = present.at(-1);
     if (method === "GET" || method === "HEAD")
-      return newest ? { status: 200, text: newest.text } : refusal(404, "NoSuchKey");
+      return newest ? { status: 200, text: newest.text } : buildErrorResponse(404, "NoSuchKey");
     if (method === "DELETE") {
       const left = versions ? present.filter(({ id }) => id !== query.get("versionId")) : [];
       if (left.length > 0) objects.set(key, left);
@@ -85,7 +85,7 @@ export class StoreStub extends LoopbackServer {
       return { status: 204 };
     }
     const checksConditions = this.behavior.locksVersions || !versions;
-    if (isConditional && checksConditions && present.length > 0) return refusal(412, "PreconditionFailed");
+    if (isConditional && checksConditions && present.length > 0) return buildErrorResponse(412, "PreconditionFailed");
     const version = { id: `v${this.written++}`, text: body };
     objects.set(key, versions ? [...present, version] : [version]);
     return versions ? { status: 200, version: version.id } : { status: 200 };
@@ -110,7 +110,7 @@ interface StoreResponse {
   readonly version?: string;
 }
 
-const refusal = (status: number, code: string): StoreResponse => ({
+const buildErrorResponse = (status: number, code: string): StoreResponse => ({
   status,
   text: `<Error><Code>${code}</Code></Error>`,
 });

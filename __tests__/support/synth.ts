@@ -27,7 +27,7 @@ export interface StackJson {
 }
 
 /** An app that writes where a real one would, so that paths are the same; `Testing.synth` itself writes nothing. */
-export function newApp(): App {
+export function createApp(): App {
   const outdir = join(ROOT, "cdktf.out");
   mkdirSync(outdir, { recursive: true });
   return Testing.app({ outdir });
@@ -39,7 +39,7 @@ export const synthJson = (stack: TerraformStack, runValidations = false): StackJ
 
 /** A stack called `test` with what is put into it; without provider, so validations are off. */
 export function synth(build: (stack: TerraformStack) => void): StackJson {
-  const stack = new TerraformStack(newApp(), "test");
+  const stack = new TerraformStack(createApp(), "test");
   build(stack);
   return synthJson(stack);
 }
@@ -62,35 +62,36 @@ export const buildFile = (changes: Partial<ClusterFile> = {}): ResolvedFile =>
   parseFile({ ...good, ...changes }, { directory: HERE });
 
 /** The minimal cluster, with these keys of the file changed. */
-export const config = (changes: Partial<ClusterFile> = {}): ResolvedClusterConfig => buildFile(changes).config;
+export const resolveTestConfig = (changes: Partial<ClusterFile> = {}): ResolvedClusterConfig =>
+  buildFile(changes).config;
 
 /** The stack of a cluster file, not synthesized yet. */
 export const createClusterStack = (file: ResolvedFile): ClusterStack =>
-  new ClusterStack(newApp(), file.config.name, file);
+  new ClusterStack(createApp(), file.config.name, file);
 
 /** The stack of a cluster file, synthesized, validations passed. */
 export const synthCluster = (file: ResolvedFile): StackJson => synthJson(createClusterStack(file), true);
 
 /** Everything of a type, by name: `all(json, "data.openstack_dns_zone_v2")` or `all(json, "null_resource")`. */
-export function all(json: StackJson, type: string): Bodies {
+export function findAll(json: StackJson, type: string): Bodies {
   const bodies = type.startsWith("data.") ? json.data?.[type.slice("data.".length)] : json.resource?.[type];
   return bodies ?? {};
 }
 
 /** The only one of a type whose name contains a text. */
-export function only(json: StackJson, type: string, name = ""): Body {
-  const found = Object.entries(all(json, type)).filter(([id]) => id.includes(name));
+export function findOnly(json: StackJson, type: string, name = ""): Body {
+  const found = Object.entries(findAll(json, type)).filter(([id]) => id.includes(name));
   const [first] = found;
   if (first === undefined || found.length > 1) {
-    throw new Error(`${found.length} of ${type} with "${name}": ${Object.keys(all(json, type)).join(", ")}`);
+    throw new Error(`${found.length} of ${type} with "${name}": ${Object.keys(findAll(json, type)).join(", ")}`);
   }
   return first[1];
 }
 
 /** Name of the only one of a type whose name contains a text. */
 export const getBlockName = (json: StackJson, type: string, name = ""): string => {
-  const body = only(json, type, name);
-  return Object.entries(all(json, type)).find(([, other]) => other === body)?.[0] ?? "";
+  const body = findOnly(json, type, name);
+  return Object.entries(findAll(json, type)).find(([, other]) => other === body)?.[0] ?? "";
 };
 
 /** A local-exec provisioner as it stands in the JSON. */
@@ -153,15 +154,21 @@ export function getTriggers({ locals = {} }: StackJson, { triggers = {} }: Body)
 }
 
 /** Address of everything in a stack, sorted: resources, data sources, locals, variables and outputs. */
-export function addresses({ resource = {}, data = {}, locals = {}, variable = {}, output = {} }: StackJson): string[] {
+export function listAddresses({
+  resource = {},
+  data = {},
+  locals = {},
+  variable = {},
+  output = {},
+}: StackJson): string[] {
   const typed = (types: Readonly<Record<string, Bodies>>, prefix: string) =>
     Object.entries(types).flatMap(([type, bodies]) => Object.keys(bodies).map((name) => `${prefix}${type}.${name}`));
   return [
     ...typed(resource, ""),
     ...typed(data, "data."),
-    ...typed({ local: asBodies(locals), var: variable, output }, ""),
+    ...typed({ local: toBodies(locals), var: variable, output }, ""),
   ].sort();
 }
 
-const asBodies = (names: Readonly<Record<string, unknown>>): Bodies =>
+const toBodies = (names: Readonly<Record<string, unknown>>): Bodies =>
   Object.fromEntries(Object.keys(names).map((name) => [name, {}]));

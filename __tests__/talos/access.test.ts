@@ -1,7 +1,7 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { Access } from "../../constructs/talos/access";
 import { createClusterApi, createTestNode } from "../support/api";
-import { getStepInput, only, synth } from "../support/synth";
+import { getStepInput, findOnly, synth } from "../support/synth";
 
 const json = synth((stack) => {
   const { done } = new Access(stack, "access", {
@@ -14,7 +14,7 @@ const json = synth((stack) => {
   });
   done.overrideLogicalId("access");
 });
-const body = only(json, "terraform_data", "access");
+const body = findOnly(json, "terraform_data", "access");
 
 test("talosconfig and kubeconfig are written to the given paths, and again after a new bootstrap", () => {
   expect(getStepInput(body, "restore-access")).toMatchObject({

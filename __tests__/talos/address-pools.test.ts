@@ -2,7 +2,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { IServiceAddress } from "../../constructs/contracts";
 import { AddressPools } from "../../constructs/talos/address-pools";
 import { createClusterApi, createTestNode } from "../support/api";
-import { getStepInput, getBlockName, only, synth } from "../support/synth";
+import { getStepInput, getBlockName, findOnly, synth } from "../support/synth";
 
 const A = { name: "demo-service-a", address: "10.0.0.5", floatingIp: "203.0.113.5" };
 const B = { name: "demo-service-b", address: "10.0.0.6" };
@@ -18,7 +18,7 @@ const synthStack = (...addresses: readonly IServiceAddress[]) =>
     });
   });
 const synthResource = (...addresses: readonly IServiceAddress[]) =>
-  only(synthStack(...addresses), "null_resource", "pools");
+  findOnly(synthStack(...addresses), "null_resource", "pools");
 
 test("the triggers of AddressPools show each address with its floating IP", () => {
   expect(synthResource(A, B)["triggers"]).toEqual({
@@ -35,7 +35,7 @@ test("the address-pools step gets every address, with an empty string for a miss
 
 test("the address-pools step runs again after a restore", () => {
   const json = synthStack(A);
-  expect(only(json, "null_resource", "pools")["lifecycle"]).toEqual({
+  expect(findOnly(json, "null_resource", "pools")["lifecycle"]).toEqual({
     replace_triggered_by: [`null_resource.${getBlockName(json, "null_resource", "bootstrap")}`],
   });
 });

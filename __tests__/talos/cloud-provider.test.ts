@@ -3,13 +3,13 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CloudProvider } from "../../constructs/talos/cloud-provider";
 import { getValueAt, type Json } from "../../runtime/common/json";
 import { createClusterApi, createTestNode } from "../support/api";
-import { addresses, buildFile, getStepInput, only, synth, synthCluster } from "../support/synth";
+import { listAddresses, buildFile, getStepInput, findOnly, synth, synthCluster } from "../support/synth";
 
 const CLIENTS = { access: { kubernetesApi: ["10.0.0.0/8"], talosApi: ["10.0.0.0/8"], nodePorts: ["10.0.0.0/24"] } };
 const buildProviderFile = (cloudProvider: ClusterFile["cloudProvider"], changes: Partial<ClusterFile> = {}) =>
   buildFile({ ...CLIENTS, cloudProvider, ...changes });
 const synthProvider = (cloudProvider: ClusterFile["cloudProvider"], changes?: Partial<ClusterFile>) =>
-  only(
+  findOnly(
     synth((stack) => {
       const nodes = [createTestNode("control-plane")];
       new CloudProvider(stack, "provider", {
@@ -28,7 +28,7 @@ const synthProvider = (cloudProvider: ClusterFile["cloudProvider"], changes?: Pa
 
 test("the cloud provider resource exists only when a component is enabled", () => {
   const changed = (cloudProvider: ClusterFile["cloudProvider"]) =>
-    addresses(synthCluster(buildProviderFile(cloudProvider))).filter((address) => /cloud.provider/.test(address));
+    listAddresses(synthCluster(buildProviderFile(cloudProvider))).filter((address) => /cloud.provider/.test(address));
   expect(changed(undefined)).toEqual([]);
   expect(changed({ renewal: 3 })).toEqual([]);
   expect(changed({ volumes: {} })).toContain("null_resource.cloud_provider");

@@ -1,7 +1,7 @@
 import { TerraformStack } from "cdktf";
 import { getClusterInput } from "../../constructs/talos/cluster-api";
 import { createClusterApi, createTestNode } from "../support/api";
-import { newApp, resolve, synth } from "../support/synth";
+import { createApp, resolve, synth } from "../support/synth";
 
 const NODES = [createTestNode("control-plane"), createTestNode("general")];
 
@@ -24,7 +24,7 @@ test("the node table appears once in the JSON, with one row per node", () => {
 });
 
 test("ClusterApi's environment has the cluster's connection details and a reference to the node table", () => {
-  const stack = new TerraformStack(newApp(), "test");
+  const stack = new TerraformStack(createApp(), "test");
   expect(resolve(stack, createClusterApi(stack, NODES, false).environment)).toEqual({
     CLUSTER: "demo",
     API_ENDPOINT: "demo.example.org",

@@ -2,7 +2,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { EtcdBackup } from "../../constructs/talos/etcd-backup";
 import { createClusterApi, createTestNode } from "../support/api";
-import { buildFile, getBlockName, getStepInput, only, synth } from "../support/synth";
+import { buildFile, getBlockName, getStepInput, findOnly, synth } from "../support/synth";
 
 const synthStack = (backup: ClusterFile["backup"]) =>
   synth((stack) => {
@@ -13,7 +13,7 @@ const synthStack = (backup: ClusterFile["backup"]) =>
       dependsOn: [new Resource(stack, "ready")],
     });
   });
-const synthBackup = (backup: ClusterFile["backup"]) => only(synthStack(backup), "null_resource", "backup");
+const synthBackup = (backup: ClusterFile["backup"]) => findOnly(synthStack(backup), "null_resource", "backup");
 const ETCD = { s3: { bucket: "backups", credentialsFile: "keys/backup.ini" } };
 
 test("the etcd-backup step runs after the nodes are ready", () => {

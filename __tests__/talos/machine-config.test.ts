@@ -1,7 +1,7 @@
 import { type TerraformStack, TerraformVariable } from "cdktf";
 import type { MachineConfigProps } from "../../constructs/talos/machine-config";
-import { deprecatedMachineConfig } from "../support/api";
-import { getStepInput, only, resolve, type StackJson, synth } from "../support/synth";
+import { createDeprecatedMachineConfig } from "../support/api";
+import { getStepInput, findOnly, resolve, type StackJson, synth } from "../support/synth";
 
 function synthMachineConfig(
   changes: Partial<MachineConfigProps> = {},
@@ -10,14 +10,14 @@ function synthMachineConfig(
   let userData: unknown;
   const json = synth((stack) => {
     const directory = getDirectory(stack);
-    const made = deprecatedMachineConfig(stack, { directory, ...changes });
+    const made = createDeprecatedMachineConfig(stack, { directory, ...changes });
     userData = resolve(stack, made.userData);
   });
   return { json, userData: userData as string };
 }
 
 const synthResource = (changes: Partial<MachineConfigProps> = {}) =>
-  only(synthMachineConfig(changes).json, "null_resource", "config");
+  findOnly(synthMachineConfig(changes).json, "null_resource", "config");
 const synthTriggers = (changes: Partial<MachineConfigProps> = {}) => synthResource(changes)["triggers"];
 const synthStepInput = (changes: Partial<MachineConfigProps> = {}) =>
   getStepInput(synthResource(changes), "render-machine-config");

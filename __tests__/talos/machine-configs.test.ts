@@ -1,10 +1,12 @@
 import { MachineConfigs } from "../../constructs/talos/machine-configs";
 import { TalosSecrets } from "../../constructs/talos/talos-secrets";
-import { pool } from "../support/clusters";
-import { all, config, getStepInput, only, readLocal, type StackJson, synth } from "../support/synth";
+import { buildPool } from "../support/clusters";
+import { findAll, resolveTestConfig, getStepInput, findOnly, readLocal, type StackJson, synth } from "../support/synth";
 
 function synthMachineConfigs(node?: string) {
-  const cluster = config({ workers: { controlplane: pool(), general: pool({ labels: { "example.org/a": "b" } }) } });
+  const cluster = resolveTestConfig({
+    workers: { controlplane: buildPool(), general: buildPool({ labels: { "example.org/a": "b" } }) },
+  });
   return synth((stack) => {
     const directory = "talosconfig";
     const secrets = new TalosSecrets(stack, "secrets", { cluster: "demo", directory, contract: "v1.13" });
@@ -23,10 +25,12 @@ function synthMachineConfigs(node?: string) {
 
 /** The input of the step that renders a node's config. */
 const getRenderInput = (json: StackJson, node: string) =>
-  getStepInput(only(json, "null_resource", `configs_${node}`), "render-machine-config");
+  getStepInput(findOnly(json, "null_resource", `configs_${node}`), "render-machine-config");
 
 test("each node gets a machine config, even in a pool named controlplane", () => {
-  const names = Object.keys(all(synthMachineConfigs(), "null_resource")).filter((name) => name.startsWith("configs_"));
+  const names = Object.keys(findAll(synthMachineConfigs(), "null_resource")).filter((name) =>
+    name.startsWith("configs_"),
+  );
   expect(names).toHaveLength(7);
 });
 

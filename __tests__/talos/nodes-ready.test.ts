@@ -2,7 +2,7 @@ import { ref, Token } from "cdktf";
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { NodesReady, type NodesReadyProps } from "../../constructs/talos/nodes-ready";
 import { createClusterApi, createTestNode } from "../support/api";
-import { buildFile, getBlockName, getStepInput, only, synth, synthCluster } from "../support/synth";
+import { buildFile, getBlockName, getStepInput, findOnly, synth, synthCluster } from "../support/synth";
 
 const synthStack = (changes: Partial<NodesReadyProps> = {}) =>
   synth((stack) => {
@@ -20,7 +20,7 @@ const synthStack = (changes: Partial<NodesReadyProps> = {}) =>
       ...changes,
     });
   });
-const synthNodesReady = (changes?: Partial<NodesReadyProps>) => only(synthStack(changes), "null_resource", "ready");
+const synthNodesReady = (changes?: Partial<NodesReadyProps>) => findOnly(synthStack(changes), "null_resource", "ready");
 
 test("the nodes-ready step gets the node table, the CNI and its timeout", () => {
   expect(getStepInput(synthNodesReady(), "nodes-ready")).toMatchObject({
@@ -43,8 +43,8 @@ test("the nodes-ready step gets the nodes' zones, with a trigger that labels exi
   const nodeZones = [{ name: "demo-general-0", zone: "az1" }];
   const made = synthStack({ nodeZones });
   expect(Object.values(made.locals ?? {})).toContainEqual(nodeZones);
-  expect(only(made, "null_resource", "ready")["triggers"]).toMatchObject({ labels: "zone" });
-  expect(getStepInput(only(made, "null_resource", "ready"), "nodes-ready").zones).toContain("local.ready_zones");
+  expect(findOnly(made, "null_resource", "ready")["triggers"]).toMatchObject({ labels: "zone" });
+  expect(getStepInput(findOnly(made, "null_resource", "ready"), "nodes-ready").zones).toContain("local.ready_zones");
   expect(getStepInput(synthNodesReady(), "nodes-ready").zones).toEqual([]);
 });
 
@@ -61,7 +61,7 @@ test("the nodes-ready step runs after the bootstrap", () => {
 
 test("rolloutFollows is false for a standalone NodesReady and true in a full cluster", () => {
   expect(getStepInput(synthNodesReady(), "nodes-ready").rolloutFollows).toBe(false);
-  const ofCluster = only(synthCluster(buildFile()), "null_resource", "nodes_ready");
+  const ofCluster = findOnly(synthCluster(buildFile()), "null_resource", "nodes_ready");
   expect(getStepInput(ofCluster, "nodes-ready").rolloutFollows).toBe(true);
 });
 

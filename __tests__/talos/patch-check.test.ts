@@ -1,4 +1,4 @@
-import { all, buildFile, getBlockName, only, synthCluster } from "../support/synth";
+import { findAll, buildFile, getBlockName, findOnly, synthCluster } from "../support/synth";
 
 const synthWithPatch = (value: string) =>
   synthCluster(
@@ -11,12 +11,12 @@ const json = synthWithPatch("1");
 
 test("a cluster without patches has no patch check", () => {
   expect(
-    Object.keys(all(synthCluster(buildFile()), "null_resource")).filter((name) => name.includes("_patches_")),
+    Object.keys(findAll(synthCluster(buildFile()), "null_resource")).filter((name) => name.includes("_patches_")),
   ).toEqual([]);
 });
 
 test("all OpenStack resources and machine configs wait for the secrets, which run the first patch check", () => {
-  expect(only(json, "null_resource", "talos_secrets")["provisioner"]).toMatchObject([
+  expect(findOnly(json, "null_resource", "talos_secrets")["provisioner"]).toMatchObject([
     { "local-exec": { command: "make-secrets" } },
     { "local-exec": { command: "check-patches" } },
   ]);
@@ -29,16 +29,16 @@ test("all OpenStack resources and machine configs wait for the secrets, which ru
 
 test("nothing depends on the repeated patch check, which OpenTofu would order after deletions", () => {
   expect(JSON.stringify(json)).not.toContain(`null_resource.${getBlockName(json, "null_resource", "_patches_")}`);
-  expect(only(synthWithPatch("2"), "null_resource", "talos_secrets")).toEqual(
-    only(json, "null_resource", "talos_secrets"),
+  expect(findOnly(synthWithPatch("2"), "null_resource", "talos_secrets")).toEqual(
+    findOnly(json, "null_resource", "talos_secrets"),
   );
 });
 
 test("the patch check depends only on the secrets and runs again when a patch changes", () => {
-  const check = only(json, "null_resource", "_patches_");
+  const check = findOnly(json, "null_resource", "_patches_");
   expect(check["depends_on"]).toEqual(["null_resource.talos_secrets"]);
   expect(json.locals?.[Object.keys(json.locals).find((name) => name.includes("_patches_input")) ?? ""]).not.toMatch(
     /openstack_\w+_v\d/,
   );
-  expect(only(synthWithPatch("2"), "null_resource", "_patches_")["triggers"]).not.toEqual(check["triggers"]);
+  expect(findOnly(synthWithPatch("2"), "null_resource", "_patches_")["triggers"]).not.toEqual(check["triggers"]);
 });

@@ -1,7 +1,7 @@
 import { Resource } from "@cdktf/provider-null/lib/resource";
 import { TalosBootstrap } from "../../constructs/talos/talos-bootstrap";
 import { createClusterApi, createTestNode } from "../support/api";
-import { getStepInput, getLocalExec, only, synth } from "../support/synth";
+import { getStepInput, getLocalExec, findOnly, synth } from "../support/synth";
 
 const synthBootstrap = () => {
   const json = synth((stack) => {
@@ -14,7 +14,7 @@ const synthBootstrap = () => {
       dependsOn: [new Resource(stack, "dns"), new Resource(stack, "servers")],
     });
   });
-  return { json, body: only(json, "null_resource", "bootstrap") };
+  return { json, body: findOnly(json, "null_resource", "bootstrap") };
 };
 
 test("the bootstrap depends on the given resources", () => {

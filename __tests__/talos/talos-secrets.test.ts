@@ -1,6 +1,6 @@
 import { TerraformVariable } from "cdktf";
 import { TalosSecrets } from "../../constructs/talos/talos-secrets";
-import { getStepInput, getLocalExec, getBlockName, only, resolve, synth } from "../support/synth";
+import { getStepInput, getLocalExec, getBlockName, findOnly, resolve, synth } from "../support/synth";
 
 function synthSecrets() {
   let file: unknown;
@@ -11,7 +11,7 @@ function synthSecrets() {
     file = resolve(stack, made.file);
     fingerprint = resolve(stack, made.caFingerprint);
   });
-  const made = { name: getBlockName(json, "null_resource"), ...only(json, "null_resource") };
+  const made = { name: getBlockName(json, "null_resource"), ...findOnly(json, "null_resource") };
   return { json, file, fingerprint, made };
 }
 

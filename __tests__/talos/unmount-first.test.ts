@@ -1,12 +1,12 @@
-import { pool } from "../support/clusters";
-import { all, buildFile, getStepInput, getLocalExec, getBlockName, only, synthCluster } from "../support/synth";
+import { buildPool } from "../support/clusters";
+import { findAll, buildFile, getStepInput, getLocalExec, getBlockName, findOnly, synthCluster } from "../support/synth";
 
 function synthGuard(...names: readonly string[]) {
   const volumes = names.map((name) => ({ name, sizeGiB: 1, filesystem: "xfs" as const }));
-  const json = synthCluster(buildFile({ workers: { db: pool({ count: 1, volumes, replace: { all: 2 } }) } }));
-  const carrier = only(json, "terraform_data", "counted");
+  const json = synthCluster(buildFile({ workers: { db: buildPool({ count: 1, volumes, replace: { all: 2 } }) } }));
+  const carrier = findOnly(json, "terraform_data", "counted");
   const { replace_triggered_by: references } = carrier["lifecycle"] as { replace_triggered_by: readonly string[] };
-  const stored = Object.keys(only(json, "terraform_data", "unmount_names")["input"] as object);
+  const stored = Object.keys(findOnly(json, "terraform_data", "unmount_names")["input"] as object);
   return { json, carrier, references, stored };
 }
 
@@ -21,9 +21,9 @@ test("the unmount-volumes step gets the remaining attachments, the replace numbe
   const { json, carrier } = mounted;
   const type = "openstack_compute_volume_attach_v2";
   const machineConfig = `null_resource.${getBlockName(json, "null_resource", "configs_db_0")}`;
-  expect(only(json, "null_resource", "configs_db_0")["triggers"]).toMatchObject({ replace_pool: "2" });
+  expect(findOnly(json, "null_resource", "configs_db_0")["triggers"]).toMatchObject({ replace_pool: "2" });
   expect(getStepInput(carrier, "unmount-volumes")).toMatchObject({
-    attachments: Object.keys(all(json, type)).map((name) => `${type}.${name}`),
+    attachments: Object.keys(findAll(json, type)).map((name) => `${type}.${name}`),
     numbers: [{ node: "demo-db-0", machineConfig, trigger: "replace_pool", value: "2" }],
     carrier: `terraform_data.${getBlockName(json, "terraform_data", "counted")}`,
   });

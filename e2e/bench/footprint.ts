@@ -7,11 +7,11 @@ import {
   getFloatingIp,
   listGroupNames,
   type Port,
-  ports,
+  listPorts,
   getRouterAddress,
   listRules,
 } from "../support/neutron";
-import { listServerGroups, servers, readUserData } from "../support/nova";
+import { listServerGroups, listServers, readUserData } from "../support/nova";
 import type { Cloud } from "../support/openstack";
 import { extractNeedles } from "../lab/secrets";
 
@@ -68,7 +68,7 @@ export async function readFootprint(project: LabProject, secrets: string): Promi
       .map((image) =>
         tagged(image, image["disk_format"], image["os_version"], image["lab_machine"], image["os_hash_value"]),
       ),
-    "DNS records": await records(cloud),
+    "DNS records": await listRecords(cloud),
     ...(await describeServers(project, plain)),
   };
   return Object.fromEntries(Object.entries(found).map(([kind, lines]) => [kind, lines.map(plain).sort()]));
@@ -79,7 +79,7 @@ async function list<T>(cloud: Cloud, service: string, path: string): Promise<rea
   return (items ?? []) as T[];
 }
 
-async function records(cloud: Cloud): Promise<string[]> {
+async function listRecords(cloud: Cloud): Promise<string[]> {
   const zones = await list<Resource>(cloud, "dns", "/v2/zones");
   const all = await Promise.all(
     zones.map(({ id }) =>
@@ -93,7 +93,7 @@ async function records(cloud: Cloud): Promise<string[]> {
 }
 
 async function describeServers({ cloud, admin }: LabProject, plain: (text: string) => string) {
-  const all = Array.from((await servers(cloud)).values());
+  const all = Array.from((await listServers(cloud)).values());
   const groups = new Map(
     Array.from(await listServerGroups(cloud), ([name, { members }]) => members.map((id) => [id, name] as const)).flat(),
   );
@@ -134,7 +134,7 @@ function normalizeUserData(text: string): string {
 /** Names of the addresses that the cloud assigned. */
 async function nameAssignedAddresses(cloud: Cloud): Promise<Map<string, string>> {
   return new Map([
-    ...Array.from(await ports(cloud), ([name, port]) => [getPortAddress(port), name] as const),
+    ...Array.from(await listPorts(cloud), ([name, port]) => [getPortAddress(port), name] as const),
     [await getFloatingIp(cloud), "floating IP"],
     [await getRouterAddress(cloud), "router"],
   ]);

@@ -17,7 +17,7 @@ export interface Edit {
 /** Takes nothing away. */
 export const isProtected: Outcome = { is: "protected" };
 /** Ends with a sentence. */
-export const refused = (by: RegExp): Outcome => ({ is: "refused", by });
+export const refuseWith = (by: RegExp): Outcome => ({ is: "refused", by });
 /** Refused by the protection; without it, so many things stay in the cloud. */
 export const requireConfirmation = (keeps: number): Outcome => ({ is: "asked for twice", keeps });
 

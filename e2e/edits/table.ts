@@ -5,7 +5,7 @@ import {
   editDataVolume,
   type Edit,
   isProtected,
-  refused,
+  refuseWith,
   renamePool,
   set,
   requireConfirmation,
@@ -47,31 +47,31 @@ export const EDITS: readonly Edit[] = [
   {
     edit: "`domain`",
     make: combineEdits(set("domain", "other.example"), set("dns", { kind: "external" })),
-    outcome: refused(/has the domain \S+, the only one in its certificates, but the file has other\.example/),
+    outcome: refuseWith(/has the domain \S+, the only one in its certificates, but the file has other\.example/),
     plan: "would bring configs through a name that no certificate has",
   },
   {
     edit: "`network.create` to `network.name`, the same network",
     make: combineEdits(set("network", { name: "e2e" }), set("loadBalancer.floatingIpPool", "external")),
-    outcome: refused(/has the network made with 10\.77\.0\.0\/24/),
+    outcome: refuseWith(/has the network made with 10\.77\.0\.0\/24/),
     plan: "would delete the network that the nodes are in",
   },
   {
     edit: "`network.create` to another network",
     make: combineEdits(set("network", { name: "external" }), set("loadBalancer.floatingIpPool", "external")),
-    outcome: refused(/has the network made with 10\.77\.0\.0\/24/),
+    outcome: refuseWith(/has the network made with 10\.77\.0\.0\/24/),
     plan: "the same",
   },
   {
     edit: "`network.create.cidr`",
     make: set("network.create.cidr", "10.78.0.0/24"),
-    outcome: refused(/has the network made with 10\.77\.0\.0\/24, behind external/),
+    outcome: refuseWith(/has the network made with 10\.77\.0\.0\/24, behind external/),
     plan: "would replace the subnet",
   },
   {
     edit: "`network.create.externalNetwork`",
     make: set("network.create.externalNetwork", "other"),
-    outcome: refused(/has the network made with|returned no results|No networks found/),
+    outcome: refuseWith(/has the network made with|returned no results|No networks found/),
     plan: "would replace the router's gateway and the API's address",
   },
   { edit: "`network.create.mtu`", make: set("network.create.mtu", 1400), outcome: isProtected, plan: "in place" },
@@ -125,19 +125,19 @@ export const EDITS: readonly Edit[] = [
   {
     edit: "`kubernetes.podCidr`",
     make: set("kubernetes.podCidr", "10.128.0.0/16"),
-    outcome: refused(/has pods in 10\.244\.0\.0\/16, but the file has 10\.128\.0\.0\/16/),
+    outcome: refuseWith(/has pods in 10\.244\.0\.0\/16, but the file has 10\.128\.0\.0\/16/),
     plan: "would bring it to running control planes",
   },
   {
     edit: "`kubernetes.serviceCidr`",
     make: set("kubernetes.serviceCidr", "10.128.0.0/16"),
-    outcome: refused(/has services in 10\.96\.0\.0\/12/),
+    outcome: refuseWith(/has services in 10\.96\.0\.0\/12/),
     plan: "the same",
   },
   {
     edit: "`cni.kind`",
     make: set("cni.kind", "cilium"),
-    outcome: refused(/has the pod network flannel/),
+    outcome: refuseWith(/has the pod network flannel/),
     plan: "would close the old pod network's ports",
   },
   {
@@ -153,19 +153,21 @@ export const EDITS: readonly Edit[] = [
   {
     edit: "`loadBalancer.network`",
     make: set("loadBalancer.network", "external"),
-    outcome: refused(/"external" has no route to a new private network/),
+    outcome: refuseWith(/"external" has no route to a new private network/),
     plan: "the load balancer would reach no node",
   },
   {
     edit: "`loadBalancer.floatingIpPool`",
     make: set("loadBalancer.floatingIpPool", "other"),
-    outcome: refused(/has the load balancer haproxy, floating IP of external|must be network\.create\.externalNetwork/),
+    outcome: refuseWith(
+      /has the load balancer haproxy, floating IP of external|must be network\.create\.externalNetwork/,
+    ),
     plan: "would be another address",
   },
   {
     edit: "`dns.kind`",
     make: set("dns", { kind: "external" }),
-    outcome: refused(/has its DNS record from designate/),
+    outcome: refuseWith(/has its DNS record from designate/),
     plan: "would remove the record",
   },
   {
@@ -195,7 +197,7 @@ export const EDITS: readonly Edit[] = [
   {
     edit: "`access.kubernetesApi` emptied",
     make: set("access.kubernetesApi", []),
-    outcome: refused(/access\.kubernetesApi: /),
+    outcome: refuseWith(/access\.kubernetesApi: /),
     plan: "the synth ends",
   },
   {
@@ -207,13 +209,13 @@ export const EDITS: readonly Edit[] = [
   {
     edit: "`openstack.project`, another one",
     make: set("openstack.project", "another"),
-    outcome: refused(/openstack\.project is another, but the credentials are for project/),
+    outcome: refuseWith(/openstack\.project is another, but the credentials are for project/),
     plan: "nothing is planned",
   },
   {
     edit: "`openstack.region`, one that the cloud has not",
     make: set("openstack.region", "Elsewhere"),
-    outcome: refused(/No suitable endpoint could be found in the service catalog/),
+    outcome: refuseWith(/No suitable endpoint could be found in the service catalog/),
     plan: "the provider ends",
   },
   {

@@ -32,8 +32,8 @@ export function registerComputeChecks({ check }: Scenario, run: Run): void {
   });
 
   check("every server is ACTIVE on its port, with the expected flavor, config drive and metadata", async () => {
-    const servers = await nova.servers(run.project.cloud);
-    const ports = await neutron.ports(run.project.cloud);
+    const servers = await nova.listServers(run.project.cloud);
+    const ports = await neutron.listPorts(run.project.cloud);
     expect([...servers.keys()].sort()).toEqual([...NODES, `${CLUSTER}-lb`].sort());
     for (const [name, server] of servers) {
       const isNode = NODES.includes(name);
@@ -50,7 +50,7 @@ export function registerComputeChecks({ check }: Scenario, run: Run): void {
   });
 
   check("each server group contains the servers of its pool", async () => {
-    const servers = await nova.servers(run.project.cloud);
+    const servers = await nova.listServers(run.project.cloud);
     const groups = await nova.listServerGroups(run.project.cloud);
     const ids = (names: readonly string[]) => names.map((name) => servers.get(name)?.id).sort();
     const actual = Array.from(groups.values(), ({ name, policy, members }) => [name, policy, [...members].sort()]);

@@ -18,7 +18,7 @@ export function registerMachineConfigChecks({ check }: Scenario, run: Run): void
   };
 
   check("the user data of every node is a machine config that talosctl accepts", async () => {
-    const servers = await nova.servers(run.project.cloud);
+    const servers = await nova.listServers(run.project.cloud);
     for (const name of NODES) {
       const text = await nova.readUserData(run.project.admin, servers.get(name)?.id ?? "");
       const path = join(run.project.directory, `${name}.yaml`);

@@ -11,7 +11,7 @@ export function registerNetworkChecks({ check }: Scenario, run: Run): void {
     const { cloud } = run.project;
     const { cidr } = run.file.network.create;
     const names = await neutron.listGroupNames(cloud);
-    const actual = Array.from(await neutron.ports(cloud), ([name, port]) => ({
+    const actual = Array.from(await neutron.listPorts(cloud), ([name, port]) => ({
       name,
       status: port.status,
       groups: port.security_groups.map((id) => names.get(id)).sort(),

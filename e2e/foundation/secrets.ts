@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { CLUSTER, NODES } from "../lab/cluster";
 import type { Run } from "../lab/run";
-import { extractNeedles, type Haystack, haystacks, listFiles, readPublicOutputs, search } from "../lab/secrets";
+import { extractNeedles, type Haystack, readHaystacks, listFiles, readPublicOutputs, search } from "../lab/secrets";
 import type { Scenario } from "../support/scenario";
 
 /** Looks for the cluster's secrets where none may be. `plan` is the saved plan. */
@@ -16,7 +16,7 @@ export function registerSecretChecks({ check }: Scenario, run: Run, plan: string
     const unzipped = join(project.directory, "plan");
     await project.commands.run("python3", ["-m", "zipfile", "-e", join(first.stack, plan), unzipped]);
     places = [
-      ...haystacks(listFiles(unzipped)),
+      ...readHaystacks(listFiles(unzipped)),
       { name: "plan as JSON", text: await first.tofu("show", "-json", plan) },
       ...readPublicOutputs(project, first),
     ];

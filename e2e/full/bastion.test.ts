@@ -7,7 +7,7 @@ import { reaches } from "../lab/reach";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { listServerGroups, readUserData, servers } from "../support/nova";
+import { listServerGroups, readUserData, listServers } from "../support/nova";
 import { probeMetadata } from "../support/pods";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
@@ -60,13 +60,13 @@ describe("a cluster works with an external load balancer, a bastion and BIND", (
   });
 
   check("the load balancer is in loadBalancer.network, and the node is in the cluster's network", async () => {
-    const ports = await neutron.ports(run.project.cloud);
+    const ports = await neutron.listPorts(run.project.cloud);
     expect(neutron.getPortAddress(ports.get(LOAD_BALANCER))).toMatch(/^10\.67\.0\./);
     expect(neutron.getPortAddress(ports.get(CONTROL_PLANE))).toMatch(/^10\.66\.0\./);
   });
 
   check("with packages: false, the load balancer's cloud-init installs no packages", async () => {
-    const id = (await servers(run.project.cloud)).get(LOAD_BALANCER)?.id ?? "";
+    const id = (await listServers(run.project.cloud)).get(LOAD_BALANCER)?.id ?? "";
     const firstBoot = await readUserData(run.project.admin, id);
     expect(firstBoot).toContain("haproxy.cfg");
     expect(firstBoot).not.toMatch(/^package/m);
@@ -85,7 +85,7 @@ describe("a cluster works with an external load balancer, a bastion and BIND", (
   });
 
   check("with metadataService: blocked, pods cannot reach the metadata service", async () => {
-    const id = (await servers(run.project.cloud)).get(CONTROL_PLANE)?.id ?? "";
+    const id = (await listServers(run.project.cloud)).get(CONTROL_PLANE)?.id ?? "";
     const answers = probeMetadata(id);
     expect(answers.length).toBeGreaterThan(1);
     expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 0));

@@ -5,7 +5,7 @@ import type { LabProject } from "../lab/project";
 import { useRunWith } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { getInternalAddress, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { apply, expectApply, listErrors } from "./support/apply";
 import { report } from "./support/report";
@@ -47,7 +47,7 @@ describe("an apply and status report a node whose boot waits for an extension", 
   let server: string | undefined;
 
   const status = () => run.project.commands.attempt("npm", ["run", "--silent", "status"], { cwd: run.first.directory });
-  const serverId = async () => (await servers(run.project.cloud)).get(NODE)?.id;
+  const serverId = async () => (await listServers(run.project.cloud)).get(NODE)?.id;
 
   step("the first apply fails if an extension blocks the boot, although the node is Ready", async () => {
     await run.first.prepare(run.file);

@@ -9,7 +9,7 @@ import { bumpVersion } from "../lab/versions";
 import { readCiliumRelease, type Release } from "../support/helm";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { expectApply } from "./support/apply";
@@ -163,7 +163,7 @@ describe("Cilium survives new values, upgrades and a hand-over", () => {
   const addressOf = async (node: string) => (await neutron.getNodeAddresses(run.project.cloud, [node]))[node] ?? "";
 
   const metricsAreOpen = async () => {
-    const worker = (await servers(run.project.cloud)).get(WORKER)?.id ?? "";
+    const worker = (await listServers(run.project.cloud)).get(WORKER)?.id ?? "";
     return serverReaches(worker, await addressOf(CONTROL_PLANE), METRICS.prometheus.port);
   };
 });

@@ -3,7 +3,7 @@ import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { type Applied, apply, expectApply, listErrors, parseRolloutRows } from "./support/apply";
 import { setPower, waitUntilUnreachable } from "./support/machines";
@@ -11,10 +11,10 @@ import { ProbedService } from "./support/probed-service";
 import { report, secondsSince } from "./support/report";
 import * as neutron from "../support/neutron";
 
-const controlPlane = (...numbers: number[]) => numbers.map((number) => `${CLUSTER}-control-plane-${number}`);
-const worker = (...numbers: number[]) => numbers.map((number) => `${CLUSTER}-general-${number}`);
+const nameControlPlanes = (...numbers: number[]) => numbers.map((number) => `${CLUSTER}-control-plane-${number}`);
+const nameWorkers = (...numbers: number[]) => numbers.map((number) => `${CLUSTER}-general-${number}`);
 /** The node where somebody asks the Service: it stays to the end. */
-const [PROBE_NODE = ""] = controlPlane(3);
+const [PROBE_NODE = ""] = nameControlPlanes(3);
 const OTHER_FLAVOR = "l2.c2r8.100";
 
 /** What a step changes of the pools. */
@@ -37,7 +37,7 @@ describe("nodes are removed one at a time, and replaced by name", () => {
   let probed = { calls: 0, failed: 0 };
 
   const serverIds = async () =>
-    new Map(Array.from((await servers(run.project.cloud)).values(), ({ name, id }) => [name, id]));
+    new Map(Array.from((await listServers(run.project.cloud)).values(), ({ name, id }) => [name, id]));
 
   /** Writes the changed file. */
   const change = async ({ controlPlane: ofControlPlane, general }: Change): Promise<void> => {
@@ -96,24 +96,24 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     await service.start(PROBE_NODE);
     const first = await service.readStats();
     probed = { calls: first.calls, failed: first.failed.length };
-    await expectNodes([...controlPlane(0, 1, 2, 3, 4), ...worker(0, 1, 2, 3)]);
+    await expectNodes([...nameControlPlanes(0, 1, 2, 3, 4), ...nameWorkers(0, 1, 2, 3)]);
   });
 
   step("a worker listed in `without` leaves the cluster, and no request fails", async () => {
-    await change({ general: { count: 3, without: worker(1) } });
+    await change({ general: { count: 3, without: nameWorkers(1) } });
     const plan = await run.first.tofu("plan", "-input=false");
     expect(plan).toMatch(new RegExp(`terraform_data\\.members_\\d\\["${CLUSTER}-general-1"\\] will be destroyed`));
     const applied = await expectApply(run.project, run.first);
-    expect(listDepartedNodes(applied)).toEqual(worker(1));
-    await expectNodes([...controlPlane(0, 1, 2, 3, 4), ...worker(0, 2, 3)]);
+    expect(listDepartedNodes(applied)).toEqual(nameWorkers(1));
+    await expectNodes([...nameControlPlanes(0, 1, 2, 3, 4), ...nameWorkers(0, 2, 3)]);
     await row("`count: 3, without: [e2e-general-1]`, of four workers", applied, "it leaves, the others stay");
   });
 
   step("the first and the last of five control planes leave the cluster, and no request fails", async () => {
-    await change({ controlPlane: { count: 3, without: controlPlane(0, 4) } });
+    await change({ controlPlane: { count: 3, without: nameControlPlanes(0, 4) } });
     const applied = await expectApply(run.project, run.first);
-    expect(listDepartedNodes(applied).sort()).toEqual(controlPlane(0, 4));
-    await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2, 3)]);
+    expect(listDepartedNodes(applied).sort()).toEqual(nameControlPlanes(0, 4));
+    await expectNodes([...nameControlPlanes(1, 2, 3), ...nameWorkers(0, 2, 3)]);
     await row(
       "`count: 3, without: [the first, the last]`, of five control planes",
       applied,
@@ -128,26 +128,26 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     const applied = await apply(run.project, run.first);
     const [output = ""] = listErrors(applied);
     expect([applied.code, output]).toEqual([1, expect.stringContaining("a disruption budget keeps default/web-")]);
-    await client.kubectl("get", "node", ...worker(3));
+    await client.kubectl("get", "node", ...nameWorkers(3));
     await row("a worker whose pods a disruption budget keeps", applied, output.replace(/web-\S+/g, "web-…"));
     await service.setMinAvailable(2);
     const again = await expectApply(run.project, run.first);
     await run.first.synth(file);
-    await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2)]);
+    await expectNodes([...nameControlPlanes(1, 2, 3), ...nameWorkers(0, 2)]);
     await row("the same, when the budget lets one go", again, "it leaves");
   });
 
   step("`replace` gives new servers to one control plane and to a whole pool with a new flavor", async () => {
-    const replaced = [...controlPlane(1), ...worker(0, 2)];
+    const replaced = [...nameControlPlanes(1), ...nameWorkers(0, 2)];
     await change({
-      controlPlane: { replace: { [controlPlane(1)[0] ?? ""]: 1 } },
+      controlPlane: { replace: { [nameControlPlanes(1)[0] ?? ""]: 1 } },
       general: { flavor: OTHER_FLAVOR, replace: { all: 1 } },
     });
     const applied = await expectApply(run.project, run.first);
     expect(listDepartedNodes(applied).sort()).toEqual(replaced);
-    await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2)], replaced);
-    const all = await servers(run.project.cloud);
-    expect(worker(0, 2).map((name) => all.get(name)?.flavor.original_name)).toEqual([OTHER_FLAVOR, OTHER_FLAVOR]);
+    await expectNodes([...nameControlPlanes(1, 2, 3), ...nameWorkers(0, 2)], replaced);
+    const all = await listServers(run.project.cloud);
+    expect(nameWorkers(0, 2).map((name) => all.get(name)?.flavor.original_name)).toEqual([OTHER_FLAVOR, OTHER_FLAVOR]);
     await row(
       "`replace` of the first control plane, and of `all` workers with another `flavor`",
       applied,
@@ -156,17 +156,17 @@ describe("nodes are removed one at a time, and replaced by name", () => {
   });
 
   step("`replace` gives a new server to a control plane that is down", async () => {
-    const [dead = ""] = controlPlane(2);
+    const [dead = ""] = nameControlPlanes(2);
     await setPower(run.project.cloud, dead, "stop");
     await waitUntilUnreachable(run.project, dead);
     await change({ controlPlane: { replace: { [dead]: 1 } } });
     const applied = await expectApply(run.project, run.first, ["-refresh=false"]);
-    await expectNodes([...controlPlane(1, 2, 3), ...worker(0, 2)], [dead]);
+    await expectNodes([...nameControlPlanes(1, 2, 3), ...nameWorkers(0, 2)], [dead]);
     await row("`replace` of a control plane that is down", applied, "the others take it out of etcd", true);
   });
 
   step("a worker that is down is removed only with FORCE_NODES", async () => {
-    const [dead = ""] = worker(2);
+    const [dead = ""] = nameWorkers(2);
     await setPower(run.project.cloud, dead, "stop");
     await client.wait(180, "--for=condition=Ready=Unknown", `node/${dead}`);
     await change({ general: { count: 1 } });
@@ -176,7 +176,7 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     await row("a worker that is down", refused, output, true);
     const applied = await forcing(dead);
     expect(applied.code).toBe(0);
-    await expectNodes([...controlPlane(1, 2, 3), ...worker(0)]);
+    await expectNodes([...nameControlPlanes(1, 2, 3), ...nameWorkers(0)]);
     // All of its pods may have been there.
     await service.waitForRecovery();
     await row("the same with `FORCE_NODES`", applied, "it goes as it is", true);
@@ -188,13 +188,13 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     file = { ...file, workers: { renamed: { ...general, replace: {}, without: [] } } };
     await run.first.synth(file);
     const applied = await expectApply(run.project, run.first);
-    expect(listDepartedNodes(applied)).toEqual(worker(0));
-    await expectNodes([...controlPlane(1, 2, 3), `${CLUSTER}-renamed-0`]);
+    expect(listDepartedNodes(applied)).toEqual(nameWorkers(0));
+    await expectNodes([...nameControlPlanes(1, 2, 3), `${CLUSTER}-renamed-0`]);
     await row("a pool renamed", applied, "the new node comes, the old one leaves");
   });
 
   step("a destroy with all control planes down leaves nothing behind", async () => {
-    for (const name of controlPlane(1, 2, 3)) await setPower(run.project.cloud, name, "stop");
+    for (const name of nameControlPlanes(1, 2, 3)) await setPower(run.project.cloud, name, "stop");
     const start = Date.now();
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
     rows.push(["`tofu destroy`, all control planes down", `${secondsSince(start)}s`, "nobody is waited for", "-"]);

@@ -8,13 +8,13 @@ import { useRun } from "../lab/run";
 import { readPublicOutputs, search } from "../lab/secrets";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady, type Node } from "../support/kubernetes";
-import { readUserData, servers } from "../support/nova";
+import { readUserData, listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
 import { expectOperatorInHeader, HEADER_POD, renderHeaderService } from "./support/proxy-protocol";
 import { report } from "./support/report";
 import { serveTexts, type TextServer } from "./support/text-server";
-import { volumes } from "./support/volumes";
+import { listVolumes } from "./support/volumes";
 import { makeZones, removeZones, ZONES } from "./support/zones";
 import * as neutron from "../support/neutron";
 
@@ -70,7 +70,7 @@ describe("a cluster works with data volumes, zones and several pools", () => {
   });
 
   check("each server is in its configured zone, and boots from a volume or a local disk as configured", async () => {
-    const all = await servers(run.project.cloud);
+    const all = await listServers(run.project.cloud);
     const seen = [...all.values()].map((server) => [
       server.name,
       server["OS-EXT-AZ:availability_zone"],
@@ -85,9 +85,9 @@ describe("a cluster works with data volumes, zones and several pools", () => {
   });
 
   check("each volume has its configured size and zone, and is attached to its server", async () => {
-    const all = await servers(run.project.cloud);
+    const all = await listServers(run.project.cloud);
     const nameOf = (id: string | undefined) => [...all.values()].find((server) => server.id === id)?.name;
-    const seen = (await volumes(run.project.cloud)).map(
+    const seen = (await listVolumes(run.project.cloud)).map(
       ({ name, size, availability_zone: zone, attachments, bootable }) =>
         [name, size, zone, nameOf(attachments[0]?.server_id), bootable].join(" "),
     );
@@ -138,7 +138,7 @@ describe("a cluster works with data volumes, zones and several pools", () => {
   check(
     "a secret patch's password is in the machine configs, but not in the state, cdktf.out or the logs",
     async () => {
-      const all = await servers(run.project.cloud);
+      const all = await listServers(run.project.cloud);
       for (const name of NODES) {
         expect(await readUserData(run.project.admin, all.get(name)?.id ?? "")).toContain(PASSWORD);
       }
@@ -186,7 +186,7 @@ describe("a cluster works with data volumes, zones and several pools", () => {
     await run.first.tofu(...end);
     const kept = [`${GENERAL}-cache`, `${STORAGE}-data`];
     expect(await takeInventory(run.project.cloud)).toEqual({ ...run.before, volumes: kept });
-    for (const { id } of await volumes(run.project.cloud)) {
+    for (const { id } of await listVolumes(run.project.cloud)) {
       await run.project.cloud.send("DELETE", "volumev3", `/volumes/${id}`);
     }
   });

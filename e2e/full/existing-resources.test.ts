@@ -6,7 +6,7 @@ import { useRun } from "../lab/run";
 import { bumpVersion } from "../lab/versions";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { listServerGroups, type Server, servers } from "../support/nova";
+import { listServerGroups, type Server, listServers } from "../support/nova";
 import { probeMetadata } from "../support/pods";
 import { createScenario } from "../support/scenario";
 import { apply, expectApply } from "./support/apply";
@@ -56,13 +56,13 @@ describe("a cluster uses an existing image and network, by name and by ID", () =
     expect([...objects]).toEqual([STATE]);
     client = run.first.client();
     await client.wait(180, "--for=condition=Ready", `node/${CONTROL_PLANE}`);
-    made = (await servers(run.project.cloud)).get(CONTROL_PLANE);
+    made = (await listServers(run.project.cloud)).get(CONTROL_PLANE);
     rows.push(["image and network by name, one control plane", "Ready", applied.seconds]);
   });
 
   check("the control plane boots from the named image, in the named network", async () => {
     expect(made?.image).toMatchObject({ id: await imageId(IMAGES[0]) });
-    expect((await neutron.ports(run.project.cloud)).get(CONTROL_PLANE)).toMatchObject({ network_id: network.id });
+    expect((await neutron.listPorts(run.project.cloud)).get(CONTROL_PLANE)).toMatchObject({ network_id: network.id });
   });
 
   check("without a config drive, the metadata service answers the node", () => {
@@ -106,10 +106,10 @@ describe("a cluster uses an existing image and network, by name and by ID", () =
   });
 
   check("a new worker boots from the changed image, and the control plane keeps its server", async () => {
-    const all = await servers(run.project.cloud);
+    const all = await listServers(run.project.cloud);
     expect(all.get(WORKER)?.image).toMatchObject({ id: await imageId(IMAGES[1]) });
     expect(all.get(CONTROL_PLANE)).toMatchObject({ id: made?.id, image: made?.image });
-    expect((await neutron.ports(run.project.cloud)).get(WORKER)).toMatchObject({ network_id: network.id });
+    expect((await neutron.listPorts(run.project.cloud)).get(WORKER)).toMatchObject({ network_id: network.id });
   });
 
   check(

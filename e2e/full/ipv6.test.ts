@@ -8,7 +8,7 @@ import { IPV6, reaches, serverReaches } from "../lab/reach";
 import { useRunWith } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, getInternalAddress } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createResource } from "../support/openstack";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
@@ -104,7 +104,7 @@ describe("without floating IPs and Octavia, the APIs are reached by IPv6 and Ser
     await run.first.prepare(run.file);
     rows.push(["the cluster is created", (await expectApply(run.project, run.first)).seconds]);
     client = run.first.client();
-    ports = await neutron.ports(run.project.cloud);
+    ports = await neutron.listPorts(run.project.cloud);
     loadBalancerIpv6 = neutron.getPortAddress(ports.get(`${CLUSTER}-lb`), 6);
     const manifest = join(run.project.directory, "objects.yaml");
     const { httpNodePort: http, httpsNodePort: https } = NODE_PORTS;
@@ -246,7 +246,7 @@ describe("without floating IPs and Octavia, the APIs are reached by IPv6 and Ser
     const askEach = (...args: string[]) =>
       Promise.all(NODES.map((name) => client.talosctl("-n", ipv4Of(name), ...args)));
     return {
-      servers: Array.from(await servers(run.project.cloud), ([, { id }]) => id).sort(),
+      servers: Array.from(await listServers(run.project.cloud), ([, { id }]) => id).sort(),
       boots: await askEach("read", "/proc/sys/kernel/random/boot_id"),
       // The table has the version of the config, and none of its secrets.
       configs: await askEach("get", "machineconfig", "v1alpha1", "-o", "table"),

@@ -5,7 +5,7 @@ import { CLUSTER, CONTROL_PLANES, getFqdn, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { listFiles } from "../lab/secrets";
 import { isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { probeMetadata } from "../support/pods";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
@@ -159,7 +159,7 @@ describe("no key leaks into files, logs or pods", () => {
   const addresses = () => neutron.getNodeAddresses(run.project.cloud, [CONTROL_PLANES[0] ?? "", WORKERS[0] ?? ""]);
 
   const askFromPods = async () => {
-    const all = await servers(run.project.cloud);
+    const all = await listServers(run.project.cloud);
     return [CONTROL_PLANES[0], WORKERS[0]].map((name) => probeMetadata(all.get(name ?? "")?.id ?? ""));
   };
 

@@ -3,7 +3,7 @@ import { CLUSTER } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import { type Inventory, takeInventory } from "../support/inventory";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
 import { createExistingNetwork } from "./support/existing-network";
@@ -108,7 +108,7 @@ describe("a destroy removes what Kubernetes has made in the cloud, and nothing o
     const { cloud } = run.project;
     await makeService(cloud, CLUSTER, await findClusterSubnet(cloud, CLUSTER));
     await makeClaim(cloud, CLUSTER, "deleted");
-    for (const name of (await servers(cloud)).keys()) await switchOff(cloud, name);
+    for (const name of (await listServers(cloud)).keys()) await switchOff(cloud, name);
     await destroy("all servers are off");
     await expectLeft(["kept-volume"], ["kept-snapshot"]);
     report(

@@ -5,7 +5,7 @@ import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import type { ClusterClient } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { findAddress } from "./support/addresses";
@@ -140,7 +140,7 @@ describe("traffic through the load balancer continues during changes", () => {
     const lost = await adoptLost();
     // The provider reads no server that Nova still builds.
     await waitUntil("the servers to be built", 120, async () =>
-      [...(await servers(run.project.cloud)).values()].some(({ status }) => status === "BUILD") ? undefined : true,
+      [...(await listServers(run.project.cloud)).values()].some(({ status }) => status === "BUILD") ? undefined : true,
     );
     await destroy("an apply ended by one Ctrl-C while servers were made", lost);
   });

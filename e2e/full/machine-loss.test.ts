@@ -5,7 +5,7 @@ import { serverReaches } from "../lab/reach";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { ApiCalls } from "./support/api-calls";
@@ -58,7 +58,7 @@ describe("a cluster survives the loss of any one machine, behind each kind of lo
     );
 
     step("the API stays available while each server is switched off and on again", async () => {
-      for (const machine of [...(await servers(run.project.cloud)).keys()].sort()) {
+      for (const machine of [...(await listServers(run.project.cloud)).keys()].sort()) {
         const { failed } = await monitor.observe(`${machine} is switched off`, () =>
           switchOff(run.project.cloud, machine),
         );
@@ -85,7 +85,7 @@ describe("a cluster survives the loss of any one machine, behind each kind of lo
   /** Every machine serves the API: load balancers, and control planes, which do so with their own member of etcd only. */
   const waitForAllMachines = () =>
     waitUntil("all machines to run again", 300, async () => {
-      const all = await servers(run.project.cloud);
+      const all = await listServers(run.project.cloud);
       const addresses = Object.values(await neutron.getNodeAddresses(run.project.cloud, [...all.keys()]));
       const probeServer = all.get(CONTROL_PLANES[0] ?? "")?.id ?? "";
       if (!addresses.every((address) => serverReaches(probeServer, address, 6443))) return undefined;

@@ -16,7 +16,7 @@ const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const SHIPPED = join(__dirname, "..", "..", "manifests", "metrics-server.yaml");
 
 /** Somebody's tool: what it says of itself, and settings that people change. */
-const tool = (version: string, color = "blue") => `apiVersion: v1
+const formatToolManifest = (version: string, color = "blue") => `apiVersion: v1
 kind: ConfigMap
 metadata: { name: tool, namespace: default }
 data: { version: "${version}", color: ${color} }
@@ -39,10 +39,10 @@ describe("manifests follow the cluster file, keep edits, and can be handed over"
   step("one apply installs a manifest from a URL, and the shipped metrics-server", async () => {
     client = run.first.client();
     texts = await serveTexts({
-      "v1.0.0/tool.yaml": tool("1.0.0"),
-      "v1.1.0/tool.yaml": tool("1.1.0"),
-      "v1.2.0/tool.yaml": tool("1.2.0"),
-      "v1.3.0/tool.yaml": tool("1.3.0", "green"),
+      "v1.0.0/tool.yaml": formatToolManifest("1.0.0"),
+      "v1.1.0/tool.yaml": formatToolManifest("1.1.0"),
+      "v1.2.0/tool.yaml": formatToolManifest("1.2.0"),
+      "v1.3.0/tool.yaml": formatToolManifest("1.3.0", "green"),
     });
     await apply("installed", "v1.0.0");
     expect(await settings("tool")).toEqual({ version: "1.0.0", color: "blue" });

@@ -19,7 +19,7 @@ import { listObjects, makeObjects } from "./support/objects";
 import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
 import { SteadyRequests } from "./support/steady-requests";
-import { volumes } from "./support/volumes";
+import { listVolumes } from "./support/volumes";
 import * as neutron from "../support/neutron";
 
 const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
@@ -41,7 +41,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
 
   const data = async () => ({
     objects: await listObjects(client),
-    volumes: (await volumes(run.project.cloud))
+    volumes: (await listVolumes(run.project.cloud))
       .map(({ id, attachments }) => `${id} ${attachments[0]?.server_id}`)
       .sort(),
   });

@@ -6,7 +6,7 @@ import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { apply, listErrors } from "./support/apply";
 import { createFreshRunner } from "./support/fresh-runner";
@@ -98,14 +98,14 @@ describe("a DNS command creates records, and keeps those that it did not create"
   step("a plan of a cluster with dns.kind command shows no changes", () => run.first.expectNoDiff());
 
   step("removing DNS names from the file deletes the wildcard, but keeps a record that points elsewhere", async () => {
-    const before = (await servers(run.project.cloud)).get(CONTROL_PLANE)?.id;
+    const before = (await listServers(run.project.cloud)).get(CONTROL_PLANE)?.id;
     await zone.set(more(), [FOREIGN]);
     file = { ...file, dns: program() };
     await run.first.prepare(file);
     const ended = await applied(run.first);
     expect(ended).toMatchObject({ code: 0 });
     expect(await readOutput()).toEqual({ own: [`${TTL} ${address}`], more: [`60 ${FOREIGN}`], wildcard: [] });
-    expect((await servers(run.project.cloud)).get(CONTROL_PLANE)?.id).toBe(before);
+    expect((await listServers(run.project.cloud)).get(CONTROL_PLANE)?.id).toBe(before);
     rows.push(["`names` and `wildcard` taken out", "the cluster's records go, no server does", ended.seconds]);
   });
 

@@ -4,7 +4,7 @@ import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { getInternalAddress } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createResource, findId } from "../support/openstack";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
@@ -119,12 +119,12 @@ describe("a cluster uses an existing router, resources by ID and shared ports", 
   });
 
   check("a worker has its fixed address as InternalIP, and a second port in the storage network", async () => {
-    const ports = await neutron.ports(run.project.cloud);
+    const ports = await neutron.listPorts(run.project.cloud);
     const [own, further] = [ports.get(WORKER), ports.get(`${WORKER}-disks`)];
     expect(neutron.getPortAddress(own)).toBe(ADDRESS);
     expect(neutron.getPortAddress(further)).toMatch(/^10\.68\.0\./);
     expect(further?.port_security_enabled).toBe(false);
-    expect(further?.device_id).toBe((await servers(run.project.cloud)).get(WORKER)?.id);
+    expect(further?.device_id).toBe((await listServers(run.project.cloud)).get(WORKER)?.id);
     expect(getInternalAddress((await run.first.client().nodes()).get(WORKER))).toBe(ADDRESS);
   });
 
@@ -188,7 +188,7 @@ describe("a cluster uses an existing router, resources by ID and shared ports", 
   }
 
   async function worker(): Promise<neutron.Port> {
-    const port = (await neutron.ports(run.project.cloud)).get(WORKER);
+    const port = (await neutron.listPorts(run.project.cloud)).get(WORKER);
     if (port === undefined) throw new Error(`${WORKER} has no port`);
     return port;
   }

@@ -7,11 +7,11 @@ import { useRun } from "../lab/run";
 import { readPublicOutputs, search } from "../lab/secrets";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady, type Node } from "../support/kubernetes";
-import { parseMachineConfig, readUserData, servers } from "../support/nova";
+import { parseMachineConfig, readUserData, listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
 import { report } from "./support/report";
-import { volumes } from "./support/volumes";
+import { listVolumes } from "./support/volumes";
 
 const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const WORKER = `${CLUSTER}-general-0`;
@@ -75,13 +75,16 @@ describe("nodes use the services of their environment, and control planes run wo
   });
 
   check("a control plane's data volume is attached to its server", async () => {
-    const server = (await servers(run.project.cloud)).get(CONTROL_PLANE);
-    const seen = (await volumes(run.project.cloud)).map(({ name, attachments }) => [name, attachments[0]?.server_id]);
+    const server = (await listServers(run.project.cloud)).get(CONTROL_PLANE);
+    const seen = (await listVolumes(run.project.cloud)).map(({ name, attachments }) => [
+      name,
+      attachments[0]?.server_id,
+    ]);
     expect(seen).toEqual([[`${CONTROL_PLANE}-registry`, server?.id]]);
   });
 
   check("each pool boots its own image, and its servers have the configured metadata", async () => {
-    const all = await servers(run.project.cloud);
+    const all = await listServers(run.project.cloud);
     const [first, second] = [all.get(CONTROL_PLANE), all.get(WORKER)];
     expect(first?.image).not.toEqual(second?.image);
     expect(first?.metadata).toMatchObject({ team: "platform", pool: "control-plane" });
@@ -90,7 +93,7 @@ describe("nodes use the services of their environment, and control planes run wo
 
   check("a registry password is in the machine config, but not in the state, cdktf.out or the logs", async () => {
     const auth = Buffer.from(`robot:${PASSWORD}`).toString("base64");
-    const all = await servers(run.project.cloud);
+    const all = await listServers(run.project.cloud);
     const { main, others } = parseMachineConfig(await readUserData(run.project.admin, all.get(WORKER)?.id ?? ""));
     expect(others.get("RegistryAuthConfig")).toMatchObject({ name: REGISTRY, auth });
     expect(main.machine.certSANs).toContain(TUNNEL);

@@ -6,7 +6,7 @@ import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { ApiCalls } from "./support/api-calls";
 import { expectApply } from "./support/apply";
@@ -38,7 +38,7 @@ describe("the APIs work behind Octavia, behind HAProxy, and without a load balan
     await run.first.expectNoDiff();
   };
   const idsOfNodes = async () => {
-    const found = await servers(run.project.cloud);
+    const found = await listServers(run.project.cloud);
     return NODES.map((name) => found.get(name)?.id);
   };
 
@@ -56,7 +56,7 @@ describe("the APIs work behind Octavia, behind HAProxy, and without a load balan
     await expectReady(NODES);
     address = await neutron.getFloatingIp(run.project.cloud);
     nodeIds = await idsOfNodes();
-    expect(Object.keys(Object.fromEntries(await servers(run.project.cloud))).sort()).toEqual(NODES);
+    expect(Object.keys(Object.fromEntries(await listServers(run.project.cloud))).sort()).toEqual(NODES);
     made.push(["`loadBalancer.kind: octavia`", "Ready", seconds]);
   });
 

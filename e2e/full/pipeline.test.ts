@@ -12,7 +12,7 @@ import * as neutron from "../support/neutron";
 
 const WORKERS = [0, 1].map((index) => `${CLUSTER}-general-${index}`);
 const [FIRST = "", SECOND = ""] = WORKERS;
-const sysctls = (value: string) => ({ machine: { sysctls: { "vm.max_map_count": value } } });
+const buildSysctlPatch = (value: string) => ({ machine: { sysctls: { "vm.max_map_count": value } } });
 
 describe("a pipeline works with a fresh clone for each job", () => {
   const scenario = createScenario();
@@ -51,7 +51,7 @@ describe("a pipeline works with a fresh clone for each job", () => {
   };
   const withWorkerPatch = (value: string): ClusterFile => ({
     ...file,
-    patches: { ...file.patches, worker: [sysctls(value)] },
+    patches: { ...file.patches, worker: [buildSysctlPatch(value)] },
   });
 
   step("the plan and apply jobs create a cluster from a Git repository", async () => {
@@ -147,7 +147,7 @@ describe("a pipeline works with a fresh clone for each job", () => {
   check("the nightly job reports a machine config that was changed by hand", async () => {
     const { [FIRST]: address = "" } = await neutron.getNodeAddresses(run.project.cloud, WORKERS);
     const patch = (value: string) =>
-      client.talosctl("-n", address, "patch", "machineconfig", "--patch", JSON.stringify(sysctls(value)));
+      client.talosctl("-n", address, "patch", "machineconfig", "--patch", JSON.stringify(buildSysctlPatch(value)));
     await patch("262146");
     const night = await job("a sysctl of a node changed by hand", "nightly");
     await patch("262145");

@@ -6,7 +6,7 @@ import { CLUSTER, CONTROL_PLANES, NODES, WORKERS } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, getInternalAddress } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
 import { expectNodes } from "./support/expect-nodes";
@@ -34,7 +34,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
   };
   const addressOf = async (name: string) => getInternalAddress((await client.nodes()).get(name)) ?? "";
   const ids = async () =>
-    Object.fromEntries(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]));
+    Object.fromEntries(Array.from(await listServers(run.project.cloud), ([name, { id }]) => [name, id]));
   /** From Talos: the kubelets of the lab all report the boot ID of the machine. */
   const boots = async () => {
     const addresses = [...(await client.nodes()).values()].map((node) => getInternalAddress(node) ?? "");

@@ -7,12 +7,12 @@ import { useRunWith } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { isReady } from "../support/kubernetes";
 import { getNodeAddresses } from "../support/neutron";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
 import { killApply, unlock } from "./support/kill";
 import { checkOutRelease, IMAGE, prepareReleases, RELEASE_DEFAULTS, RELEASED } from "./support/releases";
-import { volumes as listVolumes } from "./support/volumes";
+import { listVolumes } from "./support/volumes";
 
 /** What costs users a node, an address or data when a plan takes it away. */
 const STATEFUL_RESOURCES =
@@ -83,7 +83,7 @@ describe.each(Object.entries(RELEASED))("a cluster made with %s", (_, commit) =>
     }
   });
 
-  const ids = async () => Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id]);
+  const ids = async () => Array.from(await listServers(run.project.cloud), ([name, { id }]) => [name, id]);
 
   /** Pods of DaemonSets, which stay with their node, and how often their containers have started. */
   const listDaemonSetPods = async () => {
@@ -133,12 +133,12 @@ describe.each(KILLS)("$what by $commit is killed", ({ commit, moment, isChange }
     const begun = await killApply(run.project, released, moment, "all");
     if (begun.moment === undefined) throw new Error(`this apply ended before its moment:\n${begun.text}`);
     await unlock(run.project, released);
-    const made = await servers(run.project.cloud);
+    const made = await listServers(run.project.cloud);
 
     run.first.copySecretsFrom(released);
     await run.first.prepare(file);
     await expectApply(run.project, run.first);
-    expect([...(await servers(run.project.cloud)).values()].map(({ id }) => id).sort()).toEqual(
+    expect([...(await listServers(run.project.cloud)).values()].map(({ id }) => id).sort()).toEqual(
       [...made.values()].map(({ id }) => id).sort(),
     );
     // The machine that had the cluster made has its kubeconfig.

@@ -3,7 +3,7 @@ import { CLUSTER, CONTROL_PLANES } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { ApiCalls } from "./support/api-calls";
 import { type Applied, apply, expectApply, listErrors } from "./support/apply";
@@ -29,7 +29,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
   /** The cluster file with these patches of control planes. */
   const patched = (controlPlane: readonly object[], more: Partial<ClusterFile> = {}): ClusterFile =>
     ({ ...file, ...more, patches: { ...file.patches, controlPlane } }) as ClusterFile;
-  const serverIds = async () => Array.from((await servers(run.project.cloud)).values(), ({ id }) => id).sort();
+  const serverIds = async () => Array.from((await listServers(run.project.cloud)).values(), ({ id }) => id).sort();
   /** Which control planes have a text in their machine config. */
   const findNodesWith = async (text: string) => {
     const addresses = await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES);

@@ -6,7 +6,7 @@ import { OPERATOR } from "../lab/project";
 import { useRunWith } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import type { ClusterClient } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { expectApply } from "./support/apply";
@@ -94,7 +94,7 @@ describe("Services get addresses on a cloud without Octavia", () => {
   });
 
   step("enabling Cilium load balancer addresses on a running cluster keeps its servers", async () => {
-    const before = await servers(run.project.cloud);
+    const before = await listServers(run.project.cloud);
     file = {
       ...file,
       cloudProvider: { loadBalancers: { kind: "cilium", addresses: ADDRESSES } },
@@ -104,7 +104,7 @@ describe("Services get addresses on a cloud without Octavia", () => {
     const { seconds } = await expectApply(run.project, run.first);
     rows.push([`it gets ${ADDRESSES} addresses`, seconds, "-"]);
     const ids = (all: typeof before) => [...all.values()].map(({ id }) => id).sort();
-    expect(ids(await servers(run.project.cloud))).toEqual(ids(before));
+    expect(ids(await listServers(run.project.cloud))).toEqual(ids(before));
     await run.first.expectNoDiff();
   });
 

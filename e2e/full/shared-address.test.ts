@@ -5,7 +5,7 @@ import { hasAddress } from "../lab/reach";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { ApiCalls } from "./support/api-calls";
@@ -29,8 +29,8 @@ describe("control planes share a virtual address, without a load balancer", () =
 
   /** The control plane that has the address now; undefined while none has it. */
   const holder = async () => {
-    const shared = neutron.getPortAddress((await neutron.ports(run.project.cloud)).get(`${CLUSTER}-lb`));
-    const all = await servers(run.project.cloud);
+    const shared = neutron.getPortAddress((await neutron.listPorts(run.project.cloud)).get(`${CLUSTER}-lb`));
+    const all = await listServers(run.project.cloud);
     return CONTROL_PLANES.find((name) => hasAddress(all.get(name)?.id ?? "", shared));
   };
 

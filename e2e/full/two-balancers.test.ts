@@ -4,7 +4,7 @@ import { OPERATOR } from "../lab/project";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { ApiCalls } from "./support/api-calls";
 import { expectApply } from "./support/apply";
@@ -28,7 +28,7 @@ describe("two load balancers share a virtual address", () => {
 
   const holder = async () => (await runOnLoadBalancer(run.project, "hostname")).trim();
   const nodeIds = async () => {
-    const all = await servers(run.project.cloud);
+    const all = await listServers(run.project.cloud);
     return NODES.map((name) => all.get(name)?.id);
   };
 
@@ -52,7 +52,7 @@ describe("two load balancers share a virtual address", () => {
     await monitor.observe("1 → 2, an apply", () => expectApply(run.project, run.first));
     expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
     expect(await nodeIds()).toEqual(before);
-    expect([...(await servers(run.project.cloud)).keys()].sort()).toEqual([...NODES, ...BALANCERS].sort());
+    expect([...(await listServers(run.project.cloud)).keys()].sort()).toEqual([...NODES, ...BALANCERS].sort());
     await run.first.expectNoDiff();
   });
 

@@ -13,7 +13,7 @@ import { readCommandBlocks } from "./support/manual";
 import { applyObjects } from "./support/objects";
 import { report, secondsSince } from "./support/report";
 import { openTlsStore, type TlsStore } from "./support/tls-store";
-import { volumes } from "./support/volumes";
+import { listVolumes } from "./support/volumes";
 
 const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 const [MAKE_KEY = "", INSTALL = "", BACK_UP = "", RESTORE = ""] = readCommandBlocks(
@@ -98,7 +98,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
   step("Velero restores a deleted namespace with the data of its volumes", async () => {
     await run.first.client().kubectl("delete", "namespace", NAMESPACE, "--wait=false");
     await waitUntil("the volumes to be gone", 300, async () => {
-      return (await volumes(run.project.cloud)).length === 0 || undefined;
+      return (await listVolumes(run.project.cloud)).length === 0 || undefined;
     });
     await run.first.client().wait(120, "--for=delete", `namespace/${NAMESPACE}`);
     await expectCompleted("the namespace is restored", RESTORE);

@@ -5,7 +5,7 @@ import { type Schematic, schematicId } from "../../constructs/machine/schematic"
 import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
-import { type Server, servers } from "../support/nova";
+import { type Server, listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { expectApply } from "./support/apply";
@@ -92,7 +92,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
         timeouts: { ...timeouts, ...SLOW },
       });
       await interruptApply(run.project, run.first, /the Kubernetes API on https/, 0, "Ctrl-C", []);
-      address = neutron.getPortAddress((await neutron.ports(run.project.cloud)).get(CONTROL_PLANE));
+      address = neutron.getPortAddress((await neutron.listPorts(run.project.cloud)).get(CONTROL_PLANE));
     });
 
     check("Talos in a VM detects the openstack platform, and uses the server's name as its hostname", async () => {
@@ -145,7 +145,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
     timed("an apply creates a worker VM, and a pod writes to its data volume", async () => {
       await run.first.prepare(fileWith(FIRST));
       await expectApply(run.project, run.first);
-      address = neutron.getPortAddress((await neutron.ports(run.project.cloud)).get(WORKER));
+      address = neutron.getPortAddress((await neutron.listPorts(run.project.cloud)).get(WORKER));
       const manifest = join(run.project.directory, "writer.json");
       writeFileSync(manifest, JSON.stringify(WRITER));
       const client = run.first.client();
@@ -200,7 +200,7 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
   });
 
   async function getServer(name: string): Promise<Server> {
-    const server = (await servers(run.project.cloud)).get(name);
+    const server = (await listServers(run.project.cloud)).get(name);
     if (server === undefined) throw new Error(`${name} has no server`);
     return server;
   }

@@ -34,14 +34,14 @@ export interface LabProject {
 /** The machines' resolver, which also knows the zones of Designate; and the operator's address, as the machines see it. */
 export const OPERATOR = "203.0.113.253";
 
-const cloudsFile = (project: string) => join(getLabDirectory(), "clouds.d", `${project}.yaml`);
+const getCloudsFile = (project: string) => join(getLabDirectory(), "clouds.d", `${project}.yaml`);
 
 /** Makes a project with a key pair, an image for the load balancer, a DNS zone, EC2 credentials and a bucket. */
 export async function createProject(): Promise<LabProject> {
   deleteAbandoned();
   const { name, directory } = createRun();
   execFileSync(getLabScript("openstack", "project.sh"), ["create", name], { stdio: "ignore" });
-  const cloud = await connect(name, cloudsFile(name));
+  const cloud = await connect(name, getCloudsFile(name));
   const privateKey = await addKeyPair(cloud, name, directory);
   await addImage(cloud, { name: "debian-12" });
   const zone = `${name}.example`;
@@ -52,7 +52,7 @@ export async function createProject(): Promise<LabProject> {
   mkdirSync(join(directory, "tmp"));
   const env = {
     ...process.env,
-    OS_CLIENT_CONFIG_FILE: cloudsFile(name),
+    OS_CLIENT_CONFIG_FILE: getCloudsFile(name),
     OS_CLOUD: name,
     AWS_ACCESS_KEY_ID: credential.access,
     AWS_SECRET_ACCESS_KEY: credential.secret,
@@ -66,7 +66,7 @@ export async function createProject(): Promise<LabProject> {
     name,
     cloud,
     admin: await connect("lab-admin", join(getLabDirectory(), "clouds.yaml")),
-    cloudsFile: cloudsFile(name),
+    cloudsFile: getCloudsFile(name),
     directory,
     privateKey,
     bucket,
@@ -110,6 +110,6 @@ function deleteAbandoned(): void {
 }
 
 function deleteProject(name: string): void {
-  if (!existsSync(cloudsFile(name))) return;
+  if (!existsSync(getCloudsFile(name))) return;
   execFileSync(getLabScript("openstack", "project.sh"), ["delete", name], { stdio: "ignore" });
 }

@@ -82,11 +82,11 @@ export function listFiles(directory: string): string[] {
 }
 
 /** Files as places to look. */
-export const haystacks = (paths: readonly string[]): Haystack[] =>
+export const readHaystacks = (paths: readonly string[]): Haystack[] =>
   paths.map((name) => ({ name, text: readFileSync(name, "latin1") }));
 
 /** What an apply leaves where others may look: the state, the synthesized program, and what the commands printed. */
 export const readPublicOutputs = (project: LabProject, checkout: Checkout): Haystack[] => [
   { name: "state", text: project.bucket.get(STATE_KEY) ?? "" },
-  ...haystacks([...listFiles(join(checkout.directory, "cdktf.out")), project.commands.log]),
+  ...readHaystacks([...listFiles(join(checkout.directory, "cdktf.out")), project.commands.log]),
 ];

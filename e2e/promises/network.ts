@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CLUSTER, getFqdn, WORKERS } from "../lab/cluster";
 import { type LabProject, OPERATOR } from "../lab/project";
 import { routerReaches, serverReaches } from "../lab/reach";
-import { servers } from "../support/nova";
+import { listServers } from "../support/nova";
 import type { Scenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { NODE_PORT, type WorkloadContext } from "./pods";
@@ -49,7 +49,7 @@ export function registerNetworkChecks(
   });
 
   check("a node port that is in no access list is open on the node, and closed from outside", async () => {
-    const ids = await servers(project().cloud);
+    const ids = await listServers(project().cloud);
     const router = await neutron.getRouterId(project().cloud);
     const loadBalancer = [...ids].find(([name]) => name.endsWith("-lb"))?.[1].id ?? "";
     for (const [name, address] of Object.entries(await nodes())) {
@@ -63,7 +63,7 @@ export function registerNetworkChecks(
     const service = await context().client.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
     expect(await inPod("nslookup", "web.default.svc.cluster.local")).toContain(`Address: ${service}`);
     // Nodes have the cluster's name with the address inside the network, and since 1.14 Talos tells pods, too.
-    const inside = neutron.getPortAddress((await neutron.ports(project().cloud)).get(`${CLUSTER}-lb`));
+    const inside = neutron.getPortAddress((await neutron.listPorts(project().cloud)).get(`${CLUSTER}-lb`));
     expect(await inPod("nslookup", getFqdn(project()))).toContain(`Address: ${inside}`);
     expect(await inPod("nslookup", "quay.io")).toContain(OPERATOR);
     await expect(inPod("nslookup", `nobody.${project().zone}`)).rejects.toThrow(/NXDOMAIN|can't find/);

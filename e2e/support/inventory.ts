@@ -34,7 +34,7 @@ export async function takeInventory(cloud: Cloud): Promise<Inventory> {
     "load balancers": cloud.has("load-balancer")
       ? (await list("load-balancer", "/v2/lbaas/loadbalancers", "loadbalancers")).map(getName)
       : [],
-    recordsets: cloud.has("dns") ? await recordsets(cloud) : [],
+    recordsets: cloud.has("dns") ? await listRecordsets(cloud) : [],
   };
   for (const kind of NEUTRON) {
     found[kind] = (await list("network", `/v2.0/${kind}?${owned}`, kind.replace("-", "_"))).map(getName);
@@ -50,7 +50,7 @@ export const findDuplicates = (found: Inventory): string[] =>
 const getName = ({ name, id }: Named) => (name === undefined || name === "" ? id : name);
 
 /** Records of all zones but those that make a zone. */
-async function recordsets(cloud: Cloud): Promise<string[]> {
+async function listRecordsets(cloud: Cloud): Promise<string[]> {
   const { zones } = await cloud.get<{ zones: Named[] }>("dns", "/v2/zones");
   const all = await Promise.all(
     zones.map(({ id }) =>

@@ -36,7 +36,7 @@ export const NEITHER = "neither prefix nor group";
 const getGroupName = (group: GroupName) => `${CLUSTER}-${group}`;
 
 /** The cluster's ports by name, without those of routers and DHCP, which have none. */
-export async function ports(cloud: Cloud): Promise<Map<string, Port>> {
+export async function listPorts(cloud: Cloud): Promise<Map<string, Port>> {
   const all = (await cloud.get<{ ports: Port[] }>("network", `/v2.0/ports?project_id=${cloud.projectId}`)).ports;
   return new Map(all.filter(({ name }) => name !== "").map((port) => [port.name, port]));
 }
@@ -47,7 +47,7 @@ export const getPortAddress = (port: Port | undefined, family: 4 | 6 = 4): strin
 
 /** Addresses of the nodes' ports, by node. */
 export async function getNodeAddresses(cloud: Cloud, nodes: readonly string[]): Promise<Record<string, string>> {
-  const found = await ports(cloud);
+  const found = await listPorts(cloud);
   return Object.fromEntries(nodes.map((node) => [node, getPortAddress(found.get(node))]));
 }
 
@@ -58,7 +58,7 @@ export async function getFloatingIp(cloud: Cloud): Promise<string> {
     "network",
     path,
   );
-  const loadBalancer = (await ports(cloud)).get(`${CLUSTER}-lb`);
+  const loadBalancer = (await listPorts(cloud)).get(`${CLUSTER}-lb`);
   return floatingips.find((ip) => ip.port_id === loadBalancer?.id)?.floating_ip_address ?? "";
 }
 

@@ -25,17 +25,17 @@ export interface ServerGroup {
 }
 
 /** Servers of the project, by name. */
-export async function servers(cloud: Cloud): Promise<Map<string, Server>> {
+export async function listServers(cloud: Cloud): Promise<Map<string, Server>> {
   const { servers: all } = await cloud.get<{ servers: Server[] }>("compute", "/servers/detail");
   return new Map(all.map((server) => [server.name, server]));
 }
 
 /** Deletes servers behind OpenTofu's back, and waits until they are gone. */
 export async function deleteServers(cloud: Cloud, names: readonly string[]): Promise<void> {
-  const before = await servers(cloud);
+  const before = await listServers(cloud);
   for (const name of names) await cloud.send("DELETE", "compute", `/servers/${before.get(name)?.id ?? ""}`);
   await waitUntil("the servers to go", 120, async () => {
-    const left = await servers(cloud);
+    const left = await listServers(cloud);
     return names.every((name) => !left.has(name)) || undefined;
   });
 }

@@ -53,7 +53,9 @@ export class Cluster {
     this.nodes = input.nodes;
     this.#sharedAddress = input.sharedAddress;
     this.workDir = ensureWorkDir(input.secrets);
-    this.talos = new Talos(join(this.workDir, "talosconfig"), this.talosEndpoints, timeoutSeconds, () => this.#renewIfOld());
+    this.talos = new Talos(join(this.workDir, "talosconfig"), this.talosEndpoints, timeoutSeconds, () =>
+      this.#renewIfOld(),
+    );
     this.kubernetes = new Kubernetes(join(this.workDir, "kubeconfig"), () => this.#fetchKubeconfig(), timeoutSeconds);
   }
 

@@ -51,9 +51,9 @@ export function removeVolumes(cloud: OpenStack, cluster: string, footprint: Foot
       (one) => isMarked(one, cluster) && watch.isUsed(one) && (isOld(one) || watch.isYoungerThanItsServer(one)),
     );
     const evidence = foreign && `volume ${describeCinderResource(foreign)}`;
-    const foreign = evidence ?? (isNameUnique ? undefined : await findSameNameEvidence(cloud, cluster, footprint));
-    if (foreign !== undefined) {
-      log.info(`warning: no volume is deleted, since ${foreign} may belong to another cluster called ${cluster}`);
+    const suspect = evidence ?? (isNameUnique ? undefined : await findSameNameEvidence(cloud, cluster, footprint));
+    if (suspect !== undefined) {
+      log.info(`warning: no volume is deleted, since ${suspect} may belong to another cluster called ${cluster}`);
       return [];
     }
     isNameUnique = true;

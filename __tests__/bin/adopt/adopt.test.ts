@@ -331,9 +331,7 @@ describe("one-line errors", () => {
 
   test("adopt fails if Keystone refuses the login", async () => {
     cloud.answers.set("/identity/v3/auth/tokens", 401);
-    expect(await expectFailure()).toMatch(
-      /^error: no token from http.*: 401 stubbed error: check OS_CLOUD.*\n$/,
-    );
+    expect(await expectFailure()).toMatch(/^error: no token from http.*: 401 stubbed error: check OS_CLOUD.*\n$/);
   });
 
   test("adopt fails if the stack has a DNS record and the cloud has no DNS service", async () => {

@@ -6,7 +6,7 @@ import { send } from "../../../runtime/http";
 import { clock } from "../../../runtime/wait";
 import { good } from "../../config/good";
 import { refusal } from "../../support/operator";
-import { config } from "../../support/synth";
+import { resolveTestConfig } from "../../support/synth";
 import { buildNamespace, formatPods, formatService, KubectlCluster, NOT_READY } from "./kubectl-cluster";
 
 jest.mock("../../../runtime/http", () => ({ send: jest.fn() }));
@@ -347,7 +347,7 @@ describe("outside the cluster", () => {
     ],
     ["nothing if both options are none", {}, ["none", "none"], ["", "", ""]],
   ])("check's external DNS and egress probes target %s", (_about, changes, [outside, egress], [name, host, port]) => {
-    expect(resolveTargets(config(changes), outside, egress)).toEqual({ name, host, port });
+    expect(resolveTargets(resolveTestConfig(changes), outside, egress)).toEqual({ name, host, port });
   });
 
   test("check skips external DNS and egress, and passes, if both options are none", async () => {

@@ -5,7 +5,7 @@ import { Kubernetes } from "../../../runtime/cluster/kubernetes";
 import type { ExecResult } from "../../../runtime/exec";
 import { OK } from "../../../runtime/result";
 import { Operator } from "../../support/operator";
-import { config } from "../../support/synth";
+import { resolveTestConfig } from "../../support/synth";
 
 interface KubernetesObject {
   readonly kind: string;
@@ -52,7 +52,7 @@ export class KubectlCluster {
 
   /** Runs a check with these options, and a cluster file with these keys. */
   public check(changes: Partial<ClusterFile> = {}, outside?: string, egress?: string): Promise<ClusterCheck> {
-    const resolved = config(changes);
+    const resolved = resolveTestConfig(changes);
     return checkCluster(resolved, new Kubernetes("kubeconfig", () => Promise.resolve(OK)), {
       targets: resolveTargets(resolved, outside, egress),
       image: "docker.io/library/busybox:1",

@@ -1,7 +1,7 @@
 import { buildDiagram, type Diagram, diffDiagrams, type Fact } from "../../../bin/lib/diagram/diagram";
 import { renderDiagram } from "../../../bin/lib/diagram/svg";
 import { good } from "../../config/good";
-import { pool } from "../../support/clusters";
+import { buildPool } from "../../support/clusters";
 import { buildFile } from "../../support/synth";
 
 const access = { ...good.access, kubernetesApi: ["192.0.2.0/24"], talosApi: ["192.0.2.7/32"] };
@@ -41,11 +41,11 @@ test("the diagram shows clients reaching both an external load balancer and the 
 
 test("a diagram diff marks only what was added, removed or changed", () => {
   const network = { create: { externalNetwork: "public" } };
-  const old = buildFile({ access, network, workers: { general: pool({ count: 2 }), old: pool() } });
+  const old = buildFile({ access, network, workers: { general: buildPool({ count: 2 }), old: buildPool() } });
   const now = buildFile({
     network,
     access: { ...access, kubernetesApi: ["198.51.100.0/24"] },
-    workers: { general: pool({ count: 1, addresses: { "demo-general-0": "10.0.0.9" } }), young: pool() },
+    workers: { general: buildPool({ count: 1, addresses: { "demo-general-0": "10.0.0.9" } }), young: buildPool() },
   });
   expect(listMarks(diffDiagrams(buildDiagram(old), buildDiagram(now)))).toEqual([
     "changed nodes, was 2 × m1.large",
@@ -60,7 +60,7 @@ test("a diagram diff marks only what was added, removed or changed", () => {
 
 test("text from the cluster file is escaped in the SVG", () => {
   const flavor = `</text><script href="x">&'`;
-  const svg = renderDiagram(buildDiagram(buildFile({ workers: { general: pool({ flavor }) } })));
+  const svg = renderDiagram(buildDiagram(buildFile({ workers: { general: buildPool({ flavor }) } })));
   expect(svg).toContain(`&#60;/text&#62;&#60;script href="x"&#62;&#38;'`);
   expect(svg.match(/<(?!\/?(svg|title|style|marker|path|rect|text|tspan)\b)/g)).toBeNull();
 });

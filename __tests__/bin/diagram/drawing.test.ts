@@ -2,7 +2,7 @@ import { buildDiagram, type Diagram, diffDiagrams } from "../../../bin/lib/diagr
 import { type Drawing, layOutDiagram } from "../../../bin/lib/diagram/drawing";
 import { measureText } from "../../../bin/lib/diagram/text";
 import { good } from "../../config/good";
-import { CLUSTERS, loadBalancer, pool } from "../../support/clusters";
+import { CLUSTERS, loadBalancer, buildPool } from "../../support/clusters";
 import { buildFile } from "../../support/synth";
 
 interface Area {
@@ -27,7 +27,7 @@ const DIAGRAMS: readonly (readonly [string, () => Diagram])[] = [
         buildFile({
           loadBalancer: loadBalancer({ flavor: LONG, network: LONG, zone: LONG }),
           controlPlane: { ...good.controlPlane, flavor: "大".repeat(255), zones: [LONG, "b", "c", "d", "e"] },
-          workers: { ["w".repeat(40)]: pool({ count: 200, zones: ["b"] }) },
+          workers: { ["w".repeat(40)]: buildPool({ count: 200, zones: ["b"] }) },
         }),
       ),
   ],

@@ -8,8 +8,8 @@ import { NEW_CLUSTERS } from "../../../constructs/config/releases";
 import { loadText, parseFile } from "../../../constructs/load";
 import { updateAt, type KeyPath } from "../../../runtime/common/json";
 
-const flavor = (name: string, ram: number, disk = 40) => ({ id: name, name, vcpus: 4, ram, disk });
-const network = (name: string, isExternal: boolean, isOwn: boolean) => ({
+const buildFlavor = (name: string, ram: number, disk = 40) => ({ id: name, name, vcpus: 4, ram, disk });
+const buildNetwork = (name: string, isExternal: boolean, isOwn: boolean) => ({
   id: `id-of-${name}`,
   name,
   "router:external": isExternal,
@@ -17,8 +17,12 @@ const network = (name: string, isExternal: boolean, isOwn: boolean) => ({
   cidrs: ["10.0.7.0/24"],
 });
 const cloud: Offer = {
-  flavors: [flavor("small", 2048), flavor("huge", 65536), flavor("large", 8192)],
-  networks: [network("public", true, false), network("nodes", false, true), network("shared", false, false)],
+  flavors: [buildFlavor("small", 2048), buildFlavor("huge", 65536), buildFlavor("large", 8192)],
+  networks: [
+    buildNetwork("public", true, false),
+    buildNetwork("nodes", false, true),
+    buildNetwork("shared", false, false),
+  ],
   images: ["cirros", "debian-9", "debian-12", "ubuntu-24.04"],
   keyPairs: ["ops"],
   zones: ["az1", "az2", "az3"],
@@ -56,7 +60,7 @@ test("init turns single addresses into /32 networks", () => {
 });
 
 test("init adds root volumes for diskless flavors, and omits zones that Cinder lacks", () => {
-  const diskless = { ...cloud, flavors: [flavor("large", 8192, 0)] };
+  const diskless = { ...cloud, flavors: [buildFlavor("large", 8192, 0)] };
   expect(buildFile({}, diskless)).toMatchObject({
     loadBalancer: { rootVolume: { sizeGiB: 20 } },
     controlPlane: { flavor: "large", rootVolume: { sizeGiB: 20 } },

@@ -89,9 +89,7 @@ describe("a variable that overrides clouds.yaml", () => {
   test("preflight names the variable that overrides clouds.yaml if the login fails", async () => {
     useCloudsEntry({ auth: { project_name: "prod" } }, { OS_TOKEN: "of an earlier login" });
     testbed.cloud.answers.set("/identity/v3/auth/tokens", 401);
-    expect(await checkCredentials()).toEqual(
-      matchAttention("401 stubbed error", "unset OS_TOKEN, which overrides"),
-    );
+    expect(await checkCredentials()).toEqual(matchAttention("401 stubbed error", "unset OS_TOKEN, which overrides"));
   });
 });
 

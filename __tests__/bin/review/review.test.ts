@@ -6,16 +6,16 @@ import type { ClusterFile } from "../../../constructs/config/cluster";
 import { reviewMarkdown } from "../../../constructs/review/markdown";
 import { type PlanReview, reviewPlan } from "../../../constructs/review/review";
 import { good } from "../../config/good";
-import { pool } from "../../support/clusters";
+import { buildPool } from "../../support/clusters";
 import { buildPlan } from "../../support/plan";
 import { runProgram } from "../../support/program";
 import { ROOT } from "../../support/root";
 import { Shell } from "../../support/shell";
 import { buildFile } from "../../support/synth";
 
-const BEFORE: Partial<ClusterFile> = { workers: { general: pool() } };
+const BEFORE: Partial<ClusterFile> = { workers: { general: buildPool() } };
 const AFTER: Partial<ClusterFile> = {
-  workers: { general: pool({ count: 3 }) },
+  workers: { general: buildPool({ count: 3 }) },
   access: { ...good.access, kubernetesApi: ["0.0.0.0/0"], allowWorld: true },
 };
 

@@ -1,14 +1,14 @@
 import { buildStatusInput } from "../../../bin/lib/status/input";
 import { StoredCluster } from "../../../bin/lib/status/stored-cluster";
 import { listPools } from "../../../constructs/config/nodes";
-import { all, getStepInput, loadFileAt, synthCluster } from "../../support/synth";
+import { findAll, getStepInput, loadFileAt, synthCluster } from "../../support/synth";
 
 /** Paths, which an apply has from its stack on. */
 const OTHERS = ["secrets", "secretPatches", "registryCredentials", "output"];
 
 test("status renders machine configs from the same inputs as an apply", () => {
   const file = loadFileAt("__tests__/fixtures/full.yaml");
-  const configs = Object.entries(all(synthCluster(file), "null_resource")).filter(([name]) =>
+  const configs = Object.entries(findAll(synthCluster(file), "null_resource")).filter(([name]) =>
     name.includes("_configs_"),
   );
   const names = listPools(file.config).flatMap(({ nodes }) => nodes.map(({ name }) => name));

@@ -5,7 +5,7 @@ import { StoredCluster } from "../../../bin/lib/status/stored-cluster";
 import type { JsonObject } from "../../../bin/lib/tofu/stack";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { OK } from "../../../runtime/result";
-import { pool } from "../../support/clusters";
+import { buildPool } from "../../support/clusters";
 import { buildFile } from "../../support/synth";
 
 const NAME = "demo-general-0";
@@ -27,10 +27,13 @@ function listFindings(
   output: ObservedNode,
   changes: Partial<Sources> = {},
   server: JsonObject = SERVER,
-  poolChanges: Parameters<typeof pool>[0] = {},
+  poolChanges: Parameters<typeof buildPool>[0] = {},
   fileChanges: Partial<ClusterFile> = {},
 ) {
-  const file: Partial<ClusterFile> = { ...fileChanges, workers: { general: pool({ zones: ["az1"], ...poolChanges }) } };
+  const file: Partial<ClusterFile> = {
+    ...fileChanges,
+    workers: { general: buildPool({ zones: ["az1"], ...poolChanges }) },
+  };
   const { config } = buildFile(file);
   const stored = new StoredCluster(config, {
     version: 4,

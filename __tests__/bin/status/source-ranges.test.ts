@@ -3,10 +3,10 @@ import { type RangedService, checkSourceRanges } from "../../../bin/lib/status/s
 import { ok, err } from "../../../runtime/result";
 import { good } from "../../config/good";
 import { FakeCluster } from "../../support/fake-cluster";
-import { config } from "../../support/synth";
+import { resolveTestConfig } from "../../support/synth";
 
 const buildConfig = (provider: "ovn" | "amphora", ...nodePorts: string[]) =>
-  config({
+  resolveTestConfig({
     network: { name: "nodes", cidr: "10.0.0.0/24" },
     access: { ...good.access, nodePorts, allowWorld: nodePorts.includes("0.0.0.0/0") },
     cloudProvider: { loadBalancers: { provider } },

@@ -1,6 +1,6 @@
 import type { LoadBalancerSource } from "../../../constructs/contracts";
 import { SecurityGroups, type SecurityGroupsProps } from "../../../constructs/openstack/firewall/groups";
-import { all, getBlockName, only, resolve, synth } from "../../support/synth";
+import { findAll, getBlockName, findOnly, resolve, synth } from "../../support/synth";
 
 const ADMINS = ["192.0.2.0/24"];
 const ACCESS = { kubernetesApi: ADMINS, talosApi: ADMINS, ssh: ADMINS, ingress: [] };
@@ -19,7 +19,7 @@ function synthGroups(loadBalancer: LoadBalancerSource = "security-group", cni: "
 
 test("security groups are named after the cluster and omit Neutron's default rules", () => {
   const { json } = synthGroups();
-  const made = Object.values(all(json, "openstack_networking_secgroup_v2"));
+  const made = Object.values(findAll(json, "openstack_networking_secgroup_v2"));
   expect(made.map(({ name }) => name).sort()).toEqual(["demo-control-plane", "demo-load-balancer", "demo-nodes"]);
   expect(made.map((group) => group["delete_default_rules"])).toEqual([true, true, true]);
 });
@@ -34,14 +34,14 @@ test("control planes get the nodes group and their own; workers and the load bal
 });
 
 test("every security group rule has either a remote network or a remote group", () => {
-  for (const [name, rule] of Object.entries(all(synthGroups().json, "openstack_networking_secgroup_rule_v2"))) {
+  for (const [name, rule] of Object.entries(findAll(synthGroups().json, "openstack_networking_secgroup_rule_v2"))) {
     const remotes = ["remote_ip_prefix", "remote_group_id"].filter((key) => rule[key] !== undefined);
     expect([name, remotes.length]).toEqual([name, 1]);
   }
 });
 
 test("a rule for all ports has no port range, which is how Neutron stores it", () => {
-  const rule = only(
+  const rule = findOnly(
     synthGroups("security-group", "none").json,
     "openstack_networking_secgroup_rule_v2",
     "ingress-any-tcp",
@@ -52,7 +52,7 @@ test("a rule for all ports has no port range, which is how Neutron stores it", (
 
 test("a security group rule has its group, source, protocol and port range", () => {
   const { json, id } = synthGroups();
-  expect(only(json, "openstack_networking_secgroup_rule_v2", "control-plane_ingress-etcd")).toMatchObject({
+  expect(findOnly(json, "openstack_networking_secgroup_rule_v2", "control-plane_ingress-etcd")).toMatchObject({
     security_group_id: id("control-plane"),
     remote_group_id: id("control-plane"),
     direction: "ingress",
@@ -64,14 +64,14 @@ test("a security group rule has its group, source, protocol and port range", () 
 });
 
 test("an ICMP rule has no port range", () => {
-  const ping = only(synthGroups().json, "openstack_networking_secgroup_rule_v2", "cilium-health-ping");
+  const ping = findOnly(synthGroups().json, "openstack_networking_secgroup_rule_v2", "cilium-health-ping");
   expect(ping).toMatchObject({ protocol: "icmp" });
   expect(ping).not.toHaveProperty("port_range_min");
 });
 
 test("no security group is created for an external load balancer", () => {
   const { json, ids, id } = synthGroups({ cidrs: ["10.9.0.0/24"] });
-  const names = Object.values(all(json, "openstack_networking_secgroup_v2")).map(({ name }) => name);
+  const names = Object.values(findAll(json, "openstack_networking_secgroup_v2")).map(({ name }) => name);
   expect(names.sort()).toEqual(["demo-control-plane", "demo-nodes"]);
   expect(ids).toMatchObject({ loadBalancer: [], worker: [id("nodes")] });
 });
@@ -85,7 +85,7 @@ test("keepsWorkersGroup keeps the workers group after its last rule is removed",
       const props = { name: "demo", access: ACCESS, cni: "cilium", loadBalancer: "security-group" } as const;
       onPorts = new SecurityGroups(stack, "groups", { ...props, ...inputs }).workersOnly.length;
     });
-    const names = Object.values(all(json, "openstack_networking_secgroup_v2")).map(({ name }) => name);
+    const names = Object.values(findAll(json, "openstack_networking_secgroup_v2")).map(({ name }) => name);
     return [names.includes("demo-workers"), onPorts];
   };
   expect(workers({ own: [rule], keepsWorkersGroup: true })).toEqual([true, 1]);
@@ -98,7 +98,7 @@ test("a security group fails its postcondition if it is created in a project oth
     const props = { name: "demo", access: ACCESS, cni: "cilium", loadBalancer: "security-group" } as const;
     new SecurityGroups(stack, "groups", { ...props, projectId: "${data.a.b.project_id}" });
   });
-  for (const group of Object.values(all(json, "openstack_networking_secgroup_v2"))) {
+  for (const group of Object.values(findAll(json, "openstack_networking_secgroup_v2"))) {
     expect(group["lifecycle"]).toMatchObject({
       postcondition: [
         {

@@ -8,8 +8,8 @@ import {
   buildFirewallRules,
 } from "../../../constructs/openstack/firewall/rules";
 import { good } from "../../config/good";
-import { pool } from "../../support/clusters";
-import { config } from "../../support/synth";
+import { buildPool } from "../../support/clusters";
+import { resolveTestConfig } from "../../support/synth";
 
 const ACCESS = {
   kubernetesApi: ["192.0.2.0/24"],
@@ -18,17 +18,17 @@ const ACCESS = {
   ingress: ["192.0.2.128/25"],
 };
 const INGRESS = { httpNodePort: 30080, httpsNodePort: 30443 };
-const rules = (changes: Partial<FirewallInputs> = {}) =>
+const listRules = (changes: Partial<FirewallInputs> = {}) =>
   buildFirewallRules({ access: ACCESS, cni: "cilium", loadBalancer: "security-group", ...changes });
-const ingress = (changes: Partial<FirewallInputs> = {}) =>
-  rules(changes).filter((rule) => rule.direction === "ingress");
+const listIngressRules = (changes: Partial<FirewallInputs> = {}) =>
+  listRules(changes).filter((rule) => rule.direction === "ingress");
 
 /** A rule as a firewall's table would have it. */
 const formatRule = ({ group, protocol, ports, remote }: FirewallRule) =>
   `${group} ${protocol ?? "any"}${ports === undefined ? "" : ` ${[...new Set(ports)].join("-")}`} from ${"cidr" in remote ? remote.cidr : remote.group}`;
 
 const listGroupRules = (group: GroupName, changes: Partial<FirewallInputs> = {}) =>
-  ingress(changes)
+  listIngressRules(changes)
     .filter((rule) => rule.group === group)
     .map(formatRule);
 
@@ -63,7 +63,7 @@ test.each(VARIANTS)("no ingress rule is open to the whole internet for %s", (_na
 });
 
 test("0.0.0.0/0 in an access list opens only that list's port", () => {
-  const open = ingress({ access: { ...ACCESS, kubernetesApi: ["0.0.0.0/0"] } }).filter(
+  const open = listIngressRules({ access: { ...ACCESS, kubernetesApi: ["0.0.0.0/0"] } }).filter(
     ({ remote }) => "cidr" in remote && WORLD.test(remote.cidr),
   );
   expect(open.map(formatRule)).toEqual(["load-balancer tcp 6443 from 0.0.0.0/0"]);
@@ -105,7 +105,7 @@ describe("behind an external load balancer", () => {
   });
 
   test("an external load balancer gets no rules of its own, not even for SSH", () => {
-    const all = rules({ loadBalancer: { cidrs }, ingress: INGRESS });
+    const all = listRules({ loadBalancer: { cidrs }, ingress: INGRESS });
     expect(all.filter(({ group, name }) => group === "load-balancer" || name === "ssh")).toEqual([]);
   });
 
@@ -120,10 +120,10 @@ describe("behind an external load balancer", () => {
 test("the ingress node ports are closed to clients when the load balancer hides their addresses", () => {
   const octavia = (provider: "amphora" | "ovn") =>
     buildFirewallInputs(
-      config({
+      resolveTestConfig({
         network: { name: "nodes", cidr: "10.7.0.0/24" },
         loadBalancer: { kind: "octavia", provider, ingress: { pool: "general" } },
-        workers: { general: pool() },
+        workers: { general: buildPool() },
         access: { ...good.access, ingress: ["0.0.0.0/0"] },
       }),
     );
@@ -144,9 +144,9 @@ test("the ingress node ports are closed to clients when the load balancer hides 
 test("the workers group is not kept if a pool uses an existing security group of the same name", () => {
   const keeps = (securityGroups: readonly string[], controlPlane: readonly string[] = []) =>
     buildFirewallInputs(
-      config({
+      resolveTestConfig({
         controlPlane: { ...good.controlPlane, securityGroups: controlPlane },
-        workers: { general: pool({ securityGroups }) },
+        workers: { general: buildPool({ securityGroups }) },
       }),
     ).keepsWorkersGroup;
   expect(keeps(["storage"])).toBe(true);
@@ -159,8 +159,8 @@ test("ports 80 and 443 stay closed without an ingress, even if access.ingress is
 });
 
 test("an ingress opens ports 80 and 443 to access.ingress, and the node ports to the load balancer", () => {
-  const before = ingress().map(formatRule);
-  const more = ingress({ ingress: INGRESS })
+  const before = listIngressRules().map(formatRule);
+  const more = listIngressRules({ ingress: INGRESS })
     .map(formatRule)
     .filter((rule) => !before.includes(rule));
   expect(more).toEqual([
@@ -172,8 +172,8 @@ test("an ingress opens ports 80 and 443 to access.ingress, and the node ports to
 });
 
 test("load balancers that share an address admit VRRP and SSH from each other", () => {
-  const before = ingress().map(formatRule);
-  const more = ingress({ virtualAddress: true }).map(formatRule);
+  const before = listIngressRules().map(formatRule);
+  const more = listIngressRules({ virtualAddress: true }).map(formatRule);
   expect(more.filter((rule) => !before.includes(rule))).toEqual([
     "load-balancer vrrp from load-balancer",
     "load-balancer tcp 22 from load-balancer",
@@ -214,7 +214,7 @@ test.each([
 
 test("every security group allows all IPv4 and IPv6 egress", () => {
   const own = [{ group: "workers", name: "own-4", protocol: "4" }] as const;
-  const egress = rules({ own }).filter(({ direction }) => direction === "egress");
+  const egress = listRules({ own }).filter(({ direction }) => direction === "egress");
   expect(egress.map(({ group, ethertype }) => `${group} ${ethertype}`)).toEqual(
     Object.keys(GROUPS).flatMap((group) => [`${group} IPv4`, `${group} IPv6`]),
   );
@@ -222,8 +222,8 @@ test("every security group allows all IPv4 and IPv6 egress", () => {
 
 describe("access.monitoring", () => {
   const more = (own: FirewallInputs["own"] = []) => {
-    const before = ingress({ own }).map(formatRule);
-    return ingress({ own, monitoring: true })
+    const before = listIngressRules({ own }).map(formatRule);
+    return listIngressRules({ own, monitoring: true })
       .map(formatRule)
       .filter((rule) => !before.includes(rule));
   };
@@ -242,7 +242,7 @@ describe("access.monitoring", () => {
   test("access.monitoring keeps an existing custom rule for the same port instead of adding one", () => {
     const own = [{ group: "nodes", name: "own-tcp-9100", protocol: "tcp", ports: [9100, 9100] }] as const;
     expect(more(own)).not.toContain("nodes tcp 9100 from nodes");
-    expect(rules({ own, monitoring: true }).filter(({ ports }) => ports?.[0] === 9100)).toMatchObject([
+    expect(listRules({ own, monitoring: true }).filter(({ ports }) => ports?.[0] === 9100)).toMatchObject([
       { name: "own-tcp-9100" },
     ]);
   });
@@ -258,7 +258,7 @@ test.each(VARIANTS)("firewall rules and their IDs are unique for %s", (_name, in
 });
 
 test("networks with the same digits in a different grouping get different rule IDs", () => {
-  const keys = ingress({ access: { ...ACCESS, ssh: ["10.1.11.0/24", "10.11.1.0/24"] } })
+  const keys = listIngressRules({ access: { ...ACCESS, ssh: ["10.1.11.0/24", "10.11.1.0/24"] } })
     .filter(({ name }) => name === "ssh")
     .map(({ remote }) => ("cidr" in remote ? remote.key : ""));
   expect(keys).toEqual(["10-1-11-0-24", "10-11-1-0-24"]);
@@ -266,9 +266,9 @@ test("networks with the same digits in a different grouping get different rule I
 
 describe("extra rules from the cluster file", () => {
   const own = (access: Partial<ClusterFile["access"]>) => {
-    const before = ingress().map(formatRule);
-    const { access: resolved } = config({ access: { ...good.access, ...access } });
-    return ingress({ own: buildOwnRules(resolved) })
+    const before = listIngressRules().map(formatRule);
+    const { access: resolved } = resolveTestConfig({ access: { ...good.access, ...access } });
+    return listIngressRules({ own: buildOwnRules(resolved) })
       .map(formatRule)
       .filter((rule) => !before.includes(rule));
   };
@@ -281,7 +281,7 @@ describe("extra rules from the cluster file", () => {
   });
 
   test("load balancers for Services open the node port range to the nodes' network", () => {
-    const cluster = config({
+    const cluster = resolveTestConfig({
       network: { create: { externalNetwork: "public" } },
       cloudProvider: { loadBalancers: {} },
     });
@@ -290,7 +290,7 @@ describe("extra rules from the cluster file", () => {
   });
 
   test("Cilium's addresses for Services open ports 80 and 443 on workers only", () => {
-    const cluster = config({
+    const cluster = resolveTestConfig({
       access: { ...good.access, ingress: ["192.0.2.0/24"] },
       cloudProvider: { loadBalancers: { kind: "cilium" } },
     });
@@ -326,9 +326,9 @@ describe("extra rules from the cluster file", () => {
     expect(own({ rules: [etcd, { protocol: "icmp" }, { protocol: 4 }, { protocol: 4 }] })).toEqual([
       "nodes 4 from nodes",
     ]);
-    const { access } = config({ access: { ...good.access, rules: [{ protocol: 50 }] } });
+    const { access } = resolveTestConfig({ access: { ...good.access, rules: [{ protocol: 50 }] } });
     const services = [{ name: "cilium-ipsec", protocol: "esp" }] as const;
-    expect(ingress({ services, own: buildOwnRules(access) })).toEqual(ingress({ services }));
+    expect(listIngressRules({ services, own: buildOwnRules(access) })).toEqual(listIngressRules({ services }));
   });
 });
 

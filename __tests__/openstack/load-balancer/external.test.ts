@@ -3,9 +3,9 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { INode } from "../../../constructs/contracts";
 import { createLoadBalancer, getLoadBalancerSource } from "../../../constructs/openstack/load-balancer";
 import { createTestNode as nodeOf } from "../../support/api";
-import { addresses, config, getStepInput, only, synth } from "../../support/synth";
+import { listAddresses, resolveTestConfig, getStepInput, findOnly, synth } from "../../support/synth";
 
-const settings = config({
+const settings = resolveTestConfig({
   loadBalancer: {
     kind: "external",
     addresses: ["192.0.2.20", "192.0.2.21"],
@@ -22,16 +22,16 @@ const build = (ingress = {}) =>
     const balancer = createLoadBalancer(stack, settings, {
       network: { networkId: "net", subnets: [], ready: [] },
       securityGroupIds: [],
-      access: config().access,
+      access: resolveTestConfig().access,
       knownHostsDir: "talosconfig",
       timeoutSeconds: 60,
     });
     balancer.serve({ controlPlanes, ...ingress, servers: [new Resource(stack, "servers")] });
   });
-const synthWait = (ingress = {}) => only(build(ingress), "null_resource", "load-balancer");
+const synthWait = (ingress = {}) => findOnly(build(ingress), "null_resource", "load-balancer");
 
 test("an external load balancer creates only a wait step, which depends on the servers", () => {
-  const made = addresses(build()).filter((address) => !address.startsWith("local."));
+  const made = listAddresses(build()).filter((address) => !address.startsWith("local."));
   expect(made).toEqual(["null_resource.load-balancer", "null_resource.servers"]);
   expect(synthWait()["depends_on"]).toEqual(["null_resource.servers"]);
 });
@@ -41,7 +41,7 @@ test("an external load balancer's addresses and nodeAddress become the endpoint"
     const { endpoint } = createLoadBalancer(stack, settings, {
       network: { networkId: "net", subnets: [], ready: [] },
       securityGroupIds: [],
-      access: config().access,
+      access: resolveTestConfig().access,
       knownHostsDir: "talosconfig",
       timeoutSeconds: 60,
     });

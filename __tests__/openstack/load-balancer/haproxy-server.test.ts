@@ -3,7 +3,7 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import { parse } from "yaml";
 import { HaproxyServer, type HaproxyServerProps } from "../../../constructs/openstack/load-balancer/haproxy-server";
 import { renderHaproxyConfig } from "../../../constructs/openstack/load-balancer/haproxy-config";
-import { getStepInput, getBlockName, only, synth } from "../../support/synth";
+import { getStepInput, getBlockName, findOnly, synth } from "../../support/synth";
 
 const SERVER = "openstack_compute_instance_v2";
 const CONTROL_PLANES = [{ name: "one", address: "10.0.0.11" }];
@@ -31,16 +31,16 @@ const synthLoadBalancer = (
 
 test("the HAProxy server is created after the outbound route that it needs to fetch packages", () => {
   const json = synthLoadBalancer({}, (stack) => [new Resource(stack, "way")]);
-  expect(only(json, SERVER)["depends_on"]).toEqual(["null_resource.way"]);
+  expect(findOnly(json, SERVER)["depends_on"]).toEqual(["null_resource.way"]);
 });
 
-const server = (changes: Changes = {}) => only(synthLoadBalancer(changes), SERVER);
+const synthServer = (changes: Changes = {}) => findOnly(synthLoadBalancer(changes), SERVER);
 const synthStepInput = (changes: Changes = {}) =>
-  getStepInput(only(synthLoadBalancer(changes), "null_resource"), "configure-load-balancer");
+  getStepInput(findOnly(synthLoadBalancer(changes), "null_resource"), "configure-load-balancer");
 
 describe("the server", () => {
   test("the HAProxy server is attached to the endpoint's port", () => {
-    expect(server()).toMatchObject({
+    expect(synthServer()).toMatchObject({
       name: "demo-lb",
       flavor_name: "m1.small",
       key_pair: "demo",
@@ -49,13 +49,13 @@ describe("the server", () => {
   });
 
   test("the HAProxy server is force-deleted, and detaches its port first with detachPorts", () => {
-    expect(server()).toMatchObject({ force_delete: true });
-    expect(server({ detachPorts: true })).toMatchObject({ vendor_options: { detach_ports_before_destroy: true } });
+    expect(synthServer()).toMatchObject({ force_delete: true });
+    expect(synthServer({ detachPorts: true })).toMatchObject({ vendor_options: { detach_ports_before_destroy: true } });
   });
 
   test("the HAProxy server accepts a flavor ID and ignores later flavor changes", () => {
     const flavor = "5f1c2d3e-0000-4000-8000-0123456789ac";
-    const made = server({ flavor });
+    const made = synthServer({ flavor });
     expect(made).toMatchObject({ flavor_id: flavor });
     expect(made).not.toHaveProperty("flavor_name");
     expect(made["lifecycle"]).toEqual({
@@ -66,14 +66,14 @@ describe("the server", () => {
   // Public images come and go: a plan years later must not fail because this one is gone.
   test("the HAProxy server boots from an image name without looking it up", () => {
     const json = synthLoadBalancer();
-    expect(only(json, SERVER)).toMatchObject({ image_name: "debian-12" });
+    expect(findOnly(json, SERVER)).toMatchObject({ image_name: "debian-12" });
     expect(json.data).toBeUndefined();
   });
 
   test.each(["5f1c2d3e-0000-4000-8000-0123456789ab", "5F1C2D3E-0000-4000-8000-0123456789AB"])(
     "the HAProxy server boots from the image with the ID %s",
     (image) => {
-      const booted = server({ image });
+      const booted = synthServer({ image });
       expect(booted).toMatchObject({ image_id: image });
       expect(booted).not.toHaveProperty("image_name");
     },
@@ -82,8 +82,8 @@ describe("the server", () => {
   test("with rootVolume, the HAProxy server boots from a volume made from the newest matching image", () => {
     const json = synthLoadBalancer({ rootVolume: { sizeGiB: 20 } });
     const image = "data.openstack_images_image_v2";
-    expect(only(json, image)).toEqual({ name: "debian-12", most_recent: true });
-    const booted = only(json, SERVER);
+    expect(findOnly(json, image)).toEqual({ name: "debian-12", most_recent: true });
+    const booted = findOnly(json, SERVER);
     expect([booted["image_id"], booted["image_name"]]).toEqual([undefined, undefined]);
     expect(booted["block_device"]).toEqual([
       expect.objectContaining({
@@ -95,7 +95,7 @@ describe("the server", () => {
   });
 
   test("the HAProxy server ignores changes of its image, user data, disks, key pair and network", () => {
-    expect(server()["lifecycle"]).toEqual({
+    expect(synthServer()["lifecycle"]).toEqual({
       ignore_changes: expect.arrayContaining([
         "image_id",
         "image_name",
@@ -108,8 +108,8 @@ describe("the server", () => {
   });
 
   test("the HAProxy server has an availability zone only if one is configured", () => {
-    expect(server({ zone: "az1" })["availability_zone"]).toBe("az1");
-    expect(server()).not.toHaveProperty("availability_zone");
+    expect(synthServer({ zone: "az1" })["availability_zone"]).toBe("az1");
+    expect(synthServer()).not.toHaveProperty("availability_zone");
   });
 });
 
@@ -121,7 +121,7 @@ describe("the server's first boot", () => {
     readonly runcmd: string[][];
   }
   const cloudInit = (changes: Changes = {}) => {
-    const text = server(changes)["user_data"] as string;
+    const text = synthServer(changes)["user_data"] as string;
     return { header: text.split("\n")[0], ...(parse(text) as CloudConfig) };
   };
 
@@ -168,7 +168,7 @@ describe("the server's first boot", () => {
 describe("the server's configuration", () => {
   test("the HAProxy configuration is pushed again when it changes or the server is replaced", () => {
     const json = synthLoadBalancer();
-    expect(only(json, "null_resource")["triggers"]).toEqual({
+    expect(findOnly(json, "null_resource")["triggers"]).toEqual({
       configuration: expect.stringMatching(/^\$\{local\.lb_haproxy-routes_/) as string,
       server: `\${${SERVER}.${getBlockName(json, SERVER)}.id}`,
     });

@@ -1,11 +1,11 @@
 import { parse } from "yaml";
 import { loadBalancer as balancer } from "../../support/clusters";
 import {
-  addresses,
-  all,
+  listAddresses,
+  findAll,
   buildFile,
   getStepInput,
-  only,
+  findOnly,
   type StackJson,
   synthCluster,
   getTriggers,
@@ -20,7 +20,7 @@ const PORT = "openstack_networking_port_v2";
 /** Servers of the load balancer, by name. */
 const getServers = (json: StackJson) =>
   Object.fromEntries(
-    Object.values(all(json, SERVER))
+    Object.values(findAll(json, SERVER))
       .filter(({ name }) => String(name).startsWith("demo-lb"))
       .map((server) => [String(server["name"]), server]),
   );
@@ -29,9 +29,9 @@ const getPortName = (server: unknown) => /port_v2\.([\w-]+)\.id/.exec(JSON.strin
 test("a single HAProxy server uses the endpoint's port and has no server group", () => {
   const json = synthStack({});
   expect(Object.keys(getServers(json))).toEqual(["demo-lb"]);
-  expect(only(json, PORT, "_api_port")).not.toHaveProperty("allowed_address_pairs");
+  expect(findOnly(json, PORT, "_api_port")).not.toHaveProperty("allowed_address_pairs");
   expect(getPortName(getServers(json)["demo-lb"])).toMatch(/^cluster_api_port_/);
-  expect(only(json, SERVER, "load-balancer")).not.toHaveProperty("scheduler_hints");
+  expect(findOnly(json, SERVER, "load-balancer")).not.toHaveProperty("scheduler_hints");
 });
 
 describe("several servers", () => {
@@ -43,14 +43,14 @@ describe("several servers", () => {
     expect(new Set(ports).size).toBe(3);
     for (const port of ports) {
       expect(port).toMatch(/^cluster_virtual-address_api-[abc]_port_/);
-      expect(all(json, PORT)[port]?.["allowed_address_pairs"]).toEqual([
+      expect(findAll(json, PORT)[port]?.["allowed_address_pairs"]).toEqual([
         { ip_address: expect.stringContaining(address) as string },
       ]);
     }
   });
 
   test("several HAProxy servers have anti-affinity and are spread round-robin over the zones", () => {
-    const group = Object.entries(all(json, "openstack_compute_servergroup_v2")).find(
+    const group = Object.entries(findAll(json, "openstack_compute_servergroup_v2")).find(
       ([, { name }]) => name === "demo-lb",
     );
     expect(group?.[1]["policies"]).toEqual(["anti-affinity"]);
@@ -76,7 +76,7 @@ describe("several servers", () => {
   });
 
   test("several HAProxy servers are configured one at a time, and the bootstrap waits for the last", () => {
-    const waitsFor = (name: string) => all(json, "null_resource")[name]?.["depends_on"];
+    const waitsFor = (name: string) => findAll(json, "null_resource")[name]?.["depends_on"];
     expect(waitsFor("apply_haproxy_config")).toBeUndefined();
     expect(waitsFor("apply_haproxy_config_2")).toEqual(["null_resource.apply_haproxy_config"]);
     expect(waitsFor("apply_haproxy_config_3")).toEqual(["null_resource.apply_haproxy_config_2"]);
@@ -85,16 +85,16 @@ describe("several servers", () => {
 
   test("going from one HAProxy server to several keeps the endpoint and changes no node", () => {
     const nodes = (stack: StackJson) =>
-      addresses(stack).filter((address) => /_pools_|_api_port|_api_floating|_configs_/.test(address));
+      listAddresses(stack).filter((address) => /_pools_|_api_port|_api_floating|_configs_/.test(address));
     const single = synthStack({});
     expect(nodes(json)).toEqual(nodes(single));
-    const rollout = (stack: StackJson) => getTriggers(stack, only(stack, "null_resource", "rollout"));
+    const rollout = (stack: StackJson) => getTriggers(stack, findOnly(stack, "null_resource", "rollout"));
     expect(rollout(json)).toEqual(rollout(single));
   });
 
   test("several HAProxy servers are reached by SSH through the floating IP if there is one", () => {
     const entrance = (changes: Changes) => {
-      const second = only(synthStack({ count: 2, ...changes }), "null_resource", "apply_haproxy_config_2");
+      const second = findOnly(synthStack({ count: 2, ...changes }), "null_resource", "apply_haproxy_config_2");
       return getStepInput(second, "configure-load-balancer").entrance;
     };
     expect(entrance({})).toBe("");
@@ -111,20 +111,20 @@ describe("several servers with an address each", () => {
       ...getServers(single)["demo-lb"],
       scheduler_hints: expect.anything() as unknown,
     });
-    expect(addresses(json)).toEqual(expect.arrayContaining(addresses(single)));
+    expect(listAddresses(json)).toEqual(expect.arrayContaining(listAddresses(single)));
   });
 
   test("without a virtual address, each HAProxy server's address is in DNS, the SANs and the node config", () => {
-    expect(Object.keys(all(json, "openstack_networking_floatingip_v2"))).toHaveLength(2);
+    expect(Object.keys(findAll(json, "openstack_networking_floatingip_v2"))).toHaveLength(2);
     const both = /api_floating-ip_\w+\.address\}.*api-b_floating-ip_\w+\.address\}/;
-    expect(getStepInput(only(json, "null_resource", "a_records"), "await-names").addresses.join(" ")).toMatch(both);
-    const { sans, endpoint } = getTriggers(json, only(json, "null_resource", "configs_control-plane_0"));
+    expect(getStepInput(findOnly(json, "null_resource", "a_records"), "await-names").addresses.join(" ")).toMatch(both);
+    const { sans, endpoint } = getTriggers(json, findOnly(json, "null_resource", "configs_control-plane_0"));
     expect(sans).toMatch(both);
     expect(endpoint).toMatch(/api_port_\w+\.all.* .*api-b_port_\w+\.all/);
   });
 
   test("HAProxy servers without a virtual address have no address pairs and no VRRP rule", () => {
-    expect(Object.values(all(json, PORT)).filter((port) => "allowed_address_pairs" in port)).toEqual([]);
+    expect(Object.values(findAll(json, PORT)).filter((port) => "allowed_address_pairs" in port)).toEqual([]);
     expect(JSON.stringify(json)).not.toContain("vrrp");
   });
 });

@@ -1,5 +1,5 @@
 import { CreatedNetwork, LoadBalancer, type LoadBalancerProps, SecurityGroups } from "../../../constructs";
-import { all, only, synth } from "../../support/synth";
+import { findAll, findOnly, synth } from "../../support/synth";
 
 const ADMINS = ["192.0.2.0/24"];
 const ACCESS = { kubernetesApi: ADMINS, talosApi: ADMINS, ssh: ADMINS, ingress: [] };
@@ -26,7 +26,7 @@ const synthStandalone = (loadBalancer: LoadBalancerProps["loadBalancer"], groups
 
 describe("the security groups of a standalone load balancer", () => {
   const listPeerRules = (...[loadBalancer, groups]: Parameters<typeof synthStandalone>) =>
-    Object.values(all(synthStandalone(loadBalancer, groups), "openstack_networking_secgroup_rule_v2"))
+    Object.values(findAll(synthStandalone(loadBalancer, groups), "openstack_networking_secgroup_rule_v2"))
       .filter(
         ({ description, remote_group_id }) => description === "vrrp" || (description === "ssh" && remote_group_id),
       )
@@ -40,6 +40,6 @@ describe("the security groups of a standalone load balancer", () => {
 });
 
 test("Octavia lets the nodes of a created network use the Kubernetes API", () => {
-  const listener = only(synthStandalone({ kind: "octavia" }), "openstack_lb_listener_v2", "kubernetes-api");
+  const listener = findOnly(synthStandalone({ kind: "octavia" }), "openstack_lb_listener_v2", "kubernetes-api");
   expect(listener["allowed_cidrs"]).toEqual(["10.30.0.0/24", "192.0.2.0/24"]);
 });

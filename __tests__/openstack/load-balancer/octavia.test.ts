@@ -4,8 +4,8 @@ import { buildFirewallInputs } from "../../../constructs/openstack/firewall/inpu
 import { listGroups } from "../../../constructs/openstack/firewall/rules";
 import { createLoadBalancer, getLoadBalancerSource } from "../../../constructs/openstack/load-balancer";
 import { createTestNode } from "../../support/api";
-import { pool } from "../../support/clusters";
-import { all, config, getBlockName, only, synth } from "../../support/synth";
+import { buildPool } from "../../support/clusters";
+import { findAll, resolveTestConfig, getBlockName, findOnly, synth } from "../../support/synth";
 
 type Octavia = Extract<ClusterFile["loadBalancer"], { kind: "octavia" }>;
 
@@ -16,10 +16,10 @@ const ACCESS = {
   ingress: ["198.51.100.0/24"],
 };
 const buildConfig = (changes: Partial<Octavia> = {}) =>
-  config({
+  resolveTestConfig({
     network: { name: "nodes", cidr: "10.7.0.0/24" },
     loadBalancer: { kind: "octavia", ...changes },
-    workers: { general: pool() },
+    workers: { general: buildPool() },
     access: { ...ACCESS, ...(changes.ingress === undefined ? { ingress: undefined } : {}) },
   });
 
@@ -48,17 +48,17 @@ const build = (changes: Partial<Octavia> = {}) =>
 const BALANCER = "openstack_lb_loadbalancer_v2";
 const PORT = "openstack_networking_port_v2";
 const synthPart = (type: string, route: string, changes: Partial<Octavia> = {}) =>
-  only(build(changes), `openstack_lb_${type}_v2`, route);
+  findOnly(build(changes), `openstack_lb_${type}_v2`, route);
 
 test("Octavia uses the endpoint's port as its VIP port, after the previous load balancer has released it", () => {
   const json = build();
-  expect(only(json, BALANCER)).toMatchObject({
+  expect(findOnly(json, BALANCER)).toMatchObject({
     name: "demo-lb",
     loadbalancer_provider: "amphora",
     vip_port_id: `\${${PORT}.${getBlockName(json, PORT)}.id}`,
     depends_on: ["null_resource.way", `terraform_data.${getBlockName(json, "terraform_data", "turn")}`],
   });
-  expect(only(json, "terraform_data", "turn")["triggers_replace"]).toBe("octavia");
+  expect(findOnly(json, "terraform_data", "turn")["triggers_replace"]).toBe("octavia");
 });
 
 // Sooner than Octavia, the provider would take it for broken, and the next apply would replace it.
@@ -66,7 +66,7 @@ test("every Octavia resource gets the configured timeout", () => {
   const parts = ["loadbalancer", "listener", "pool", "monitor", "members"];
   const json = build();
   const times = parts.flatMap((type) =>
-    Object.values(all(json, `openstack_lb_${type}_v2`)).map((one) => one["timeouts"]),
+    Object.values(findAll(json, `openstack_lb_${type}_v2`)).map((one) => one["timeouts"]),
   );
   expect(new Set(times.map((time) => JSON.stringify(time)))).toEqual(
     new Set([JSON.stringify({ create: "2400s", delete: "2400s", update: "2400s" })]),
@@ -75,16 +75,21 @@ test("every Octavia resource gets the configured timeout", () => {
 
 test("Octavia's flavor and zone are set only if the cluster file has them", () => {
   const flavor = "5f1c0000-0000-4000-8000-000000000000";
-  expect(only(build({ flavor, zone: "az1" }), BALANCER)).toMatchObject({ flavor_id: flavor, availability_zone: "az1" });
-  expect(Object.keys(only(build(), BALANCER))).not.toEqual(expect.arrayContaining(["flavor_id", "availability_zone"]));
+  expect(findOnly(build({ flavor, zone: "az1" }), BALANCER)).toMatchObject({
+    flavor_id: flavor,
+    availability_zone: "az1",
+  });
+  expect(Object.keys(findOnly(build(), BALANCER))).not.toEqual(
+    expect.arrayContaining(["flavor_id", "availability_zone"]),
+  );
 });
 
 test("each Octavia listener forwards to its nodes in the load balancer's subnet", () => {
   const json = build({ ingress: INGRESS });
   const subnet = `\${${BALANCER}.${getBlockName(json, BALANCER)}.vip_subnet_id}`;
-  const routes = Object.entries(all(json, "openstack_lb_listener_v2")).map(([name, { protocol_port: port }]) => {
+  const routes = Object.entries(findAll(json, "openstack_lb_listener_v2")).map(([name, { protocol_port: port }]) => {
     const route = /kubernetes-api|talos-api|ingress-https|ingress-http/.exec(name)?.[0] ?? "";
-    const [members = {}] = Object.entries(all(json, "openstack_lb_members_v2"))
+    const [members = {}] = Object.entries(findAll(json, "openstack_lb_members_v2"))
       .filter(([other]) => other.includes(`${route}_`))
       .map(([, body]) => body);
     return [port, members["member"]];
@@ -154,5 +159,5 @@ test("nodes admit Octavia from the node network's CIDR", () => {
 // Neutron refuses.
 test("with Octavia, HAProxy's security group still exists but is not attached to the port", () => {
   expect(listGroups(buildFirewallInputs(buildConfig()))).toContain("load-balancer");
-  expect(only(build(), PORT)["security_group_ids"]).toEqual([]);
+  expect(findOnly(build(), PORT)["security_group_ids"]).toEqual([]);
 });

@@ -2,8 +2,16 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import type { Deletion } from "../../../constructs/openstack/server";
 import { NodePool, type NodePoolProps } from "../../../constructs/openstack/nodes/node-pool";
-import { pool as worker } from "../../support/clusters";
-import { all, config, getBlockName, only, resolve, type StackJson, synth } from "../../support/synth";
+import { buildPool as worker } from "../../support/clusters";
+import {
+  findAll,
+  resolveTestConfig,
+  getBlockName,
+  findOnly,
+  resolve,
+  type StackJson,
+  synth,
+} from "../../support/synth";
 
 type Pool = NonNullable<ClusterFile["workers"]>[string];
 const SERVER = "openstack_compute_instance_v2";
@@ -15,7 +23,7 @@ function synthPool(
   rest: Partial<ClusterFile> = {},
   serviceAddresses?: readonly string[],
 ): { json: StackJson; nodes: unknown } {
-  const [pool] = config({ workers: { general: worker(changes) }, ...rest }).workers;
+  const [pool] = resolveTestConfig({ workers: { general: worker(changes) }, ...rest }).workers;
   if (pool === undefined) throw new Error("no pool");
   let nodes: unknown;
   const json = synth((stack) => {
@@ -51,18 +59,18 @@ const singleNodeProps: NodePoolProps = {
 };
 
 const synthServers = (changes: Partial<Pool>, rest?: Partial<ClusterFile>) =>
-  Object.values(all(synthPool(changes, rest).json, SERVER));
+  Object.values(findAll(synthPool(changes, rest).json, SERVER));
 
 test("each node gets a server and a port, both named after the node", () => {
   const { json } = synthPool({ count: 2 });
   for (const index of [0, 1]) {
     const port = getBlockName(json, PORT, `pool_${index}_`);
-    expect(only(json, PORT, `pool_${index}_`)).toMatchObject({
+    expect(findOnly(json, PORT, `pool_${index}_`)).toMatchObject({
       name: `demo-general-${index}`,
       network_id: "net",
       security_group_ids: ["group"],
     });
-    expect(only(json, SERVER, `pool_${index}_`)).toMatchObject({
+    expect(findOnly(json, SERVER, `pool_${index}_`)).toMatchObject({
       name: `demo-general-${index}`,
       flavor_name: "m1.large",
       network: [{ port: `\${${PORT}.${port}.id}` }],
@@ -74,9 +82,9 @@ test("each node gets a server and a port, both named after the node", () => {
 
 // Nova may keep a deleted server for a while, and with it the port that the next one needs.
 test("a node's server is force-deleted by default, and detaches its ports first with detachPorts", () => {
-  const { forceDelete, detachPorts } = config().openstack;
+  const { forceDelete, detachPorts } = resolveTestConfig().openstack;
   const server = (deletion: Deletion) =>
-    only(
+    findOnly(
       synth((stack) => {
         new NodePool(stack, "pool", { ...singleNodeProps, ...deletion });
       }),
@@ -112,7 +120,7 @@ test("a node's address comes from its port, not from its server", () => {
 });
 
 describe("changes to a port from outside the stack", () => {
-  const port = (changes: Partial<Pool>) => only(synthPool({ count: 1, ...changes }).json, PORT);
+  const port = (changes: Partial<Pool>) => findOnly(synthPool({ count: 1, ...changes }).json, PORT);
   const pairs = expect.arrayContaining(["allowed_address_pairs"]) as string[];
 
   test("a node's port ignores outside changes of its address pairs when addressPairs is not set", () => {
@@ -129,7 +137,7 @@ describe("changes to a port from outside the stack", () => {
   // A server whose port has an address that others may use does not start with OVN, so an address that leaves must leave the pairs.
   test("the addresses of Services become a port's address pairs, even when the list is empty", () => {
     const pairsWith = (addresses: readonly string[], changes: Partial<Pool> = {}) => {
-      const { lifecycle, ...body } = only(synthPool({ count: 1, ...changes }, {}, addresses).json, PORT);
+      const { lifecycle, ...body } = findOnly(synthPool({ count: 1, ...changes }, {}, addresses).json, PORT);
       expect(lifecycle).not.toEqual({ ignore_changes: pairs });
       return body["allowed_address_pairs"];
     };
@@ -146,9 +154,9 @@ describe("changes to a port from outside the stack", () => {
     const id = "3d6a0000-0000-4000-8000-000000000000";
     const { json } = synthPool({ count: 1, securityGroups: ["monitoring", id] });
     const data = "data.openstack_networking_secgroup_v2";
-    expect(only(json, data)).toEqual({ name: "monitoring" });
-    expect(only(json, PORT)["security_group_ids"]).toEqual(["group"]);
-    expect(only(json, "openstack_networking_port_secgroup_associate_v2")).toEqual({
+    expect(findOnly(json, data)).toEqual({ name: "monitoring" });
+    expect(findOnly(json, PORT)["security_group_ids"]).toEqual(["group"]);
+    expect(findOnly(json, "openstack_networking_port_secgroup_associate_v2")).toEqual({
       port_id: `\${${PORT}.${getBlockName(json, PORT)}.id}`,
       security_group_ids: [`\${${data}.${getBlockName(json, data)}.id}`, id],
     });
@@ -157,7 +165,7 @@ describe("changes to a port from outside the stack", () => {
 
 describe("a fixed address", () => {
   const addresses = { "demo-general-1": "10.0.0.21" };
-  const ports = all(synthPool({ count: 2, addresses }, { network: { name: "nodes", subnet: "lan" } }).json, PORT);
+  const ports = findAll(synthPool({ count: 2, addresses }, { network: { name: "nodes", subnet: "lan" } }).json, PORT);
   const [other, port] = Object.values(ports);
 
   test("a fixed address is requested only by the port of its own node", () => {
@@ -190,18 +198,18 @@ describe("additional networks", () => {
     const [own, storage, backup] = ["pool_0_port", "networks_storage", "networks_backup"].map((of) =>
       getBlockName(json, PORT, of),
     );
-    expect(only(json, NETWORK)).toEqual({ name: "storage" });
-    expect(only(json, PORT, "networks_storage")).toMatchObject({
+    expect(findOnly(json, NETWORK)).toEqual({ name: "storage" });
+    expect(findOnly(json, PORT, "networks_storage")).toMatchObject({
       name: "demo-general-0-storage",
       network_id: `\${${NETWORK}.${getBlockName(json, NETWORK)}.id}`,
       security_group_ids: ["group"],
     });
-    expect(only(json, PORT, "networks_backup")).toMatchObject({
+    expect(findOnly(json, PORT, "networks_backup")).toMatchObject({
       name: "demo-general-0-backup",
       network_id: ID,
       fixed_ip: [{ subnet_id: expect.stringContaining("data.openstack_networking_subnet_v2") as string }],
     });
-    expect(only(json, SERVER)["network"]).toEqual(
+    expect(findOnly(json, SERVER)["network"]).toEqual(
       [own, storage, backup].map((name) => ({ port: `\${${PORT}.${name}.id}` })),
     );
     expect(nodes).toMatchObject([{ furtherMacAddresses: { storage: `\${${PORT}.${storage}.mac_address}` } }]);
@@ -210,8 +218,12 @@ describe("additional networks", () => {
   test("portSecurity decides whether an additional port has security groups and port security", () => {
     const port = (portSecurity: boolean | "of-network") => {
       const { json } = made({ name: "storage", portSecurity });
-      const groups = Object.keys(all(json, "openstack_networking_port_secgroup_associate_v2")).length;
-      const { security_group_ids, no_security_groups, port_security_enabled } = only(json, PORT, "networks_storage");
+      const groups = Object.keys(findAll(json, "openstack_networking_port_secgroup_associate_v2")).length;
+      const { security_group_ids, no_security_groups, port_security_enabled } = findOnly(
+        json,
+        PORT,
+        "networks_storage",
+      );
       return [security_group_ids, no_security_groups, port_security_enabled, groups];
     };
     expect(port(true)).toEqual([["group"], undefined, undefined, 2]);
@@ -221,13 +233,13 @@ describe("additional networks", () => {
 
   test("vnicType direct gives an additional network an SR-IOV port", () => {
     const { json } = made({ name: "storage", vnicType: "direct" }, { name: "backup" });
-    expect(only(json, PORT, "networks_storage")["binding"]).toEqual({ vnic_type: "direct" });
-    expect(only(json, PORT, "networks_backup")).not.toHaveProperty("binding");
+    expect(findOnly(json, PORT, "networks_storage")["binding"]).toEqual({ vnic_type: "direct" });
+    expect(findOnly(json, PORT, "networks_backup")).not.toHaveProperty("binding");
   });
 
   test("removing an additional network keeps the resource addresses of the other ports", () => {
     const [storage, backup] = [{ name: "storage" }, { name: "backup" }];
-    const ports = (...networks: Pool["networks"] & object) => Object.keys(all(made(...networks).json, PORT));
+    const ports = (...networks: Pool["networks"] & object) => Object.keys(findAll(made(...networks).json, PORT));
     expect(ports(storage, backup)).toEqual(expect.arrayContaining(ports(backup)));
   });
 });
@@ -240,8 +252,8 @@ test("a server uses the given user data expression and depends on the resource t
 
 test("a node's port depends only on the subnet, and its server on the outbound route", () => {
   const { json } = synthPool({ count: 1 });
-  expect(only(json, PORT)["depends_on"]).toEqual(["null_resource.subnet"]);
-  expect(only(json, SERVER)["depends_on"]).toContain("null_resource.way-out");
+  expect(findOnly(json, PORT)["depends_on"]).toEqual(["null_resource.subnet"]);
+  expect(findOnly(json, SERVER)["depends_on"]).toContain("null_resource.way-out");
 });
 
 describe("attributes that a running node ignores", () => {
@@ -262,7 +274,7 @@ describe("attributes that a running node ignores", () => {
 
 test("an existing server can be updated without its user data; a new one fails a postcondition", () => {
   const { json } = synthPool({ count: 1 });
-  const server = only(json, SERVER);
+  const server = findOnly(json, SERVER);
   const port = `${PORT}.${getBlockName(json, PORT)}`;
   expect(server["user_data"]).toBe(
     `\${try(file("demo-general-0"), [for server in [${port}.device_id] : "no user data on this machine" if server != ""][0])}`,
@@ -284,10 +296,10 @@ test("a node's flavor can be an ID, and switching from its name to its ID causes
 
 test("a port ignores changes of its network, and a server group those of its policy and name", () => {
   const { json } = synthPool({ count: 1 });
-  expect(only(json, PORT)["lifecycle"]).toMatchObject({
+  expect(findOnly(json, PORT)["lifecycle"]).toMatchObject({
     ignore_changes: expect.arrayContaining(["network_id", "fixed_ip"]) as string[],
   });
-  expect(only(json, GROUP)["lifecycle"]).toEqual({ ignore_changes: ["policies", "name"] });
+  expect(findOnly(json, GROUP)["lifecycle"]).toEqual({ ignore_changes: ["policies", "name"] });
 });
 
 test.each([
@@ -295,7 +307,7 @@ test.each([
   [false, {}],
 ])("a removed data volume stays in Cinder only with keep: true (keep is %s)", (keep, lifecycle) => {
   const { json } = synthPool({ count: 1, volumes: [{ name: "data", sizeGiB: 1, keep }] });
-  expect(only(json, "openstack_blockstorage_volume_v3")["lifecycle"]).toEqual({
+  expect(findOnly(json, "openstack_blockstorage_volume_v3")["lifecycle"]).toEqual({
     ignore_changes: ["availability_zone", "volume_type"],
     ...lifecycle,
   });
@@ -328,9 +340,9 @@ describe("the root disk", () => {
 describe("the volume of etcd", () => {
   const empty = { source_type: "blank", destination_type: "volume", boot_index: -1, delete_on_termination: true };
   const disks = (rootVolume?: { sizeGiB: number }) =>
-    only(
+    findOnly(
       synth((stack) => {
-        const { controlPlane } = config({ controlPlane: { flavor: "m1.large", count: 1 } });
+        const { controlPlane } = resolveTestConfig({ controlPlane: { flavor: "m1.large", count: 1 } });
         new NodePool(stack, "pool", {
           cluster: "demo",
           ...controlPlane,
@@ -380,24 +392,24 @@ describe("server groups", () => {
     [3, 1, 3],
     [0, 5, 0],
   ])("%s nodes with at most %s per server group need %s groups", (count, size, groups) => {
-    expect(Object.keys(all(synthGroups(count, size), GROUP))).toHaveLength(groups);
+    expect(Object.keys(findAll(synthGroups(count, size), GROUP))).toHaveLength(groups);
   });
 
   test("no server group has more members than serverGroupSize", () => {
     const json = synthGroups(11, 5);
-    const members = Object.values(all(json, SERVER)).map((server) => JSON.stringify(server["scheduler_hints"]));
+    const members = Object.values(findAll(json, SERVER)).map((server) => JSON.stringify(server["scheduler_hints"]));
     const sizes = [...new Set(members)].map((group) => members.filter((member) => member === group).length);
     expect(sizes.sort()).toEqual([1, 5, 5]);
   });
 
   test("server groups are named after the pool and have its policy", () => {
     const { json } = synthPool({ count: 1, serverGroupPolicy: "soft-anti-affinity" });
-    expect(only(json, GROUP)).toMatchObject({ name: "demo-general-group-0", policies: ["soft-anti-affinity"] });
+    expect(findOnly(json, GROUP)).toMatchObject({ name: "demo-general-group-0", policies: ["soft-anti-affinity"] });
   });
 
   // Four workers on three hosts would end with "No valid host"; the loss of a control plane's host may not take two.
   test("the default policy is anti-affinity for control planes and soft-anti-affinity for workers", () => {
-    const { controlPlane, workers } = config({ workers: { general: worker() } });
+    const { controlPlane, workers } = resolveTestConfig({ workers: { general: worker() } });
     expect([controlPlane.serverGroupPolicy, ...workers.map((pool) => pool.serverGroupPolicy)]).toEqual([
       "anti-affinity",
       "soft-anti-affinity",
@@ -405,13 +417,15 @@ describe("server groups", () => {
   });
 
   test("an existing server group is not replaced when its policy or name changes", () => {
-    expect(only(synthPool({ count: 1 }).json, GROUP)["lifecycle"]).toEqual({ ignore_changes: ["policies", "name"] });
+    expect(findOnly(synthPool({ count: 1 }).json, GROUP)["lifecycle"]).toEqual({
+      ignore_changes: ["policies", "name"],
+    });
   });
 
   test("no server group is created when serverGroupPolicy is none", () => {
     const { json } = synthPool({ count: 1, serverGroupPolicy: "none" });
-    expect(all(json, GROUP)).toEqual({});
-    expect(only(json, SERVER)).not.toHaveProperty("scheduler_hints");
+    expect(findAll(json, GROUP)).toEqual({});
+    expect(findOnly(json, SERVER)).not.toHaveProperty("scheduler_hints");
   });
 });
 
@@ -432,7 +446,7 @@ describe("data volumes", () => {
 
   test("data volumes are created and attached for each node, in the node's zone", () => {
     const { json } = synthPool({ count: 2, volumes, zones: ["az2"] });
-    const made = Object.values(all(json, "openstack_blockstorage_volume_v3"));
+    const made = Object.values(findAll(json, "openstack_blockstorage_volume_v3"));
     expect(made.map(({ name }) => name)).toEqual([
       "demo-general-0-data",
       "demo-general-0-logs",
@@ -441,20 +455,20 @@ describe("data volumes", () => {
     ]);
     expect(made[0]).toMatchObject({ size: 100, volume_type: "large", availability_zone: "az2" });
     expect(made[1]).not.toHaveProperty("volume_type");
-    expect(Object.keys(all(json, "openstack_compute_volume_attach_v2"))).toHaveLength(4);
+    expect(Object.keys(findAll(json, "openstack_compute_volume_attach_v2"))).toHaveLength(4);
   });
 
   test("a data volume can be in a Cinder zone that differs from its node's zone", () => {
     const { json } = synthPool({ count: 1, zones: ["az2"], volumes: [{ name: "data", sizeGiB: 1, zone: "nova" }] });
-    expect(only(json, "openstack_blockstorage_volume_v3")).toMatchObject({ availability_zone: "nova" });
-    expect(only(json, SERVER)).toMatchObject({ availability_zone: "az2" });
+    expect(findOnly(json, "openstack_blockstorage_volume_v3")).toMatchObject({ availability_zone: "nova" });
+    expect(findOnly(json, SERVER)).toMatchObject({ availability_zone: "az2" });
   });
 
   test("each data volume is attached to its own node's server", () => {
     const { json } = synthPool({ count: 2, volumes });
     const server = getBlockName(json, SERVER, "pool_1_");
     const volume = getBlockName(json, "openstack_blockstorage_volume_v3", "pool_1_volumes_data");
-    expect(only(json, "openstack_compute_volume_attach_v2", "pool_1_volumes_data")).toEqual({
+    expect(findOnly(json, "openstack_compute_volume_attach_v2", "pool_1_volumes_data")).toEqual({
       instance_id: `\${${SERVER}.${server}.id}`,
       volume_id: `\${openstack_blockstorage_volume_v3.${volume}.id}`,
     });
@@ -462,7 +476,7 @@ describe("data volumes", () => {
 
   test("removing a data volume keeps the resource addresses of the others", () => {
     const names = (list: typeof volumes) =>
-      Object.keys(all(synthPool({ count: 1, volumes: list }).json, "openstack_blockstorage_volume_v3"));
+      Object.keys(findAll(synthPool({ count: 1, volumes: list }).json, "openstack_blockstorage_volume_v3"));
     expect(names(volumes)).toEqual(expect.arrayContaining(names(volumes.slice(1))));
   });
 });

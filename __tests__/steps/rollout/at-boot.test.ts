@@ -1,36 +1,39 @@
 import { listBootOnlyChanges } from "../../../steps/rollout/at-boot";
 
-const registry = (password: string) => `---\nkind: RegistryAuthConfig\nname: registry.example.org\nauth: ${password}\n`;
-const trusted = (certificate: string) =>
+const formatRegistryAuth = (password: string) =>
+  `---\nkind: RegistryAuthConfig\nname: registry.example.org\nauth: ${password}\n`;
+const formatTrustedRoots = (certificate: string) =>
   `---\nkind: TrustedRootsConfig\nname: cluster-file\ncertificates: |\n    ${certificate}\n`;
-const proxy = (url: string) => `machine:\n    env:\n        https_proxy: ${url}\n`;
-const quota = (bytes: string) =>
+const formatProxy = (url: string) => `machine:\n    env:\n        https_proxy: ${url}\n`;
+const formatQuota = (bytes: string) =>
   `cluster:\n    etcd:\n        extraArgs:\n            quota-backend-bytes: "${bytes}"\n`;
-const mirror = (url: string) => `---\nkind: RegistryMirrorConfig\nname: docker.io\nendpoints:\n    - url: ${url}\n`;
-const advertised = (subnet: string) => `cluster:\n    etcd:\n        advertisedSubnets:\n            - ${subnet}\n`;
-const file = (content: string) => `machine:\n    files:\n        - path: /var/a\n          content: ${content}\n`;
-const parameters = (value: string) =>
+const formatMirror = (url: string) =>
+  `---\nkind: RegistryMirrorConfig\nname: docker.io\nendpoints:\n    - url: ${url}\n`;
+const formatAdvertisedSubnets = (subnet: string) =>
+  `cluster:\n    etcd:\n        advertisedSubnets:\n            - ${subnet}\n`;
+const formatFile = (content: string) => `machine:\n    files:\n        - path: /var/a\n          content: ${content}\n`;
+const formatModuleParameters = (value: string) =>
   `machine:\n    kernel:\n        modules:\n            - name: nbd\n              parameters:\n                - max_part=${value}\n`;
 
-const isolation = (value: string) => `---\nkind: SecurityProfileConfig\nworkloadIsolation: ${value === "1"}\n`;
-const moduleDocument = (value: string) =>
+const formatIsolation = (value: string) => `---\nkind: SecurityProfileConfig\nworkloadIsolation: ${value === "1"}\n`;
+const formatModuleDocument = (value: string) =>
   `---\nkind: KernelModuleConfig\nname: nbd\nparameters:\n    - max_part=${value}\n`;
 
 // The Talos sources of each version show which settings take effect without a reboot.
 test.each([
-  ["v1.12.11", registry, ["the password of a registry"]],
-  ["v1.13.9", registry, ["the password of a registry"]],
-  ["v1.14.1", registry, []],
-  ["v1.13.9", trusted, ["trusted CAs"]],
-  ["v1.14.1", trusted, ["trusted CAs"]],
-  ["v1.14.1", proxy, ["the environment of services"]],
-  ["v1.12.11", quota, ["settings of etcd"]],
-  ["v1.14.1", file, ["files"]],
-  ["v1.14.1", parameters, ["parameters of kernel modules"]],
-  ["v1.14.1", moduleDocument, ["parameters of kernel modules"]],
-  ["v1.14.1", isolation, ["workload isolation"]],
-  ["v1.13.9", mirror, []],
-  ["v1.13.9", advertised, []],
+  ["v1.12.11", formatRegistryAuth, ["the password of a registry"]],
+  ["v1.13.9", formatRegistryAuth, ["the password of a registry"]],
+  ["v1.14.1", formatRegistryAuth, []],
+  ["v1.13.9", formatTrustedRoots, ["trusted CAs"]],
+  ["v1.14.1", formatTrustedRoots, ["trusted CAs"]],
+  ["v1.14.1", formatProxy, ["the environment of services"]],
+  ["v1.12.11", formatQuota, ["settings of etcd"]],
+  ["v1.14.1", formatFile, ["files"]],
+  ["v1.14.1", formatModuleParameters, ["parameters of kernel modules"]],
+  ["v1.14.1", formatModuleDocument, ["parameters of kernel modules"]],
+  ["v1.14.1", formatIsolation, ["workload isolation"]],
+  ["v1.13.9", formatMirror, []],
+  ["v1.13.9", formatAdvertisedSubnets, []],
 ])("on Talos %s, a change made by %p needs a reboot for: %s", (version, config, expected) => {
   expect(listBootOnlyChanges(version, config("1"), config("2"))).toEqual(expected);
   expect(listBootOnlyChanges(version, config("1"), config("1"))).toEqual([]);

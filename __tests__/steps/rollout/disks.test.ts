@@ -22,11 +22,12 @@ const buildEncryption = (...keys: readonly object[]) => ({ encryption: { provide
 const buildDocument = (kind: string, name: string, settings: object = {}) =>
   `---\n${stringify({ apiVersion: "v1alpha1", kind, name, ...settings })}`;
 const buildSystemVolume = (name: string, settings: object) => buildDocument("VolumeConfig", name, settings);
-const data = (settings: object = {}) => buildDocument("UserVolumeConfig", "data", settings);
-const state = (...keys: readonly object[]) => buildSystemVolume("STATE", buildEncryption(...keys));
+const buildDataVolume = (settings: object = {}) => buildDocument("UserVolumeConfig", "data", settings);
+const buildStateVolume = (...keys: readonly object[]) => buildSystemVolume("STATE", buildEncryption(...keys));
 const formatMachineKey = (key: string, value: unknown) => `  ${key}: ${JSON.stringify(value)}\n`;
 const legacy = formatMachineKey("systemDiskEncryption", { state: buildEncryption(BY_ID).encryption });
-const disk = (...partitions: readonly object[]) => formatMachineKey("disks", [{ device: "/dev/vdb", partitions }]);
+const formatDisk = (...partitions: readonly object[]) =>
+  formatMachineKey("disks", [{ device: "/dev/vdb", partitions }]);
 const [A, B] = [
   { mountpoint: "/var/mnt/a", size: "1GB" },
   { mountpoint: "/var/mnt/b", size: "1GB" },
@@ -57,7 +58,7 @@ describe.each([
     [
       "STATE encrypted by a document",
       "",
-      state(buildStaticKey(0)),
+      buildStateVolume(buildStaticKey(0)),
       /^STATE of w-0 is not encrypted.* replace: \{ w-0: 1 \}/,
     ],
     ["STATE encrypted in the main document", "", legacy, /^STATE of w-0 is not encrypted/],
@@ -67,16 +68,36 @@ describe.each([
       legacy + buildSystemVolume("EPHEMERAL", buildEncryption(BY_ID)),
       /^EPHEMERAL of w-0 is not encrypted/,
     ],
-    ["encryption removed", state(buildStaticKey(0)), "", /^the root disk of w-0 is encrypted.* in the same apply/],
-    ["another passphrase", state(buildStaticKey(0)), state(buildStaticKey(0, `${PASSPHRASE}2`)), /would keep no key/],
-    ["a key in another slot", state(buildStaticKey(0)), state(buildStaticKey(1)), /would keep no key/],
     [
-      "a key locked to STATE",
-      data(buildEncryption(BY_ID)),
-      data(buildEncryption({ ...BY_ID, lockToState: true })),
+      "encryption removed",
+      buildStateVolume(buildStaticKey(0)),
+      "",
+      /^the root disk of w-0 is encrypted.* in the same apply/,
+    ],
+    [
+      "another passphrase",
+      buildStateVolume(buildStaticKey(0)),
+      buildStateVolume(buildStaticKey(0, `${PASSPHRASE}2`)),
       /would keep no key/,
     ],
-    ["a document that overrides the main one", legacy, legacy + state(buildStaticKey(0)), /would keep no key/],
+    [
+      "a key in another slot",
+      buildStateVolume(buildStaticKey(0)),
+      buildStateVolume(buildStaticKey(1)),
+      /would keep no key/,
+    ],
+    [
+      "a key locked to STATE",
+      buildDataVolume(buildEncryption(BY_ID)),
+      buildDataVolume(buildEncryption({ ...BY_ID, lockToState: true })),
+      /would keep no key/,
+    ],
+    [
+      "a document that overrides the main one",
+      legacy,
+      legacy + buildStateVolume(buildStaticKey(0)),
+      /would keep no key/,
+    ],
     [
       "a partition for etcd",
       "",
@@ -90,12 +111,22 @@ describe.each([
       buildSystemVolume("ETCD", { ...OWN, ...buildEncryption(BY_ID) }),
       /is not encrypted/,
     ],
-    ["another filesystem", data(), data({ filesystem: { type: "ext4" } }), /filesystem xfs.* another name/],
-    ["another type", data(), data({ volumeType: "disk" }), /is a partition, and cannot become a disk/],
+    [
+      "another filesystem",
+      buildDataVolume(),
+      buildDataVolume({ filesystem: { type: "ext4" } }),
+      /filesystem xfs.* another name/,
+    ],
+    [
+      "another type",
+      buildDataVolume(),
+      buildDataVolume({ volumeType: "disk" }),
+      /is a partition, and cannot become a disk/,
+    ],
     [
       "a data volume encrypted",
-      data(),
-      data(buildEncryption(buildStaticKey(0))),
+      buildDataVolume(),
+      buildDataVolume(buildEncryption(buildStaticKey(0))),
       /^the volume data of w-0 is not encrypted/,
     ],
     [
@@ -110,8 +141,13 @@ describe.each([
       buildDocument("SwapVolumeConfig", "s"),
       /is encr/,
     ],
-    ["partitions in another order", disk(A, B), disk(B), /^\/var\/mnt\/b of w-0 is on partition 2 of \/dev\/vdb/],
-    ["a full disk divided", disk({ mountpoint: A.mountpoint }), disk(A, B), /cannot get another size/],
+    [
+      "partitions in another order",
+      formatDisk(A, B),
+      formatDisk(B),
+      /^\/var\/mnt\/b of w-0 is on partition 2 of \/dev\/vdb/,
+    ],
+    ["a full disk divided", formatDisk({ mountpoint: A.mountpoint }), formatDisk(A, B), /cannot get another size/],
   ])("an impossible disk change is refused before any node is touched: %s", async (_, running, desired, message) => {
     const { failure, output } = await change(running, desired, { allowReboots: true, ...changes });
     expect(failure).toMatch(message);
@@ -121,13 +157,17 @@ describe.each([
 });
 
 test.each([
-  ["the same key by a document", legacy, state(BY_ID)],
-  ["keys in another order", state(BY_ID, buildStaticKey(1)), state(buildStaticKey(1), BY_ID)],
-  ["one of two keys removed", state(BY_ID, buildStaticKey(1)), state(BY_ID)],
-  ["a new encrypted volume", "", data(buildEncryption(BY_ID))],
-  ["the default filesystem by its name", data(), data({ filesystem: { type: "xfs" }, volumeType: "partition" })],
+  ["the same key by a document", legacy, buildStateVolume(BY_ID)],
+  ["keys in another order", buildStateVolume(BY_ID, buildStaticKey(1)), buildStateVolume(buildStaticKey(1), BY_ID)],
+  ["one of two keys removed", buildStateVolume(BY_ID, buildStaticKey(1)), buildStateVolume(BY_ID)],
+  ["a new encrypted volume", "", buildDataVolume(buildEncryption(BY_ID))],
+  [
+    "the default filesystem by its name",
+    buildDataVolume(),
+    buildDataVolume({ filesystem: { type: "xfs" }, volumeType: "partition" }),
+  ],
   ["options of a directory's mount", "", buildSystemVolume("ETCD", { mount: { secure: true } })],
-  ["one more partition", disk(A), disk(A, B)],
+  ["one more partition", formatDisk(A), formatDisk(A, B)],
 ])("a running node accepts this disk change: %s", async (_, running, desired) => {
   expect((await change(running, desired)).failure).toBeUndefined();
   expect(cluster.node("w-0").config).toBe(CONFIG + desired);
@@ -143,14 +183,14 @@ test("the apply reports disk settings that take effect only when the node is rep
 });
 
 test("talos.diskEncryption takes over from a patch with the same keys", async () => {
-  expect((await change(state(BY_ID), legacy, { desired: { encryptsDisks: true } })).failure).toBeUndefined();
+  expect((await change(buildStateVolume(BY_ID), legacy, { desired: { encryptsDisks: true } })).failure).toBeUndefined();
   expect(cluster.patches).toContain("systemDiskEncryption");
 });
 
 describe("disk encryption keys, which are written at boot", () => {
   test("adding a disk encryption key needs no reboot, and takes effect at the next boot", async () => {
     stubVolumeStatus("STATE", buildOpenedStatus("nodeID"));
-    const { failure, output } = await change(state(BY_ID), state(BY_ID, buildStaticKey(1)));
+    const { failure, output } = await change(buildStateVolume(BY_ID), buildStateVolume(BY_ID, buildStaticKey(1)));
     expect([failure, output]).toEqual([undefined, expect.stringContaining("the keys of STATE at its next boot")]);
   });
 
@@ -162,21 +202,25 @@ describe("disk encryption keys, which are written at boot", () => {
     ],
   ])("the old disk encryption key cannot be removed %s", async (_, status) => {
     stubVolumeStatus("STATE", status);
-    expect((await change(state(BY_ID, buildStaticKey(1)), state(buildStaticKey(1)))).failure).toMatch(
-      /reboot the node, then remove/,
-    );
+    expect(
+      (await change(buildStateVolume(BY_ID, buildStaticKey(1)), buildStateVolume(buildStaticKey(1)))).failure,
+    ).toMatch(/reboot the node, then remove/);
   });
 
   test("the old disk encryption key can be removed after a boot has written the new one", async () => {
     stubVolumeStatus("STATE", buildOpenedStatus("nodeID", "static"));
-    expect((await change(state(BY_ID, buildStaticKey(1)), state(buildStaticKey(1)))).failure).toBeUndefined();
+    expect(
+      (await change(buildStateVolume(BY_ID, buildStaticKey(1)), buildStateVolume(buildStaticKey(1)))).failure,
+    ).toBeUndefined();
   });
 
   test("adding a second encryption key of the same kind needs a reboot, since Talos does not report it", async () => {
     stubVolumeStatus("STATE", buildOpenedStatus("static"));
-    const both = state(buildStaticKey(0), buildStaticKey(1, "other"));
-    expect((await change(state(buildStaticKey(0)), both)).failure).toMatch(/would reboot .*\(keys of STATE\)/);
-    expect((await change(state(buildStaticKey(0)), both, { allowReboots: true })).failure).toBeUndefined();
+    const both = buildStateVolume(buildStaticKey(0), buildStaticKey(1, "other"));
+    expect((await change(buildStateVolume(buildStaticKey(0)), both)).failure).toMatch(
+      /would reboot .*\(keys of STATE\)/,
+    );
+    expect((await change(buildStateVolume(buildStaticKey(0)), both, { allowReboots: true })).failure).toBeUndefined();
     expect(cluster.node("w-0").boots).toBe(1);
   });
 });
@@ -184,13 +228,21 @@ describe("disk encryption keys, which are written at boot", () => {
 describe("a node whose config does not match its disk", () => {
   test("a node whose config encrypts an unencrypted STATE partition fails the apply", async () => {
     stubVolumeStatus("STATE", {});
-    expect((await change(state(BY_ID), state(BY_ID))).failure).toMatch(/^STATE of w-0 is not encrypted/);
+    expect((await change(buildStateVolume(BY_ID), buildStateVolume(BY_ID))).failure).toMatch(
+      /^STATE of w-0 is not encrypted/,
+    );
   });
 
   test.each([
-    ["removing encryption that the disk never had", "STATE", {}, state(BY_ID), ""],
-    ["restoring the encryption", "STATE", buildOpenedStatus("nodeID"), "", state(BY_ID)],
-    ["restoring the filesystem", "u-data", { phase: "failed" }, data({ filesystem: { type: "ext4" } }), data()],
+    ["removing encryption that the disk never had", "STATE", {}, buildStateVolume(BY_ID), ""],
+    ["restoring the encryption", "STATE", buildOpenedStatus("nodeID"), "", buildStateVolume(BY_ID)],
+    [
+      "restoring the filesystem",
+      "u-data",
+      { phase: "failed" },
+      buildDataVolume({ filesystem: { type: "ext4" } }),
+      buildDataVolume(),
+    ],
   ])("a config that does not match the disk can be corrected by %s", async (_, id, status, running, desired) => {
     stubVolumeStatus(id, status);
     expect((await change(running, desired, { allowReboots: true })).failure).toBeUndefined();
@@ -200,19 +252,19 @@ describe("a node whose config does not match its disk", () => {
 
 test("a node that does not list its volumes is not changed", async () => {
   cluster.answers.push(["get volumestatus", refusal("rpc error: code = Unavailable")]);
-  expect((await change("", data())).failure).toMatch(/does not answer/);
+  expect((await change("", buildDataVolume())).failure).toMatch(/does not answer/);
   expect(cluster.changes).toEqual([]);
 });
 
 describe("a data volume that is removed from the config", () => {
   test("a removed data volume is unmounted by a reboot, after the node is drained", async () => {
-    expect((await change(data(), "", { allowReboots: true })).failure).toBeUndefined();
+    expect((await change(buildDataVolume(), "", { allowReboots: true })).failure).toBeUndefined();
     const order = cluster.changes.flatMap((call) => /^(drain|apply-config|reboot)/.exec(call)?.[1] ?? []);
     expect([order, cluster.node("w-0").config]).toEqual([["drain", "apply-config", "reboot"], CONFIG]);
   });
 
   test("removing a mounted data volume is refused without talos.allowReboots", async () => {
-    expect((await change(data(), "")).failure).toMatch(/would reboot .*\(unmounting the volume data\)/);
+    expect((await change(buildDataVolume(), "")).failure).toMatch(/would reboot .*\(unmounting the volume data\)/);
     expect(cluster.changes).toEqual([]);
   });
 });
@@ -236,7 +288,7 @@ describe("talos.diskEncryption with a volume for etcd", () => {
   };
 
   test("talos.diskEncryption encrypts the etcd volume of a new node, but no data volume", async () => {
-    expect(await renderNew(plain + data())).toBe(CONFIG + encrypted(BY_ID) + data());
+    expect(await renderNew(plain + buildDataVolume())).toBe(CONFIG + encrypted(BY_ID) + buildDataVolume());
   });
 
   test("talos.diskEncryption keeps the keys that a patch sets for the etcd volume", async () => {

@@ -16,7 +16,7 @@ export const PKI = Object.fromEntries(
 /** Endpoints by service: interface, region, and path. */
 export type Catalogue = Readonly<Record<string, readonly (readonly [by: string, region: string, path: string])[]>>;
 
-const services = (path: (service: string) => string): Catalogue =>
+const buildCatalogue = (path: (service: string) => string): Catalogue =>
   Object.fromEntries(
     ["identity", "compute", "network", "image", "volumev3", "load-balancer", "dns"].map((service) => [
       service,
@@ -25,7 +25,7 @@ const services = (path: (service: string) => string): Catalogue =>
   );
 
 /** A cloud with one region, as most are. */
-export const CATALOGUE: Catalogue = services((service) => `/${service}`);
+export const CATALOGUE: Catalogue = buildCatalogue((service) => `/${service}`);
 
 /** What was asked of a cloud. */
 export interface Seen {

@@ -1,4 +1,4 @@
-import { scriptFile, Shell } from "../../support/shell";
+import { readScript, Shell } from "../../support/shell";
 
 /** A store that is a directory. `rclone` gets places as `:s3:bucket/prefix/name`; encrypted content stands behind `:crypt:`. */
 const RCLONE = `
@@ -24,7 +24,7 @@ afterEach(() => {
 });
 
 const SCRIPT = ["talos/in-cluster/store.sh", "talos/in-cluster/store-snapshot.sh"]
-  .map(scriptFile)
+  .map(readScript)
   .join("")
   .replace("/snapshot/etcd.snapshot", "snapshot");
 

@@ -4,15 +4,15 @@ import { buildRolePatches } from "../../../constructs/machine/role-patches";
 import { resolveTalosRelease } from "../../../constructs/machine/talos-release";
 import { ApplyConfig } from "../../../constructs/talos/lifecycle/apply-config";
 import { fingerprint } from "../../../runtime/common/text";
-import { createClusterApi, deprecatedMachineConfig, createTestNode } from "../../support/api";
-import { pool } from "../../support/clusters";
-import { config, getStepInput, only, synth } from "../../support/synth";
+import { createClusterApi, createDeprecatedMachineConfig, createTestNode } from "../../support/api";
+import { buildPool } from "../../support/clusters";
+import { resolveTestConfig, getStepInput, findOnly, synth } from "../../support/synth";
 
 function synthApplyConfig(changes: Partial<ClusterFile> = {}, allowReboots = false) {
-  const cluster = config({ workers: { general: pool() }, ...changes });
+  const cluster = resolveTestConfig({ workers: { general: buildPool() }, ...changes });
   const json = synth((stack) => {
     const worker = createTestNode("general", 0);
-    const machineConfig = deprecatedMachineConfig(stack, {
+    const machineConfig = createDeprecatedMachineConfig(stack, {
       endpointHost: "api.example.org",
       endpointAddress: "",
       kubernetesVersion: cluster.kubernetes.version,
@@ -29,7 +29,7 @@ function synthApplyConfig(changes: Partial<ClusterFile> = {}, allowReboots = fal
       dependsOn: [new Resource(stack, "ready")],
     });
   });
-  return only(json, "null_resource", "config_applied");
+  return findOnly(json, "null_resource", "config_applied");
 }
 
 test("ApplyConfig's resource sits beside the machine config and has the given dependencies", () => {

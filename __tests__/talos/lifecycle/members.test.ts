@@ -3,7 +3,7 @@ import { toRanges } from "../../../constructs/talos/lifecycle/leave";
 import { Members } from "../../../constructs/talos/lifecycle/members";
 import { expandRanges } from "../../../steps/leave";
 import { createClusterApi, createTestNode } from "../../support/api";
-import { type Body, getStepInput, getLocalExec, getBlockName, only, synth } from "../../support/synth";
+import { type Body, getStepInput, getLocalExec, getBlockName, findOnly, synth } from "../../support/synth";
 
 const json = synth((stack) => {
   const attachments = [new Resource(stack, "volume")];
@@ -19,7 +19,7 @@ const json = synth((stack) => {
   });
 });
 const [controlPlanes, workers, server, clusterMarker] = ["members_89", "workers-3", "general_3", "whole"].map((name) =>
-  only(json, "terraform_data", name),
+  findOnly(json, "terraform_data", name),
 ) as [Body, Body, Body, Body];
 const getAddress = (name: string) => `terraform_data.${getBlockName(json, "terraform_data", name)}`;
 
@@ -57,7 +57,7 @@ test("control planes are replaced first, then workers in four queues that never 
     });
   });
   const getDependencies = (name: string) =>
-    (only(queued, "terraform_data", `servers_${name}_`)["depends_on"] as string[]).map(
+    (findOnly(queued, "terraform_data", `servers_${name}_`)["depends_on"] as string[]).map(
       (address) => /servers_(.*)_[0-9A-F]{8}$/.exec(address)?.[1] ?? "",
     );
   const from = (name: string): readonly string[] => [name, ...getDependencies(name).flatMap(from)];
@@ -70,7 +70,7 @@ test("control planes are replaced first, then workers in four queues that never 
     expect(places).toEqual([...places].sort((one, other) => one - other));
   }
   const blocks = Array.from({ length: 8 }, (_, block) =>
-    Object.keys(only(queued, "terraform_data", `workers-${block}`)["for_each"] as object),
+    Object.keys(findOnly(queued, "terraform_data", `workers-${block}`)["for_each"] as object),
   );
   expect(blocks.flat()).toHaveLength(workers.length);
   for (const block of blocks.filter(({ length }) => length > 0)) {
@@ -93,7 +93,7 @@ test("the leave step for a replaced server gets the timeouts and the pool's limi
     drainSeconds: 2,
     timeoutSeconds: 3,
   });
-  const controlPlane = only(json, "terraform_data", "control-plane_0");
+  const controlPlane = findOnly(json, "terraform_data", "control-plane_0");
   expect(getStepInput(controlPlane, "leave-cluster").maxOthersDown).toBe(0);
 });
 

@@ -2,15 +2,15 @@ import { Resource } from "@cdktf/provider-null/lib/resource";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { Rollout } from "../../../constructs/talos/lifecycle/rollout";
 import { createClusterApi, createMachineConfigs, createTestNode } from "../../support/api";
-import { pool } from "../../support/clusters";
-import { config, getStepInput, only, synth, getTriggers } from "../../support/synth";
+import { buildPool } from "../../support/clusters";
+import { resolveTestConfig, getStepInput, findOnly, synth, getTriggers } from "../../support/synth";
 
 const CONTROL_PLANES = [0, 1, 2].map((index) => createTestNode("control-plane", index));
 const NODES = [...CONTROL_PLANES, createTestNode("general", 0), createTestNode("general", 1)];
 const NAMES = NODES.map(({ name }) => name);
 
 function synthRollout(changes: Partial<ClusterFile> = {}) {
-  const cluster = config({ workers: { general: pool() }, ...changes });
+  const cluster = resolveTestConfig({ workers: { general: buildPool() }, ...changes });
   const json = synth((stack) => {
     new Rollout(stack, "rollout", {
       config: cluster,
@@ -19,7 +19,7 @@ function synthRollout(changes: Partial<ClusterFile> = {}) {
       dependsOn: [new Resource(stack, "ready")],
     });
   });
-  const body = only(json, "null_resource", "rollout");
+  const body = findOnly(json, "null_resource", "rollout");
   return { json, body, triggers: getTriggers(json, body), input: getStepInput(body, "roll-out", json) };
 }
 const unchanged = synthRollout();
@@ -81,7 +81,7 @@ test("the rollout step gets each node's hash, and the values shared by a role on
 
 test("the rollout step gets allowReboots, the timeouts and each pool's maxUnavailable", () => {
   expect(unchanged.input).toMatchObject({ allowReboots: false, maxUnavailable: { general: 1 } });
-  const workers = { general: pool({ count: 4, maxUnavailable: "50%" }) };
+  const workers = { general: buildPool({ count: 4, maxUnavailable: "50%" }) };
   const { input: stepInput } = synthRollout({
     workers,
     talos: { allowReboots: true },

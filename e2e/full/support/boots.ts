@@ -5,7 +5,7 @@ import { CLUSTER, CONTROL_PLANES, NODES } from "../../lab/cluster";
 import { getLabDirectory } from "../../lab/directory";
 import type { LabProject } from "../../lab/project";
 import * as neutron from "../../support/neutron";
-import { servers } from "../../support/nova";
+import { listServers } from "../../support/nova";
 
 /** Which control planes do not answer on the port of their Talos API, a line for each look at all of them. */
 const PROBE_SCRIPT = `while :; do
@@ -39,7 +39,7 @@ export class BootWatch {
 
   /** Begins to look. */
   public static async start({ cloud }: LabProject): Promise<BootWatch> {
-    const ids = Array.from(await servers(cloud), ([name, { id }]) => [name, id] as const);
+    const ids = Array.from(await listServers(cloud), ([name, { id }]) => [name, id] as const);
     return new BootWatch(new Map(ids), Object.values(await neutron.getNodeAddresses(cloud, CONTROL_PLANES)));
   }
 

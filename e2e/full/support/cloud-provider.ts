@@ -15,14 +15,14 @@ import { type Haystack, readPublicOutputs, search } from "../../lab/secrets";
 import { Commands } from "../../support/commands";
 import { type Inventory, takeInventory } from "../../support/inventory";
 import { ClusterClient } from "../../support/kubernetes";
-import { servers } from "../../support/nova";
+import { listServers } from "../../support/nova";
 import { createScenario } from "../../support/scenario";
 import { waitUntil } from "../../support/wait";
 import { expectApply } from "./apply";
 import { applyObjects } from "./objects";
 import { report, secondsSince } from "./report";
 import { SteadyRequests } from "./steady-requests";
-import { volumes as inCinder } from "./volumes";
+import { listVolumes as inCinder } from "./volumes";
 import { makeZones, removeZones, ZONES } from "./zones";
 
 const LAB = join(__dirname, "..", "..", "..", "lab", "lab.sh");
@@ -86,7 +86,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
       }),
     );
   const serverIds = async () =>
-    new Map(Array.from(await servers(run.project.cloud), ([name, { id }]) => [name, id] as const));
+    new Map(Array.from(await listServers(run.project.cloud), ([name, { id }]) => [name, id] as const));
   const getCredentialsPath = () => `/v3/users/${run.project.cloud.userId}/application_credentials`;
   /** Names of the application credentials that applies have made, by ID. */
   const listCredentials = async () => {
@@ -209,7 +209,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
   });
 
   check("each PersistentVolume is in its node's zone, and has a node affinity for that zone", async () => {
-    const all = [...(await servers(run.project.cloud)).values()];
+    const all = [...(await listServers(run.project.cloud)).values()];
     const zones = (await inCinder(run.project.cloud)).map(({ availability_zone: zone, attachments }) => [
       zone,
       all.find(({ id }) => id === attachments[0]?.server_id)?.["OS-EXT-AZ:availability_zone"],

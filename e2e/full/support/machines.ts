@@ -2,7 +2,7 @@ import type { Cloud } from "../../support/openstack";
 import type { LabProject } from "../../lab/project";
 import { isMachineRunning } from "../../lab/reach";
 import * as neutron from "../../support/neutron";
-import { deleteServers, servers } from "../../support/nova";
+import { deleteServers, listServers } from "../../support/nova";
 import { waitUntil } from "../../support/wait";
 
 /** Runs a command as root on the load balancer, as an administrator would. */
@@ -19,13 +19,13 @@ export async function runOnLoadBalancer(project: LabProject, command: string): P
 
 /** Stops or starts a server, behind OpenTofu's back. */
 export async function setPower(cloud: Cloud, name: string, state: "stop" | "start"): Promise<void> {
-  const id = (await servers(cloud)).get(name)?.id ?? "";
+  const id = (await listServers(cloud)).get(name)?.id ?? "";
   await cloud.send("POST", "compute", `/servers/${id}/action`, { [`os-${state}`]: null });
 }
 
 /** Does something to a server, and waits until its machine is away, or there. */
 async function actAndWait(cloud: Cloud, name: string, there: boolean, act: () => Promise<void>): Promise<void> {
-  const id = (await servers(cloud)).get(name)?.id ?? "";
+  const id = (await listServers(cloud)).get(name)?.id ?? "";
   await act();
   await waitUntil(`the machine of ${name} to be ${there ? "there" : "away"}`, 120, () =>
     Promise.resolve(isMachineRunning(id) === there || undefined),

@@ -49,7 +49,7 @@ async function find({ cloud, bucket }: LabProject, before: Inventory): Promise<O
   const earlier = new Set(Object.values(before).flat());
   const all = await Promise.all(
     KINDS.map(async ([kind, service, path, key]) => {
-      const places = kind === "record" ? await zones(cloud) : [path];
+      const places = kind === "record" ? await listRecordsetPaths(cloud) : [path];
       const found = await Promise.all(
         places.map(async (place) =>
           (await cloud.get<Record<string, Resource[]>>(service, `${place}${buildQuery(cloud, service)}`))[key]?.map(
@@ -67,7 +67,7 @@ async function find({ cloud, bucket }: LabProject, before: Inventory): Promise<O
   });
 }
 
-const zones = async (cloud: Cloud) =>
+const listRecordsetPaths = async (cloud: Cloud) =>
   (await cloud.get<{ zones: Resource[] }>("dns", "/v2/zones")).zones.map(({ id }) => `/v2/zones/${id}/recordsets`);
 
 const buildQuery = ({ projectId }: Cloud, service: string) =>

@@ -11,5 +11,5 @@ export interface Volume {
 }
 
 /** Volumes of the project. */
-export const volumes = async (cloud: Cloud): Promise<readonly Volume[]> =>
+export const listVolumes = async (cloud: Cloud): Promise<readonly Volume[]> =>
   (await cloud.get<{ volumes: Volume[] }>("volumev3", "/volumes/detail")).volumes;

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LabProject } from "../../lab/project";
 import type { ClusterClient } from "../../support/kubernetes";
-import { servers } from "../../support/nova";
+import { listServers } from "../../support/nova";
 import { probeFromPods } from "../../support/pods";
 import { waitUntil } from "../../support/wait";
 
@@ -51,7 +51,7 @@ export class Watchers {
     await this.client.wait(SECONDS, "--for=condition=Ready", `pod/${name}`);
     await this.client.kubectl("expose", "pod", name, "--port=80");
     const address = await this.client.kubectl("get", "service", name, "-o", "jsonpath={.spec.clusterIP}");
-    const server = (await servers(this.project.cloud)).get(this.worker);
+    const server = (await listServers(this.project.cloud)).get(this.worker);
     await waitUntil(`the service ${name} on ${this.worker}`, SECONDS, () => {
       const proxy = probeFromPods(server?.id ?? "", `http://${address.trim()}/`).find(
         ({ who }) => who === "kube-proxy",

@@ -15,7 +15,7 @@ interface Aggregate {
 /** Makes the zones, as the cloud's administrator does; what a killed test has left of them is used. */
 export async function makeZones(admin: Cloud): Promise<void> {
   for (const [name, host] of Object.entries(HOSTS)) {
-    const zone = (await zones(admin)).get(name) ?? (await makeZone(admin, name));
+    const zone = (await listAggregates(admin)).get(name) ?? (await makeZone(admin, name));
     if (!zone.hosts.includes(host)) await act(admin, zone, { add_host: { host } });
   }
 }
@@ -29,14 +29,14 @@ async function makeZone(admin: Cloud, name: string): Promise<Aggregate> {
 
 /** Takes the zones away; their hosts are in Nova's own zone again. */
 export async function removeZones(admin: Cloud): Promise<void> {
-  for (const zone of (await zones(admin)).values()) {
+  for (const zone of (await listAggregates(admin)).values()) {
     for (const host of zone.hosts) await act(admin, zone, { remove_host: { host } });
     await admin.send("DELETE", "compute", `/os-aggregates/${zone.id}`);
   }
 }
 
 /** Those of this file that are there. */
-async function zones(admin: Cloud): Promise<Map<string, Aggregate>> {
+async function listAggregates(admin: Cloud): Promise<Map<string, Aggregate>> {
   const { aggregates } = await admin.get<{ aggregates: Aggregate[] }>("compute", "/os-aggregates");
   return new Map(aggregates.filter(({ name }) => name in HOSTS).map((one) => [one.name, one]));
 }

@@ -1,4 +1,4 @@
-import { type Run, scriptFile, Shell } from "../../../support/shell";
+import { type Run, readScript, Shell } from "../../../support/shell";
 
 let shell: Shell;
 beforeEach(() => {
@@ -28,7 +28,7 @@ describe("on the load balancer", () => {
   /** The script's directory is fixed; here it is one of ours. */
   const install = (configuration: string): Run =>
     shell.runText(
-      scriptFile("openstack/load-balancer/on-server/install-haproxy.sh").replaceAll(
+      readScript("openstack/load-balancer/on-server/install-haproxy.sh").replaceAll(
         "/etc/haproxy/",
         shell.path("etc/"),
       ),

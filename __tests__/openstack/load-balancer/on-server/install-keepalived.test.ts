@@ -1,4 +1,4 @@
-import { type Run, scriptFile, Shell } from "../../../support/shell";
+import { type Run, readScript, Shell } from "../../../support/shell";
 
 let shell: Shell;
 beforeEach(() => {
@@ -23,7 +23,7 @@ afterEach(() => {
 /** The script's directory is fixed; here it is one of ours. */
 const install = (configuration: string): Run =>
   shell.runText(
-    `set -- 127.0.0.1\n${scriptFile("openstack/load-balancer/on-server/install-keepalived.sh").replaceAll(
+    `set -- 127.0.0.1\n${readScript("openstack/load-balancer/on-server/install-keepalived.sh").replaceAll(
       "/etc/keepalived/",
       shell.path("etc/"),
     )}`,

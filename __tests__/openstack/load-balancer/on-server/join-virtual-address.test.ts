@@ -1,4 +1,4 @@
-import { scriptFile, Shell } from "../../../support/shell";
+import { readScript, Shell } from "../../../support/shell";
 
 let shell: Shell;
 beforeEach(() => {
@@ -13,7 +13,7 @@ afterEach(() => {
 
 const join = () =>
   shell.runText(
-    `set -- 10.0.0.10\n${scriptFile("openstack/load-balancer/on-server/join-virtual-address.sh").replaceAll(
+    `set -- 10.0.0.10\n${readScript("openstack/load-balancer/on-server/join-virtual-address.sh").replaceAll(
       "/etc/keepalived/",
       shell.path("etc/"),
     )}`,
