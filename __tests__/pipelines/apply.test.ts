@@ -41,7 +41,7 @@ test("apply.sh fails on a stale plan with OpenTofu's error and a remedy", () => 
   const { status, stderr } = apply();
   expect([status, stderr]).toEqual([
     1,
-    expect.stringMatching(/^Error: Saved plan is stale\nerror: the apply has failed: .* plan this commit again/),
+    expect.stringMatching(/^Error: Saved plan is stale\nerror: the apply failed: .* run plan.sh on this commit again/),
   ]);
 });
 

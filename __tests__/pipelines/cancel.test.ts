@@ -52,7 +52,7 @@ describe.each([
   describe.each(Object.entries(FORGES))("a job that is canceled on %s", (_, signals) => {
     test.each([
       ["plan", ""],
-      ["apply", "error: the apply has failed: .*\n"],
+      ["apply", "error: the apply failed: .*\n"],
     ])("a canceled %s job signals OpenTofu once, and waits until it has unlocked the state", (name, last) => {
       shell.stub("tofu", buildCanceledTofu(signals) + TOFU);
       const { status, stderr } = shell.runText(`set -m; bash ${getScriptPath(name)} & set +m; wait "$!"`, KEYS);
