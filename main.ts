@@ -1,14 +1,8 @@
 import "./startup";
-import { App } from "cdktf";
 import { CLUSTER_VARIABLES, getClusterFile } from "./bin/lib/cli/cluster-file";
 import { command } from "./bin/lib/cli/command";
 import type { CommandHelp } from "./bin/lib/cli/help";
-import { createLocalState } from "./bin/lib/synth/write-stack";
-import { recordClusterFile, refuseRename } from "./bin/lib/synth/write-stack";
-import { reportSynth } from "./bin/lib/synth/report";
-import { writeStack } from "./bin/lib/synth/write-stack";
-import { ClusterStack } from "./constructs/cluster-stack";
-import { loadConfig } from "./constructs/load";
+import { synthesize } from "./bin/lib/synth/synth";
 
 const HELP: CommandHelp = {
   usage: "npm run synth [-- FILE]",
@@ -19,16 +13,5 @@ const HELP: CommandHelp = {
 };
 
 void command(HELP, () => {
-  const file = getClusterFile();
-  const resolved = loadConfig(file);
-  const { name } = resolved.config;
-  refuseRename(file, name);
-  writeStack(name, () => {
-    const app = new App();
-    new ClusterStack(app, name, resolved);
-    app.synth();
-    recordClusterFile(file, name);
-    createLocalState(resolved.settings.state);
-    reportSynth(file, resolved, app.manifest);
-  });
+  synthesize(getClusterFile());
 });

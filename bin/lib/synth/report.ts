@@ -2,6 +2,7 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync } from 
 import { dirname, join } from "node:path";
 import { AnnotationMetadataEntryType, Manifest } from "cdktf";
 import type { ResolvedFile } from "../../../constructs/config/cluster";
+import { adaptCommands } from "../cli/adapt-commands";
 import { formatSummary } from "../cluster/summary";
 import { buildTofuExports } from "../openstack/exports";
 
@@ -84,9 +85,9 @@ const BY_CLI = "CDKTF_CONTINUE_SYNTH_ON_ERROR_ANNOTATIONS";
 
 /**
  * Prints the result of a synth, a summary of the cluster and the next commands. Also keeps the directories of other clusters, and
- * gives the stack its lock file.
+ * gives the stack its lock file. Returns the stack's directory.
  */
-export function reportSynth(file: string, resolved: ResolvedFile, manifest: Manifest): void {
+export function reportSynth(file: string, resolved: ResolvedFile, manifest: Manifest, { quiet = false } = {}): string {
   const { name } = resolved.config;
   const stack = manifest.stacks[name];
   if (stack === undefined) throw new TypeError(`the manifest has no stack ${name}`);
@@ -98,8 +99,12 @@ export function reportSynth(file: string, resolved: ResolvedFile, manifest: Mani
   const others = keepOtherStacks(manifest);
   const directory = join(manifest.outdir, stack.workingDirectory);
   const locked = lockProviders(file, directory);
-  const json = join(manifest.outdir, stack.synthesizedStackPath);
-  console.log(`${json} is written from ${file}:\n\n${formatSummary(resolved)}\n`);
+  if (quiet) {
+    // Without a committed lock file, the note is only advice.
+    if (locked !== undefined && existsSync(join(dirname(file), LOCK_FILE))) console.log(`${locked}\n`);
+    return directory;
+  }
+  console.log(`${join(manifest.outdir, stack.synthesizedStackPath)} is written from ${file}:\n\n${formatSummary(resolved)}\n`);
   if (others.length > 0) {
     const kept = others.map((name) => join(manifest.outdir, "stacks", name)).join(" ");
     console.log(`Other clusters, unchanged: ${kept}\n`);
@@ -111,4 +116,6 @@ export function reportSynth(file: string, resolved: ResolvedFile, manifest: Mani
     `tofu -chdir=${directory} apply`,
   ];
   console.log(`Next: ${steps.join(" && ")}`);
+  console.log(adaptCommands("Or, with a review in place of the plan: npm run apply"));
+  return directory;
 }

@@ -7,11 +7,11 @@ import { Failure } from "../../../runtime/result";
 import { isEncrypted } from "../tofu/stack";
 
 /** Writes the files of a stack; removes new directories again if that fails. */
-export function writeStack(name: string, write: () => void): void {
+export function writeStack<T>(name: string, write: () => T): T {
   const stacks = getStacksDirectory();
   const created = [getOutputDirectory(), stacks, join(stacks, name)].find((directory) => !existsSync(directory));
   try {
-    write();
+    return write();
   } catch (error) {
     if (created !== undefined) rmSync(created, { recursive: true, force: true });
     throw error;
