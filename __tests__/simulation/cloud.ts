@@ -69,7 +69,7 @@ export class CloudWorld {
       this.#addNeighbour({ key: "namesake", name: "demo", network: somewhere("namesake"), days });
     }
     if (this.#chance(0.6)) this.#addMovedVolume();
-    // A destroy keeps volumes by default, so an earlier cluster of this name may have left some: docs/changes.md.
+    // A destroy keeps volumes by default, so an earlier cluster of this name may have left some: docs/destroy.md.
     if (this.#chance(0.4)) this.#addClaim("earlier", "demo", 100, "others");
   }
 

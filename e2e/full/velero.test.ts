@@ -16,9 +16,9 @@ import { openTlsStore, type TlsStore } from "./support/tls-store";
 import { listVolumes } from "./support/volumes";
 
 const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
-const [MAKE_KEY = "", INSTALL = "", BACK_UP = "", RESTORE = ""] = readCommandBlocks(
-  "docs/backup.md",
-  "Back up volumes",
+const CHAPTERS = ["Install Velero", "Back up a namespace", "Restore a namespace"];
+const [MAKE_KEY = "", INSTALL = "", BACK_UP = "", RESTORE = ""] = CHAPTERS.flatMap((chapter) =>
+  readCommandBlocks("docs/velero.md", chapter),
 );
 
 /** The namespace of the manual's example. */

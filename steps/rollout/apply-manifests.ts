@@ -130,7 +130,7 @@ async function applyPreservingEdits(
   if (clashes.length > 0) {
     const details = clashes.map(({ path, manager }) => `${path} (by ${manager})`).join(", ");
     return no(
-      `it was edited in Kubernetes where the manifest has changed: ${details}. To lose the edit: FORCE_MANIFESTS="${name}" tofu apply; to keep it, see docs/changes.md`,
+      `it was edited in Kubernetes where the manifest has changed: ${details}. To lose the edit: FORCE_MANIFESTS="${name}" tofu apply; to keep it, see docs/manifests.md`,
     );
   }
   const paths = edits.map(({ path }) => path);

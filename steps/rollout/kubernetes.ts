@@ -46,7 +46,7 @@ async function checkEdits({ cluster, timeoutSeconds }: Rollout, node: ClusterNod
   if (unforced.length === 0) return;
   const details = unforced.map(({ object, by }) => `${object} (by ${by})`).join(", ");
   throw new Failure(
-    `an upgrade of Kubernetes resets objects to their manifests, and these were edited in the cluster: ${details}. Nothing is touched. To keep an edit, see docs/changes.md; to reset it: FORCE_MANIFESTS="${unforced.map(({ object }) => object).join(" ")}" tofu apply`,
+    `an upgrade of Kubernetes resets objects to their manifests, and these were edited in the cluster: ${details}. Nothing is touched. To keep an edit, see docs/manifests.md; to reset it: FORCE_MANIFESTS="${unforced.map(({ object }) => object).join(" ")}" tofu apply`,
   );
 }
 

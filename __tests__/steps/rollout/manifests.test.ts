@@ -230,7 +230,7 @@ describe("objects edited in Kubernetes", () => {
     setManifest("v0.9.0", 3);
     cluster.manifests["99-other"] = [buildObject("v1", "ConfigMap", "other")];
     expect((await rollOutManifests()).failure).toBe(
-      `${NAME} does not follow its manifest: it was edited in Kubernetes where the manifest has changed: .spec.replicas (by kubectl). To lose the edit: FORCE_MANIFESTS="${NAME}" tofu apply; to keep it, see docs/changes.md`,
+      `${NAME} does not follow its manifest: it was edited in Kubernetes where the manifest has changed: .spec.replicas (by kubectl). To lose the edit: FORCE_MANIFESTS="${NAME}" tofu apply; to keep it, see docs/manifests.md`,
     );
     expect([getImageAndReplicas()[1], cluster.object("configmap", "other")]).toEqual([2, expect.anything()]);
     cluster.operator.export({ FORCE_MANIFESTS: NAME });
