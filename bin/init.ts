@@ -13,7 +13,14 @@ import { formatSummary } from "./lib/cluster/summary";
 import { discoverCloud, selectCloud } from "./lib/init/cloud";
 import { renderClusterFile } from "./lib/init/cluster-text";
 import { interview } from "./lib/init/interview";
-import { isNew, prepareProject, resolvePackagePath, resolveProjectDirectory } from "./lib/init/project";
+import {
+  isNew,
+  listProjectWarnings,
+  prepareProject,
+  resolvePackagePath,
+  resolveProjectDirectory,
+} from "./lib/init/project";
+import { askForPipeline, parsePipeline, type Pipeline } from "./lib/init/project-pipeline";
 import { type Answers, complete, NAMES, QUESTIONS, validateAnswersAgainstOffer } from "./lib/init/questions";
 import { Terminal } from "./lib/init/terminal";
 import { buildTofuExports } from "./lib/openstack/exports";
@@ -33,10 +40,18 @@ function deriveClusterName(file: string, provided: string | undefined): string |
 
 async function main([target]: readonly string[], option: (name: string) => readonly string[]): Promise<void> {
   const file = resolveFile(target);
+  const project = resolveProjectDirectory(file);
+  const requested = option("pipeline").at(-1);
+  const pipeline = requested === undefined ? undefined : parsePipeline(requested, project);
+  const provided: Partial<Answers> = Object.fromEntries(NAMES.map((name) => [name, option(name).at(-1)] as const));
   if (existsSync(file)) {
+    // Answers are meant for a new cluster, and must not be dropped silently.
+    if (pipeline !== undefined && NAMES.every((name) => provided[name] === undefined)) {
+      completeProject(file, deriveClusterName(file, target) ?? "cluster", pipeline);
+      return;
+    }
     throw new Failure(`${file} exists already and stays unchanged; for another cluster: npx ${PACKAGE} init DIRECTORY`);
   }
-  const provided: Partial<Answers> = Object.fromEntries(NAMES.map((name) => [name, option(name).at(-1)] as const));
   // Signals are handled after the current synchronous code, so that either all files are written or none.
   process.once("SIGINT", () => process.exit(INTERRUPTED));
   const terminal = option("yes").length > 0 ? undefined : new Terminal();
@@ -60,13 +75,21 @@ async function main([target]: readonly string[], option: (name: string) => reado
     const { "control-planes": count = "1" } = provided;
     if (answers["load-balancer"] === "none" && count !== "1")
       console.error(`The cluster gets one control plane, not ${count}: several need a load balancer.`);
-    write(file, renderFile(answers), cloud);
+    // A script that feeds the answers to stdin has none for this question.
+    const isAsked = pipeline === undefined && terminal !== undefined && process.stdin.isTTY;
+    write(file, renderFile(answers), cloud, isAsked ? await askForPipeline(terminal, project) : (pipeline ?? "none"));
   } finally {
     terminal?.close();
   }
 }
 
-function write(file: string, text: string, cloud: string | undefined): void {
+/** Adds the missing files to the project of an existing cluster file. */
+function completeProject(file: string, name: string, pipeline: Pipeline): void {
+  console.log([...prepareProject(file, name, pipeline), `${file} exists already and stays unchanged`].join("\n"));
+  for (const warning of listProjectWarnings(file, pipeline)) console.error(`warning: ${warning}`);
+}
+
+function write(file: string, text: string, cloud: string | undefined, pipeline: Pipeline): void {
   const resolved = loadText(text, file);
   const project = resolveProjectDirectory(file);
   const path = relative(project, file);
@@ -74,15 +97,15 @@ function write(file: string, text: string, cloud: string | undefined): void {
     ...buildTofuExports({ cloud }),
     ...(project === "." ? [] : [`cd ${shellQuote(project)}`]),
     ...(isNew() ? ["npm install"] : []),
-    ...(path === (process.env["CLUSTER_FILE"] ?? "cluster.yaml") ? [] : [`export CLUSTER_FILE=${shellQuote(path)}`]),
-    `npx ${PACKAGE} preflight`,
+    `npx ${PACKAGE} apply${path === getClusterFile() ? "" : ` ${shellQuote(path)}`}`,
   ];
   mkdirSync(dirname(file), { recursive: true });
-  const others = prepareProject(file, resolved.config.name);
+  const others = prepareProject(file, resolved.config.name, pipeline);
   writeFileSync(file, text, { flag: "wx" });
   console.log(`${[...others, `${file} is written`].join("\n")}:\n\n${formatSummary(resolved)}\n`);
   const { remarks = [], config, settings } = resolved;
-  for (const warning of [...remarks, ...configWarnings(config), ...stackWarnings(settings)]) {
+  const warnings = [...remarks, ...configWarnings(config), ...stackWarnings(settings)];
+  for (const warning of [...warnings, ...listProjectWarnings(file, pipeline)]) {
     console.error(`warning: ${warning}\n`);
   }
   console.log(`Next: ${steps.join(" && ")}`);
@@ -91,9 +114,9 @@ function write(file: string, text: string, cloud: string | undefined): void {
 void command(
   {
     usage: `npx ${PACKAGE} init [DIRECTORY | FILE.yaml]`,
-    does: `Writes a cluster file, and a .gitignore that keeps secrets out of git; also a package.json outside of a clone.
+    does: `Writes a cluster file and the project around it: a Git repository, a .gitignore for secrets, npm scripts and cdktf.json.
 Reads from the cloud what it offers, then asks you. Enter accepts the default; options answer questions in advance.
-An existing cluster file is never changed; .gitignore and package.json only get missing entries.`,
+No file is overwritten; .gitignore and package.json only get missing entries.`,
     example: `OS_CLOUD=mycloud npx ${PACKAGE} init prod`,
     flags: {
       yes: "accepts all defaults without asking you",
@@ -102,6 +125,7 @@ An existing cluster file is never changed; .gitignore and package.json only get 
     options: {
       cloud: "Entry of clouds.yaml (default: the cloud of OS_CLOUD or OS_AUTH_URL)",
       region: "Region of the cloud (default: that of the credentials)",
+      pipeline: "Pipeline to add, also to an existing project: github, gitlab or none (default: none)",
       ...Object.fromEntries(
         Object.entries(QUESTIONS).map(([name, { text, takes }]) => [
           name,

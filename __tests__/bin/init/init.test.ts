@@ -2,7 +2,8 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { ignoreSecrets, writePackage } from "../../../bin/lib/init/project";
+import { ignoreSecrets } from "../../../bin/lib/init/project";
+import { writePackage } from "../../../bin/lib/init/project-package";
 import { runPreflight } from "../../../bin/lib/preflight/preflight";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { loadConfig, parseFile } from "../../../constructs/load";
@@ -39,17 +40,18 @@ const start = (environment: Readonly<Record<string, string>>, ...args: readonly 
 test("the cluster file that init writes for a cloud passes the preflight's lookups in that cloud", async () => {
   const { status, stdout, stderr } = await start(cloud.environment, "blue", "--yes", "--access", "10.0.0.0/8");
   expect([status, stderr]).toEqual([0, ""]);
-  expect(stdout).toContain("\nNext: export CLUSTER_FILE=blue/cluster.yaml && npx talos-openstack preflight\n");
+  expect(stdout).toContain("\nNext: npx talos-openstack apply blue/cluster.yaml\n");
   const before = process.env;
   process.env = { ...cloud.environment, PATH: shell.path("bin") };
   try {
     const file = parse(shell.read("blue/cluster.yaml")) as ClusterFile;
     const image = { factoryUrl: `${cloud.url}/factory`, allowHttp: true };
     const { checks } = await runPreflight(parseFile({ ...file, image }));
-    const named = ["credentials", "flavors", "networks", "floating IP", "images", "key pair", "DNS"];
+    const named = ["credentials", "flavors", "networks", "floating IP", "images", "DNS"];
     expect(checks.filter(({ name }) => named.includes(name)).map(({ name, status }) => [name, status])).toEqual(
       named.map((name) => [name, "well"]),
     );
+    expect(checks.find(({ name }) => name === "key pair")).toMatchObject({ status: "note", troubles: [] });
   } finally {
     process.env = before;
   }
@@ -66,15 +68,15 @@ test("init writes the cloud's name from clouds.yaml, and requires a choice if th
   };
   const entry = { auth, region_name: "north" };
   shell.write("clouds.yaml", JSON.stringify({ clouds: { one: entry } }));
-  const { stdout } = await init({}, "blue", "--yes");
-  expect(stdout).toContain('Next: export OS_CLIENT_CONFIG_FILE="$PWD"/clouds.yaml && export CLUSTER_FILE=');
+  const { stdout } = await init({}, "blue", "--yes", "--access", "10.0.0.0/8");
+  expect(stdout).toContain('Next: export OS_CLIENT_CONFIG_FILE="$PWD"/clouds.yaml && npx talos-openstack apply ');
   expect(shell.read("blue/cluster.yaml")).toContain("openstack:\n  cloud: one #");
   shell.write("clouds.yaml", JSON.stringify({ clouds: { one: entry, two: entry } }));
   expect(await init({}, "green", "--yes")).toMatchObject({
     status: 1,
     stderr: "error: clouds.yaml has several clouds: one, two; select one with --cloud or OS_CLOUD\n",
   });
-  expect(await init({}, "green", "--yes", "--cloud", "two")).toMatchObject({ status: 0 });
+  expect(await init({}, "green", "--yes", "--cloud", "two", "--access", "10.0.0.0/8")).toMatchObject({ status: 0 });
 });
 
 test("init requires --region if the cloud has several regions, and writes it to the file", async () => {
@@ -88,7 +90,9 @@ test("init requires --region if the cloud has several regions, and writes it to 
     status: 1,
     stderr: expect.stringContaining("the cloud has the regions north, south; select one with --region") as string,
   });
-  expect(await init(environment, "blue", "--yes", "--region", "south")).toMatchObject({ status: 0 });
+  expect(await init(environment, "blue", "--yes", "--region", "south", "--access", "10.0.0.0/8")).toMatchObject({
+    status: 0,
+  });
   expect(shell.read("blue/cluster.yaml")).toContain("openstack:\n  region: south\n");
 });
 
@@ -156,7 +160,7 @@ test("init writes nothing if Ctrl-C is pressed at a prompt", async () => {
 
 test("init without a key pair says how to create one, and chooses Octavia", async () => {
   cloud.answers.set("/compute/os-keypairs", { keypairs: [] });
-  const { stderr } = await init(cloud.environment, "blue", "--yes");
+  const { stderr } = await init(cloud.environment, "blue", "--yes", "--access", "10.0.0.0/8");
   expect(stderr).toContain("the cloud does not have yet: a key pair: openstack keypair create");
   expect(shell.read("blue/cluster.yaml")).toContain("kind: octavia");
 });

@@ -1,9 +1,12 @@
+import { randomUUID } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { getAssetPath } from "../../../constructs/assets";
 import { readIfExists } from "../../../runtime/files";
-import { Failure } from "../../../runtime/result";
-import { COMMANDS, isClone, PACKAGE, readVersion } from "../cli/commands";
+import { isClone, PACKAGE } from "../cli/commands";
+import { createFile, createRepository } from "./project-files";
+import { warnOfOuterInstallation, warnOfOutsideTarball, writePackage } from "./project-package";
+import { type Pipeline, writePipeline } from "./project-pipeline";
 
 /** Entries of .gitignore: secrets first, then generated files. */
 const IGNORED = [
@@ -16,16 +19,10 @@ const IGNORED = [
   "*.tfstate.*",
   "*.tfplan",
   ".terraform/",
+  "cdktf.log",
   "cdktf.out/",
   "node_modules/",
 ];
-
-/** npm scripts for the commands that need a cluster file; the manual and messages use these names. */
-const SCRIPTS = Object.fromEntries(
-  Object.keys(COMMANDS)
-    .filter((name) => name !== "init" && name !== "completion")
-    .map((name) => [name, `${PACKAGE} ${name}`]),
-);
 
 /** True if the package must be installed first. */
 export const isNew = (): boolean => !isClone() && !existsSync(join("node_modules", PACKAGE));
@@ -43,14 +40,35 @@ export function resolvePackagePath(file: string): string {
   return path.startsWith(".") ? path : `./${path}`;
 }
 
-/** Writes package.json and .gitignore; returns a message for each changed file. */
-export function prepareProject(file: string, name: string): readonly string[] {
+/** Adds what the project of a cluster file lacks, and overwrites nothing; returns a message for each change. */
+export function prepareProject(file: string, name: string, pipeline: Pipeline): readonly string[] {
   const project = resolveProjectDirectory(file);
   const isOutside = relative(project, file).startsWith("..");
   return [
-    isClone() ? undefined : writePackage(project, name),
+    ...(isClone() ? [] : [writePackage(project, name), writeCdktfJson(project), createRepository(project)]),
     ignoreSecrets(isOutside ? dirname(file) : project),
+    ...writePipeline(project, pipeline),
   ].filter((text) => text !== undefined);
+}
+
+/** Warnings about the way in which the package is installed. */
+export const listProjectWarnings = (file: string, pipeline: Pipeline): readonly string[] =>
+  [
+    isNew() ? warnOfOuterInstallation() : undefined,
+    pipeline === "none" ? undefined : warnOfOutsideTarball(resolveProjectDirectory(file)),
+  ].filter((text) => text !== undefined);
+
+function writeCdktfJson(project: string): string | undefined {
+  const file = join(project, "cdktf.json");
+  const content = {
+    language: "typescript",
+    // Not npx, which would fetch a package of this name if none is installed.
+    app: `node node_modules/${PACKAGE}/bin/${PACKAGE}.mjs synth`,
+    // The CLI would add an ID and ask about crash reports.
+    projectId: randomUUID(),
+    sendCrashReports: "false",
+  };
+  return createFile(file, `${JSON.stringify(content, undefined, 2)}\n`) ? `${file} is written` : undefined;
 }
 
 /** Adds missing entries to a .gitignore; returns a message if it has changed. */
@@ -62,40 +80,4 @@ export function ignoreSecrets(directory: string): string | undefined {
   if (missing.length === 0) return undefined;
   writeFileSync(file, `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${missing.join("\n")}\n`);
   return text === "" ? `${file} is written` : `added to ${file}: ${missing.join(", ")}`;
-}
-
-type Texts = Readonly<Record<string, string>>;
-interface PackageJson {
-  readonly name?: string;
-  readonly private?: boolean;
-  readonly scripts?: Texts;
-  readonly dependencies?: Texts;
-  readonly devDependencies?: Texts;
-}
-
-/** Creates a package.json, or adds what is missing to an existing one; returns a message if it has changed. */
-export function writePackage(directory: string, name: string): string | undefined {
-  const file = join(directory, "package.json");
-  const text = readIfExists(file);
-  const present: PackageJson = text === undefined ? { name, private: true } : parsePackageJson(text, file);
-  const { scripts = {}, dependencies = {}, devDependencies = {} } = present;
-  const missing = Object.entries(SCRIPTS).filter(([script]) => scripts[script] === undefined);
-  const isDependency = PACKAGE in { ...dependencies, ...devDependencies };
-  if (missing.length === 0 && isDependency) return undefined;
-  const content = {
-    ...present,
-    scripts: { ...scripts, ...Object.fromEntries(missing) },
-    ...(isDependency ? {} : { dependencies: { ...dependencies, [PACKAGE]: readVersion() } }),
-  };
-  writeFileSync(file, `${JSON.stringify(content, undefined, /^[ \t]+/m.exec(text ?? "")?.[0] ?? 2)}\n`);
-  if (text === undefined) return `${file} is written`;
-  return `added to ${file}: ${[...missing.map(([script]) => script), ...(isDependency ? [] : [PACKAGE])].join(", ")}`;
-}
-
-function parsePackageJson(text: string, file: string): PackageJson {
-  try {
-    return JSON.parse(text) as PackageJson;
-  } catch {
-    throw new Failure(`${file} is not valid JSON, so nothing is written: correct it first`);
-  }
 }
