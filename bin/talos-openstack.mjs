@@ -14,7 +14,7 @@ if (existsSync(runner)) {
 } else if (existsSync(compiled)) createRequire(import.meta.url)(fileURLToPath(compiled));
 else {
   console.error(
-    "error: npm has installed this package from Git without its scripts, which compile it: allow them, or install what npm pack makes",
+    "error: npm has installed this package from Git without its script, which compiles it; to compile it without running the scripts of other packages: bash node_modules/talos-openstack/examples/pipelines/install.sh",
   );
   process.exitCode = 1;
 }

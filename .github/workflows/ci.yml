@@ -1,4 +1,4 @@
-# What .ci/run runs, on GitHub: the checks with every version of Node that is supported, and all of it with the oldest.
+# What .ci/run runs, on GitHub: the checks with each version of Node that must work, and all of it with that of .nvmrc.
 name: ci
 on:
   push:

@@ -61,7 +61,7 @@ test("apply.sh fetches secrets.yaml from the state bucket if git has no SOPS cop
 
 test("apply.sh applies nothing if secrets.yaml is neither in git nor in the state bucket", () => {
   shell.runText(`rm ${SECRETS}.sops`, {});
-  expect(apply().last).toMatch(/^error: neither git nor the place of the state has secrets\.yaml/);
+  expect(apply().last).toMatch(/^error: secrets\.yaml is neither in Git nor beside the state/);
   expect(listApplies()).toEqual([]);
 });
 

@@ -177,7 +177,7 @@ describe("the tools", () => {
     shell.write("forged", "");
     expect(install()).toMatchObject({
       status: 1,
-      last: expect.stringMatching(/is not what its makers published$/) as unknown,
+      last: expect.stringMatching(/does not match its published checksum$/) as unknown,
     });
     expect(listCalls(shell, "npm")).toEqual([]);
   });

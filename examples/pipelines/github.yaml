@@ -1,4 +1,5 @@
-# Cluster pipeline for GitHub Actions: copy this file to .github/workflows/cluster.yaml. See docs/pipelines.md for the setup.
+# Cluster pipeline for GitHub Actions, in .github/workflows/cluster.yaml. SCRIPTS is the directory of its scripts.
+# See docs/pipelines.md for the setup.
 name: cluster
 on:
   pull_request:
@@ -39,7 +40,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 22
+          node-version: 24
       - run: $SCRIPTS/tools.sh "$RUNNER_TEMP/bin" && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       # Use exec: when the job is canceled, the runner signals only the first process of a step.
       - run: exec $SCRIPTS/plan.sh
@@ -78,7 +79,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 22
+          node-version: 24
       - run: $SCRIPTS/tools.sh "$RUNNER_TEMP/bin" && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - run: exec $SCRIPTS/apply.sh
         env:
@@ -108,7 +109,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
-          node-version: 22
+          node-version: 24
       - run: $SCRIPTS/tools.sh "$RUNNER_TEMP/bin" && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - run: $SCRIPTS/nightly.sh
         env:

@@ -1,5 +1,6 @@
-# Cluster pipeline for GitLab CI: copy this file to .gitlab-ci.yml. See docs/pipelines.md for the setup. Credentials are
-# project variables, each scoped to the environments that need it.
+# Cluster pipeline for GitLab CI, in .gitlab-ci.yml. SCRIPTS is the directory of its scripts.
+# See docs/pipelines.md for the setup. Credentials are project variables, each scoped to the environments that need it.
+# Protect those of apply and nightly. Do not protect those of plan: a merge request would not get them.
 workflow:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
@@ -9,7 +10,7 @@ variables:
   SCRIPTS: examples/pipelines
 
 default:
-  image: node:22-bookworm
+  image: node:24-bookworm
   before_script:
     - $SCRIPTS/tools.sh "$HOME/bin"
     - export PATH="$HOME/bin:$PATH"
@@ -47,6 +48,7 @@ apply:
     - $SCRIPTS/wait.sh
     - git clean -ffdxq
 
+# Runs only if you create a pipeline schedule for the default branch.
 nightly:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"

@@ -70,7 +70,7 @@ bring_secrets() {
   [ ! -e "$directory/secrets.yaml" ] || return 0
   mkdir -p "$directory"
   npm run --silent bucket -- get secrets.yaml.age >"$stack/secrets.yaml.age" ||
-    fail "neither git nor the place of the state has secrets.yaml: docs/pipelines.md says how to put it there"
+    fail "secrets.yaml is neither in Git nor beside the state: docs/pipelines.md says how to store it"
   decrypt "$stack/secrets.yaml.age" "$directory/secrets.yaml"
 }
 
@@ -84,7 +84,7 @@ rescue_state() {
   tofu -chdir="$beside" init -no-color >/dev/null && tofu -chdir="$beside" state pull >"$beside/state" || return
   for try in {1..10}; do
     tofu -chdir="$stack" state push -no-color - <"$beside/state" && return
-    printf 'try %s of 10: the state is not stored yet\n' "$try" >&2
+    printf 'attempt %s of 10: the state is not stored yet\n' "$try" >&2
     sleep 30
   done
   return 1

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the pipeline's dependencies on a fresh Debian or Ubuntu with Node: this repository's npm packages, and binaries in DIRECTORY,
+# Installs the pipeline's dependencies on a fresh Debian or Ubuntu with Node: the npm packages, and binaries in DIRECTORY,
 # each verified against its published checksum. Usage: tools.sh DIRECTORY
 set -euo pipefail
 TOFU=1.12.6
@@ -15,7 +15,7 @@ case $(uname -m) in
 x86_64) machine=amd64 ;;
 aarch64) machine=arm64 ;;
 *)
-  printf 'error: there are no programs for %s\n' "$(uname -m)" >&2
+  printf 'error: there are no binaries for %s\n' "$(uname -m)" >&2
   exit 1
   ;;
 esac
@@ -30,7 +30,7 @@ fetch() { # URL SUMS_URL FILE
   get "$1" >"$3"
   sum=$(get "$2" | awk -v name="${1##*/}" 'NF == 1 || $2 == name || $2 == "*" name { print $1 }')
   printf '%s  %s\n' "${sum:-none}" "$3" | sha256sum --check --quiet || {
-    printf 'error: %s is not what its makers published\n' "$1" >&2
+    printf 'error: %s does not match its published checksum\n' "$1" >&2
     exit 1
   }
 }
@@ -52,4 +52,4 @@ root=()
 ${root[@]+"${root[@]}"} apt-get update -qq
 ${root[@]+"${root[@]}"} apt-get install -y -qq --no-install-recommends age openssh-client >/dev/null
 
-npm ci --ignore-scripts --no-audit --no-fund
+bash "$(dirname "${BASH_SOURCE[0]}")/install.sh"
