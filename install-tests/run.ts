@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { command } from "../bin/lib/cli/command";
+import { checkFirstProject, checkPages, checkPipelineInstall } from "./first-project";
 import { KINDS, NODES, PACKAGE_MANAGERS } from "./matrix";
 import { Project, PROGRAMS, run, synthHere } from "./project";
 
@@ -33,6 +34,7 @@ function pack(directory: string): { tarball: string; size: number } {
 /** Every row of the table: how it was installed, compiled, and with which Node it synthesized the examples. */
 function measure(directory: string): { rows: string[][]; size: number } {
   const { tarball, size } = pack(directory);
+  checkFirstProject(join(directory, "first"), tarball);
   const binaries = NODES.map((major) => resolveNodeBinary(major, directory));
   const versions = binaries.map((binary) => run([binary, "--version"], directory).trim());
   const expected = synthHere(directory);
@@ -76,6 +78,8 @@ function installFromGit(directory: string, tarball: string, binaries: readonly s
     if (differing.length > 0) throw new Error(`from Git, ${method} of the package differ: ${differing.join(", ")}`);
   }
   if (!project.readHelp().startsWith("usage: ")) throw new Error("npm has put no command there from Git");
+  checkPages(project.directory);
+  checkPipelineInstall(project.directory);
   return binaries.map((binary, i) => {
     project.synthByCommand(binary, `git-${NODES[i] ?? ""}`);
     return "init, synth";
@@ -99,6 +103,10 @@ projects, compiles the [examples](../examples) there with \`strict\`, \`exactOpt
 and runs them. A number is how many of the examples passed: every combination has to synthesize the same JSON as this repository.
 The command \`talos-openstack\` makes a cluster file without a cloud, and synthesizes it.
 
+In an empty directory, it also runs \`npm install\`, \`init\`, \`npm run synth\` and \`npx cdktf synth\`, with and without \`--hcl\`. After the
+installation from Git, the pipelines' \`install.sh\` must leave a program that runs. No link in the installed pages may lead nowhere:
+\`prepack\` turns links to files that the package lacks into text, and \`postpack\` restores them.
+
 ${table.join("\n")}
 `;
 }
@@ -107,7 +115,7 @@ void command(
   {
     usage: "npm run test:install",
     does: `Installs the packed package into empty projects, with each package manager, kind of modules and version of Node, and
-writes install-tests/report.md. Needs the npm registry, and two minutes.`,
+writes install-tests/report.md. Needs the npm registry, and a few minutes.`,
     example: "npm run test:install && git diff install-tests",
   },
   () => {

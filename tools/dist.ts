@@ -26,6 +26,13 @@ function removeUnreachableDeclarations(): void {
   }
 }
 
+/** The steps run from their bundle; constructs import only their types. */
+function removeCompiledSteps(): void {
+  for (const file of readdirSync(join(DIST, "steps"), { recursive: true, encoding: "utf8" })) {
+    if (file.endsWith(".js")) rmSync(join(DIST, "steps", file));
+  }
+}
+
 /** Editors take comments from the declarations; in the compiled code they would only make the package larger. */
 function stripComments(): void {
   for (const file of readdirSync(DIST, { recursive: true, encoding: "utf8" })) {
@@ -60,6 +67,7 @@ void command(
     rmSync(DIST, { recursive: true, force: true });
     runTsc("-p", "tsconfig.build.json");
     removeUnreachableDeclarations();
+    removeCompiledSteps();
     stripComments();
     writeFileSync(join(DIST, "steps.cjs"), loadStepsProgram());
     writeBindings();

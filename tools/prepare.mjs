@@ -2,6 +2,12 @@
 // source: there it must not take the time of `npm ci`, nor that of the first `npx talos-openstack`, for which npm links the clone.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { basename } from "node:path";
+
+function run(program) {
+  const { status } = spawnSync(process.execPath, ["--import", "tsx", program], { stdio: "inherit" });
+  if (status !== 0) process.exit(status ?? 1);
+}
 
 // npm says where a package comes from that it installs, and whether one is optional that it links.
 const { npm_package_resolved: source, npm_package_optional: linked, npm_command: command = "" } = process.env;
@@ -9,6 +15,7 @@ const isClone = source === undefined || (linked !== undefined && command === "ex
 // `prepack` has compiled it already.
 const isCompiled = existsSync("dist") && ["pack", "publish"].includes(command);
 if (!isClone && !isCompiled) {
-  const { status } = spawnSync(process.execPath, ["--import", "tsx", "tools/dist.ts"], { stdio: "inherit" });
-  process.exitCode = status ?? 1;
+  run("tools/dist.ts");
+  // npm runs neither `prepack` nor `postpack` here, so only the pages of its temporary clone may change.
+  if (basename(source).startsWith("git-clone")) run("tools/pack/pages.ts");
 }

@@ -12,7 +12,7 @@ const scripts = Object.keys((JSON.parse(read("package.json")) as { scripts: Reco
 
 /** `npm run e2e:full`, or what npm calls by a shorter name. */
 const formatInvocation = (script: string) =>
-  ({ test: "npm test", prepack: "`prepack`", prepare: "`prepare`" })[script] ?? `npm run ${script}`;
+  ({ test: "npm test", prepack: "`prepack`", postpack: "`postpack`", prepare: "`prepare`" })[script] ?? `npm run ${script}`;
 
 /** Code blocks of a page in one language. */
 const listCodeBlocks = (file: string, language: string): readonly string[] =>
@@ -30,11 +30,11 @@ test(".ci/run runs the README's commands that need no cloud", () => {
   for (const command of commands) expect(read(".ci/run")).toContain(`\nstep '${command}'\n`);
 });
 
-test("docs/backup.md installs the versions of Velero that the lab builds", () => {
+test("docs/velero.md installs the versions of Velero that the lab builds", () => {
   const modules = read("lab/go/velero/go.mod");
   const getBuiltVersion = (program: string) =>
     new RegExp(`^\\tgithub.com/vmware-tanzu/${program} (v\\S+)`, "m").exec(modules)?.[1] ?? "";
-  const page = read("docs/backup.md");
+  const page = read("docs/velero.md");
   expect(page).toContain(`/releases/tag/${getBuiltVersion("velero")})`);
   expect(page).toContain(`--plugins velero/velero-plugin-for-aws:${getBuiltVersion("velero-plugin-for-aws")} `);
 });
