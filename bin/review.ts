@@ -34,7 +34,7 @@ cluster file does not ask for, such as the replacement of a server. Needs no clo
     example: "tofu -chdir=cdktf.out/stacks/demo show -json plan > plan.json && npm run review -- plan.json",
     takes: [1, 1],
     flags: {
-      json: "prints JSON; its keys are in docs/pipelines.md",
+      json: "prints JSON; its keys are in docs/review.md",
       markdown: "prints Markdown for a comment on a change request",
     },
     environment: CLUSTER_VARIABLES,

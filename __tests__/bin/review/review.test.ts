@@ -19,10 +19,10 @@ const AFTER: Partial<ClusterFile> = {
   access: { ...good.access, kubernetesApi: ["0.0.0.0/0"], allowWorld: true },
 };
 
-test("docs/pipelines.md shows the exact output of review", () => {
+test("docs/review.md shows the exact output of review", () => {
   const file = buildFile(AFTER);
   const printed = formatReview(reviewPlan(buildPlan(buildFile(BEFORE), file), file));
-  expect(readFileSync(join(ROOT, "docs", "pipelines.md"), "utf8")).toContain(`\`\`\`\n${printed}\n\`\`\``);
+  expect(readFileSync(join(ROOT, "docs", "review.md"), "utf8")).toContain(`\`\`\`\n${printed}\n\`\`\``);
 });
 
 describe("npm run review", () => {
