@@ -1,4 +1,4 @@
-import { formatPort } from "../../bin/lib/diagram/diagram";
+import { formatPort } from "../../bin/lib/cluster/open-ports";
 import { listCiliumServices } from "../../constructs/machine/node-services";
 import { buildOwnRules, buildServiceRules } from "../../constructs/openstack/firewall/inputs";
 import { buildFirewallRules, type FirewallInputs, type Remote } from "../../constructs/openstack/firewall/rules";

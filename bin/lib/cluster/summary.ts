@@ -1,9 +1,10 @@
 import type { ResolvedClusterConfig, ResolvedFile } from "../../../constructs/config/cluster";
 import type { ResolvedPool } from "../../../constructs/config/nodes";
+import { describeOpenPorts } from "./open-ports";
 
 /** Summary of a cluster file, one line for each main setting. */
 export function formatSummary({ config, settings: { state } }: ResolvedFile): string {
-  const { talos, kubernetes, cni, access } = config;
+  const { talos, kubernetes, cni } = config;
   const rows: readonly (readonly [what: string, value: string])[] = [
     ["cluster", config.name],
     ["API", `https://${config.dns.hasName ? config.fqdn : "<address of the load balancer>"}:6443`],
@@ -12,21 +13,13 @@ export function formatSummary({ config, settings: { state } }: ResolvedFile): st
     ["load balancer", config.loadBalancer.summary],
     ["network", describeNetwork(config)],
     ["DNS", describeDns(config)],
-    ["open", `Kubernetes API to ${formatCidrs(access.kubernetesApi)}`],
-    ["", `Talos API to ${formatCidrs(access.talosApi)}`],
-    ...("sshUser" in config.loadBalancer
-      ? [["", `SSH of the load balancer to ${formatCidrs(access.ssh)}`] as const]
-      : []),
-    ...((config.loadBalancer.ingress ?? config.cloudProvider.serviceAddresses) === undefined
-      ? []
-      : [["", `ports 80 and 443 to ${formatCidrs(access.ingress)}`] as const]),
+    ...describeCloudProvider(config).map((line, i) => [i === 0 ? "cloudProvider" : "", line] as const),
+    ...describeOpenPorts(config).map((line, i) => [i === 0 ? "open" : "", line] as const),
     ["state", state.kind === "local" ? state.path : `s3://${state.bucket}/${state.key}`],
   ];
   const width = Math.max(...rows.map(([what]) => what.length));
   return rows.map(([what, value]) => `  ${what.padEnd(width)}  ${value}`).join("\n");
 }
-
-const formatCidrs = (cidrs: readonly string[]): string => (cidrs.length === 0 ? "no network" : cidrs.join(", "));
 
 const joinParts = (...parts: readonly (string | undefined)[]): string =>
   parts.filter((part) => part !== undefined).join(", ");
@@ -54,6 +47,16 @@ export function describeNetwork({ network }: ResolvedClusterConfig): string {
     network.subnet === undefined ? undefined : `subnet ${network.subnet}`,
     network.cidr,
   );
+}
+
+function describeCloudProvider({ cloudProvider }: ResolvedClusterConfig): readonly string[] {
+  const { volumes, loadBalancers, serviceAddresses } = cloudProvider;
+  const credential = "with an application credential in the cluster";
+  return [
+    volumes && `volumes of Cinder CSI, ${credential}`,
+    loadBalancers && `load balancers of Octavia (${loadBalancers.provider}), ${credential}`,
+    serviceAddresses && `addresses for Services, announced by Cilium: ${serviceAddresses.names.length}`,
+  ].filter((line) => line !== undefined);
 }
 
 function describeDns({ dns, fqdn }: ResolvedClusterConfig): string {

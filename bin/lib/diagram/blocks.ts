@@ -1,7 +1,8 @@
 /** Blocks that are placed below and beside each other; their height follows from their width. */
 import { isIpv6 } from "../../../constructs/config/ip";
 import type { GroupName } from "../../../constructs/openstack/firewall/rules";
-import { type Change, type Diagram, type Group, GROUP_LABELS, type Machine, type Traffic } from "./diagram";
+import { GROUP_LABELS } from "../cluster/open-ports";
+import { type Change, type Diagram, type Group, type Machine, type Traffic } from "./diagram";
 import { GAP, measureText, type Span, toFactSpans, toSignedSpan, wrapSpans } from "./text";
 
 /** Kind of a box, which determines its colours. */

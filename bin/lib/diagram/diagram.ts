@@ -2,13 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { ResolvedClusterConfig, ResolvedFile } from "../../../constructs/config/cluster";
 import { listPools, type ResolvedPool } from "../../../constructs/config/nodes";
 import { describeFloatingIp } from "../../../constructs/config/sections/load-balancer";
-import { buildFirewallInputs } from "../../../constructs/openstack/firewall/inputs";
-import {
-  buildFirewallRules,
-  type FirewallInputs,
-  type FirewallRule,
-  type GroupName,
-} from "../../../constructs/openstack/firewall/rules";
+import type { FirewallRule, GroupName } from "../../../constructs/openstack/firewall/rules";
+import { formatPort, GROUP_LABELS, listEffectiveRules } from "../cluster/open-ports";
 import { describeNetwork } from "../cluster/summary";
 
 /** Change of an element between two cluster files. */
@@ -36,18 +31,10 @@ export interface Traffic extends Keyed {
   readonly ports: readonly Fact[];
 }
 
-/** Names of groups in a picture. */
-export const GROUP_LABELS: Readonly<Record<GroupName, string>> = {
-  "load-balancer": "load balancer",
-  "control-plane": "control planes",
-  nodes: "all nodes",
-  workers: "workers",
-};
-
 /** Allowed traffic by sender and receiver, from the rules that Neutron gets. */
 function listTraffic(config: ResolvedClusterConfig): readonly Traffic[] {
   const found = new Map<string, Traffic>();
-  for (const rule of listDrawnRules(config)) {
+  for (const rule of listEffectiveRules(config)) {
     const { remote, group: to } = rule;
     const sender =
       "cidr" in remote
@@ -59,31 +46,6 @@ function listTraffic(config: ResolvedClusterConfig): readonly Traffic[] {
     if (!ports.some((other) => other.key === port.key)) found.set(key, { key, ...sender, to, ports: [...ports, port] });
   }
   return [...found.values()];
-}
-
-const listIngressRules = (inputs: FirewallInputs): readonly FirewallRule[] =>
-  buildFirewallRules(inputs).filter(({ direction }) => direction === "ingress");
-
-/** Octavia and external load balancers have no security group of the cluster; they are drawn as if they had one. */
-function listDrawnRules(config: ResolvedClusterConfig): readonly FirewallRule[] {
-  const inputs = buildFirewallInputs(config);
-  const rules = listIngressRules(inputs);
-  if (inputs.loadBalancer === "security-group" || config.loadBalancer.kind === "none") return rules;
-  const { cidrs } = inputs.loadBalancer;
-  const drawn = listIngressRules({ ...inputs, loadBalancer: "security-group", access: { ...inputs.access, ssh: [] } });
-  const forwarded = drawn.filter(({ remote }) => "group" in remote && remote.group === "load-balancer");
-  const isForwarded = ({ group, name, remote }: FirewallRule) =>
-    "cidr" in remote &&
-    cidrs.includes(remote.cidr) &&
-    forwarded.some((other) => other.group === group && other.name === name);
-  return [...drawn, ...rules.filter((rule) => !isForwarded(rule))];
-}
-
-/** A port with its protocol, for example `6443/tcp`. */
-export function formatPort({ protocol, ports }: Pick<FirewallRule, "protocol" | "ports">): string {
-  if (ports === undefined) return protocol ?? "any";
-  const [first, last] = ports;
-  return `${first === last ? first : `${first}-${last}`}/${protocol ?? "any"}`;
 }
 
 /** A port with its purpose; ports that the cluster file opens by number have none. */
