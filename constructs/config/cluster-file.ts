@@ -271,7 +271,7 @@ export interface ClusterFile {
 /** The nodes' operating system. */
 export interface TalosSection {
   /**
-   * Talos version. Running nodes are upgraded to the version that you write here. Name one for every new cluster: the default stays the same for ever, so that running clusters keep their version.
+   * Talos version. Running nodes are upgraded to the version that you write here. Name one for every new cluster: the default never changes, so that running clusters keep their version.
    *
    * @default "v1.13.9"
    */
@@ -1046,7 +1046,7 @@ export interface AccessSection {
    */
   readonly monitoring?: boolean;
   /**
-   * Accept 0.0.0.0/0 and ::/0 for the APIs, SSH, node ports and rules.
+   * Accept networks larger than /8 (IPv6: /32), such as 0.0.0.0/0, for the APIs, SSH, node ports and rules.
    *
    * @default false
    */

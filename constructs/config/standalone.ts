@@ -6,7 +6,7 @@ import { findInvalidText } from "./reader/invalid-text";
 import { explain, formatIssue } from "./reader/schema-problems";
 import type { Context, Section } from "./section";
 
-/** Context of a section without a cluster file: paths start from the working directory. */
+/** Context of a section without a cluster file: paths are relative to the working directory. */
 export const createStandaloneContext = (fqdn: string): Context => {
   const [name = "", ...domain] = fqdn.split(".");
   return { name, domain: domain.join("."), fqdn, path: (path) => path, text: () => "", patches: () => [] };

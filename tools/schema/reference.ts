@@ -4,7 +4,7 @@ const INTRODUCTION = `<!-- Written by "npm run schema" from constructs/config/se
 
 # The cluster file
 
-One file describes one cluster, for example [\`cluster.yaml\`](../cluster.yaml). Relative paths start at its directory, and unknown keys
+One file describes one cluster, for example [\`cluster.yaml\`](../cluster.yaml). Paths are relative to its directory, and unknown keys
 are refused. With this first line, editors complete and check it:
 
 \`\`\`yaml
@@ -12,6 +12,19 @@ are refused. With this first line, editors complete and check it:
 \`\`\`
 
 In the tables, \`proxy.http\` is the key \`http\` below \`proxy\`, \`volumes[]\` an item of a list, and \`<name>\` a name that you choose.
+`;
+
+const PATCHES_EXAMPLE = `
+A patch is a part of Talos' machine config, or the path of a file with one. [Nodes](nodes.md#patches) says how they are merged and checked.
+
+\`\`\`yaml
+patches:
+  global:
+    - machine: { sysctls: { vm.max_map_count: "262144" } }
+  worker:
+    - machine: { kubelet: { extraConfig: { maxPods: 200 } } }
+    - patches/worker.yaml # a file, which may have several documents
+\`\`\`
 `;
 
 /** The content of `docs/cluster-file.md`: every key with its type, default and meaning. */
@@ -26,6 +39,7 @@ export function renderClusterReference(): string {
     .map(([key, schema]) => {
       const title = `## ${key}\n\n${formatDescription(schema)}${required.includes(key) ? " Required." : ""}\n`;
       if (schema === controlPlane) return `${title}Its keys are those of a pool, [below](#workers).\n`;
+      if (key === "patches") return `${title}${PATCHES_EXAMPLE}\n${renderSectionTable(schema)}`;
       if (schema !== workers) return `${title}\n${renderSectionTable(schema)}`;
       const pool = typeof workers.additionalProperties === "object" ? workers.additionalProperties : {};
       return `${title}\n${renderSharedTable("Only in", { controlPlane: listRows(controlPlane), workers: listRows(pool) })}`;

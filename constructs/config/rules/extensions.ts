@@ -12,7 +12,7 @@ const NEED_CONFIG = "bird2 cloudflared lldpd nebula netbird newt nut-client tail
 const getImagePath = (pool: ResolvedPool): KeyPath =>
   pool.image === undefined ? ["image"] : [...getPoolPath(pool), "image"];
 
-/** Refuses an extension whose service would wait for ever. */
+/** Refuses an extension whose service would never start. */
 export const extensionNeeds: Rule = {
   id: "extension-needs",
   *check(config) {

@@ -5,6 +5,9 @@ import { canonicalize, getFamily, getPrefixLength, isDocumentation, isWithin } f
 import { cidr, ipNetwork } from "../primitives";
 import { section, type SectionRule } from "../section";
 
+/** Shorter prefixes count as the world, by family. */
+const WORLD_PREFIX = { 4: 8, 6: 32 };
+
 const port = z.int().min(1).max(65535);
 
 const ownRule = z
@@ -62,9 +65,12 @@ const schema = z
       description:
         "Let every node and pod read the metrics of etcd, kube-controller-manager, kube-scheduler, kube-proxy and node-exporter: see docs/monitoring.md. Those of etcd and node-exporter need no login.",
     }),
-    allowWorld: z.boolean().default(false).meta({
-      description: "Accept 0.0.0.0/0 and ::/0 for the APIs, SSH, node ports and rules.",
-    }),
+    allowWorld: z
+      .boolean()
+      .default(false)
+      .meta({
+        description: `Accept networks larger than /${WORLD_PREFIX[4]} (IPv6: /${WORLD_PREFIX[6]}), such as 0.0.0.0/0, for the APIs, SSH, node ports and rules.`,
+      }),
   })
   .meta({ id: "Access", description: "Networks that may use the APIs and the nodes." });
 type Written = z.output<typeof schema>;
@@ -110,9 +116,6 @@ const accessEmpty: SectionRule<unknown, ResolvedAccess> = {
     }
   },
 };
-
-/** Shorter prefixes count as the world, by family. */
-const WORLD_PREFIX = { 4: 8, 6: 32 };
 
 const accessWorld: SectionRule<Written, unknown> = {
   id: "access-world",

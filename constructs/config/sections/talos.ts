@@ -34,7 +34,7 @@ const schema = z
     version: createVersionSchema(NEW_CLUSTERS.talos, MAJOR_ONE).optional().meta({
       default: DEFAULT_VERSIONS.talos,
       description:
-        "Talos version. Running nodes are upgraded to the version that you write here. Name one for every new cluster: the default stays the same for ever, so that running clusters keep their version.",
+        "Talos version. Running nodes are upgraded to the version that you write here. Name one for every new cluster: the default never changes, so that running clusters keep their version.",
     }),
     installer: imageRepository.optional().meta({
       description:
