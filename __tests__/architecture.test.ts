@@ -144,7 +144,9 @@ test("steps and commands run only a fixed list of programs, without bash or GNU-
     ...read(file).matchAll(/\b(?:program: |\w*spawn\w*\()"([^"]+)"/g),
   ]);
   const programs = new Set(calls.map(([, program]) => program));
-  expect([...programs].sort().join(" ")).toBe("/bin/ps dig git kubectl nsupdate rclone sh ssh talosctl tofu");
+  expect([...programs].sort().join(" ")).toBe(
+    "/bin/ps dig git kubectl nsupdate rclone sh ssh ssh-add ssh-keygen talosctl tofu",
+  );
 });
 
 // Files in a cycle are one idea that was cut in two, also where they share only types.

@@ -18,7 +18,7 @@ async function prepareAndReport(state: S3State): Promise<void> {
     ["attention", text],
     ["", `-> ${remedy}`],
   ]);
-  console.log(adaptCommands(formatTable([...done.map((line) => ["well", line]), ...rows])));
+  console.log(adaptCommands(formatTable([...done.map((line) => ["ok", line]), ...rows])));
   process.exitCode = problems.length > 0 ? EXIT_STATUS.attention : EXIT_STATUS.well;
 }
 

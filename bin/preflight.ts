@@ -15,7 +15,8 @@ void command(
     clusterFile: "argument",
     does: `Checks whether an apply of the cluster file can work, and prints a remedy for each problem:
 credentials, quota, flavors, zones, networks, images, DNS, the stores of the state and of backups,
-Image Factory, and the tools of this machine.
+Image Factory, and this machine: its tools, SSH key, address, resolver and proxy.
+A note is a warning, or says what could not be checked; it does not change the exit status.
 Changes nothing, except for test objects in S3, which it writes and removes again.`,
     example: "npm run preflight -- blue.yaml",
     flags: {
@@ -47,7 +48,7 @@ Changes nothing, except for test objects in S3, which it writes and removes agai
       console.error("");
     }
     console.log(hasFlag("json") ? JSON.stringify(result, undefined, 2) : adaptCommands(formatPreflight(result)));
-    if (result.status === "well" && !hasFlag("json")) console.log(adaptCommands("\nNext: npm run synth"));
+    if (result.status === "well" && !hasFlag("json")) console.log(adaptCommands("\nNext: npm run apply"));
     process.exitCode = EXIT_STATUS[result.status];
   },
 );

@@ -161,7 +161,7 @@ describe("Services get addresses on a cloud without Octavia", () => {
   check("npm run check reaches a LoadBalancer Service on its floating IP", async () => {
     const args = ["bin/run.mjs", "bin/check.ts", "--timeout=300"];
     const { text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
-    expect(text).toMatch(/well +load balancers +198\.51\.100\.\d+ answers this machine/);
+    expect(text).toMatch(/ok +load balancers +198\.51\.100\.\d+ answers this machine/);
   });
 
   step("a Service's address fails over to another worker when its worker shuts down", async () => {

@@ -30,16 +30,16 @@ test("check passes on a working cluster, and removes everything it created", asy
   expect(formatClusterCheck(check)).toMatchInlineSnapshot(`
     "demo  works
 
-    well  pods            run on 3 nodes
-    well  kubectl logs    pods on 3 nodes show their logs
-    well  kubectl exec    pods on 3 nodes run commands
-    well  pod network     pods on 3 nodes reach the pod on the next node
-    well  Services        pods on 3 nodes reach a Service by its name
-    well  cluster DNS     pods on 3 nodes resolve names of the cluster
-    well  outside DNS     pods on 3 nodes resolve demo.k8s.example.org
-    well  way out         pods on 3 nodes connect to ghcr.io:443
-    well  volumes         cinder: written on w-0, read on w-1
-    well  load balancers  192.0.2.20 answers this machine"
+    ok  pods            run on 3 nodes
+    ok  kubectl logs    pods on 3 nodes show their logs
+    ok  kubectl exec    pods on 3 nodes run commands
+    ok  pod network     pods on 3 nodes reach the pod on the next node
+    ok  Services        pods on 3 nodes reach a Service by its name
+    ok  cluster DNS     pods on 3 nodes resolve names of the cluster
+    ok  outside DNS     pods on 3 nodes resolve demo.k8s.example.org
+    ok  way out         pods on 3 nodes connect to ghcr.io:443
+    ok  volumes         cinder: written on w-0, read on w-1
+    ok  load balancers  192.0.2.20 answers this machine"
   `);
   expect(cluster.isRemoved).toBe(true);
   const names = cluster.created.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
@@ -301,7 +301,7 @@ describe("load balancers", () => {
       cloudProvider: { loadBalancers: { kind: "cilium" } },
     };
     expect(formatClusterCheck(await cluster.check(file))).toMatch(
-      /^well +load balancers +203.0.113.5 answers this machine/m,
+      /^ok +load balancers +203.0.113.5 answers this machine/m,
     );
     jest.mocked(send).mockRejectedValue(new Error("connect ETIMEDOUT"));
     expect(formatClusterCheck(await cluster.check(file))).toMatch(

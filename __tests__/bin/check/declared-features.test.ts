@@ -92,7 +92,7 @@ describe("a Service that is unreachable from this machine", () => {
 
   test("a Service without a floating IP is called from a pod, and hides its address from the nodes", async () => {
     has({ hostname: "check.invalid" }, { "loadbalancer.openstack.org/load-balancer-address": "10.0.0.77" });
-    expect(await readOutput(INTERNAL)).toMatch(/^well +load balancers +10.0.0.77 answers a pod/m);
+    expect(await readOutput(INTERNAL)).toMatch(/^ok +load balancers +10.0.0.77 answers a pod/m);
     expect(JSON.stringify(cluster.created)).toContain('"loadbalancer.openstack.org/hostname":"check.invalid"');
   });
 
@@ -129,7 +129,7 @@ describe("StorageClasses of the cluster file", () => {
   test("check uses the cluster file's StorageClasses even if none is the default", async () => {
     has("fast", "slow");
     const file = { cloudProvider: { volumes: { classes: { fast: {}, slow: {} } } } };
-    expect(await readOutput(file)).toMatch(/^well +volumes +fast: written/m);
+    expect(await readOutput(file)).toMatch(/^ok +volumes +fast: written/m);
     expect(JSON.stringify(cluster.created)).toContain('"storageClassName":"fast"');
   });
 
@@ -149,7 +149,7 @@ describe("StorageClasses of the cluster file", () => {
     cluster.answers.push(["get storageclasses", JSON.stringify({ items: [{ metadata }] })]);
     const taints = [{ key: "gpu", value: "a100", effect: "NoSchedule" as const }];
     const workers = { gpu: { count: 1, flavor: "m1.large", taints } };
-    expect(await readOutput({ cloudProvider, workers })).toMatch(/^well +volumes/m);
+    expect(await readOutput({ cloudProvider, workers })).toMatch(/^ok +volumes/m);
     const found = JSON.stringify(cluster.created).match(/"tolerations":\[\{"key":"gpu","operator":"Exists"\}\]/g) ?? [];
     expect(found).toHaveLength(tolerates ? 2 : 0);
   });
@@ -169,7 +169,7 @@ test("a node of the cluster file that Kubernetes does not know needs attention",
 
 test("check requires working metrics if the cluster file installs metrics-server", async () => {
   cluster.options = { metrics: true };
-  expect(await readOutput()).toMatch(/^well +metrics/m);
+  expect(await readOutput()).toMatch(/^ok +metrics/m);
   cluster.answers.push(["top nodes", refusal("error: Metrics API not available")]);
   expect(await readOutput()).toMatch(/^attention +metrics .*not available\n.*k8s-app=metrics-server/m);
 });

@@ -198,7 +198,7 @@ describe("names in cloudProvider", () => {
       const resources = [{ mode: "managed", type: "null_resource", name: "cloud_provider", instances: [] }];
       testbed.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
       const found = await check("Kubernetes", file);
-      expect([found?.status, found?.text]).toEqual(["well", expect.stringContaining("warning: no pod could use")]);
+      expect([found?.status, found?.text]).toEqual(["note", expect.stringContaining("warning: no pod could use")]);
     });
   });
 
@@ -295,7 +295,10 @@ describe("a cloud with its own CA", () => {
     Object.assign(cloud.credentials, { url: "https://keystone.invalid/v3" });
     const login = jest.spyOn(OpenStack, "login").mockResolvedValue(cloud);
     process.env["HTTPS_PROXY"] = testbed.cloud.url;
-    expect([await cloudProviderCheck.run(VOLUMES, cloud), login.mock.calls]).toEqual(["can create volumes", []]);
+    expect([await cloudProviderCheck.run(VOLUMES, cloud), login.mock.calls]).toEqual([
+      { note: "can create volumes; not checked behind a proxy: whether pods trust the cloud's certificate" },
+      [],
+    ]);
     process.env["NO_PROXY"] = "keystone.invalid";
     await cloudProviderCheck.run(VOLUMES, cloud);
     expect(login).toHaveBeenCalledTimes(1);

@@ -13,7 +13,7 @@ const withWorkers = (pool: object): Partial<ClusterFile> => ({
   workers: { db: { count: 1, flavor: "m1.large", ...pool } },
 });
 
-test("preflight passes every check on a suitable cloud, and summarizes each result", async () => {
+test("preflight finds no problem on a suitable cloud, and summarizes each result", async () => {
   const { checks } = await testbed.ask();
   const others = ["tools", "disk"];
   expect(
@@ -33,9 +33,11 @@ test("preflight passes every check on a suitable cloud, and summarizes each resu
     ["floating IP", "well", "of public"],
     ["images", "well", "debian-12"],
     ["image upload", "well", "as raw"],
-    ["key pair", "well", "demo"],
+    ["key pair", "note", expect.stringMatching(/^not checked: whether this machine has the private key of demo/)],
+    ["access", "note", "not checked: whether the cloud sees this machine in 10.0.0.0/8"],
     ["DNS", "well", "zone k8s.example.org"],
     ["earlier applies", "well", "all resources of the cluster in OpenStack are in its state"],
+    ["resolver", "note", expect.stringMatching(/^not checked: whether this machine resolves k8s.example.org/)],
     ["state", "well", "s3://states: versioned, and locks"],
     ["Image Factory", "well", `${testbed.cloud.url}/factory has Talos ${DEFAULT_VERSIONS.talos}`],
   ]);

@@ -7,7 +7,7 @@ import { DEFAULT_VERSIONS } from "../../../constructs/config/releases";
 import { programs } from "../../../runtime/exec";
 import { ROOT } from "../../support/root";
 import { Shell } from "../../support/shell";
-import { matchAttention, matchPassed, useTestbed } from "./support";
+import { matchAttention, matchNote, matchPassed, useTestbed } from "./support";
 
 const testbed = useTestbed();
 const { check } = testbed;
@@ -282,6 +282,17 @@ describe("Image Factory", () => {
     );
   });
 
+  test("preflight says that the version of Talos is not checked if the factory has no list of versions", async () => {
+    testbed.cloud.answers.set("/factory/versions", 404);
+    expect(await check("Image Factory")).toEqual(matchNote("it has no list of versions"));
+  });
+
+  test("preflight says that extensions are not checked if the factory has no list of them", async () => {
+    testbed.cloud.answers.set(`/factory/version/${DEFAULT_VERSIONS.talos}/extensions/official`, 404);
+    const changes = image({ schematic: { extensions: ["siderolabs/gvisor"] } });
+    expect(await check("Image Factory", changes)).toEqual(matchNote("it has no list of them"));
+  });
+
   test("preflight reports a factoryUrl that returns a proxy's login page", async () => {
     testbed.cloud.answers.set("/factory/versions", "please log in");
     expect(await check("Image Factory")).toEqual(matchAttention("it is not an Image Factory"));
@@ -348,13 +359,13 @@ describe("tools", () => {
     talosctl: `Client:\n\tTag: ${DEFAULT_VERSIONS.talos}`,
     kubectl: DEFAULT_VERSIONS.kubernetes,
     node: "v20.9.0",
-    ssh: "",
   };
   let shell: Shell;
   beforeEach(() => {
     jest.mocked(programs.run).mockRestore();
     shell = new Shell();
     for (const [tool, version] of Object.entries(VERSIONS)) shell.stub(tool, `printf '${version}\\n'`);
+    shell.stub("ssh", "echo OpenSSH_9.2p1 Debian-2+deb12u6, OpenSSL 3.0.19 27 Jan 2026 >&2");
     process.env["PATH"] = shell.path("bin");
   });
   afterEach(() => {
@@ -378,6 +389,21 @@ describe("tools", () => {
     expect(await check("tools")).toEqual(
       matchAttention("node has version 18.20.8, but must be >=20.9.0", "https://nodejs.org"),
     );
+  });
+
+  test("preflight reports an ssh that lacks the options of the apply", async () => {
+    shell.stub("ssh", "echo OpenSSH_7.4p1, OpenSSL 1.0.2k-fips >&2");
+    expect(await check("tools")).toEqual(matchAttention("ssh has version 7.4.0, but must be >=7.6.0"));
+  });
+
+  test("preflight does not call a tool ok whose version it cannot read", async () => {
+    shell.stub("talosctl", "echo Tag: latest");
+    expect(await check("tools")).toEqual(matchNote("not checked: the version of talosctl"));
+  });
+
+  test("preflight only warns about a kubectl that is several minor versions from the cluster", async () => {
+    shell.stub("kubectl", "echo Client Version: v1.30.2");
+    expect(await check("tools")).toEqual(matchNote("warning: kubectl 1.30.2 is more than one minor version from"));
   });
 
   test("preflight reports a tool that fails to run or is not installed", async () => {

@@ -76,7 +76,11 @@ describe("the command", () => {
 
   test("preflight exits with 0 on success and 2 on problems, supports --json, and leaves no files", async () => {
     const { status, stdout } = await run();
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/^demo {2}an apply can work\n\nwell /)]);
+    expect([status, stdout]).toEqual([
+      0,
+      expect.stringMatching(/^demo {2}an apply can work, but read the notes\n\nnote /),
+    ]);
+    expect(stdout).toMatch(/^ok +credentials [^]*\n\nNext: npm run apply\n$/m);
     testbed.cloud.answers.set("/compute/os-keypairs/demo", 404);
     const second = await run("--json");
     expect(second.status).toBe(2);

@@ -1,4 +1,5 @@
 import type { CheckResult } from "../../../bin/lib/cluster/checks";
+import { thisMachine } from "../../../bin/lib/cluster/this-machine";
 import { type Preflight, runPreflight } from "../../../bin/lib/preflight/preflight";
 import type { Stack } from "../../../bin/lib/tofu/stack";
 import { synthesizeStack } from "../../../bin/lib/tofu/synthesized";
@@ -57,6 +58,8 @@ export function useTestbed(): Testbed {
     testbed.cloud = await new CloudStub().start();
     // Only tests of the tools need them.
     jest.spyOn(programs, "run").mockResolvedValue({ status: 0, stdout: "", stderr: "" });
+    jest.spyOn(thisMachine, "listAddresses").mockReturnValue(["192.168.1.7"]);
+    for (const query of ["resolveName", "resolveZone"] as const) jest.spyOn(thisMachine, query).mockResolvedValue({});
     process.env = {
       PATH: before["PATH"],
       AWS_SHARED_CREDENTIALS_FILE: "/nonexistent/credentials",
@@ -83,5 +86,24 @@ export const matchAttention = (text: string, remedy = ""): unknown =>
     ],
   });
 
+/** Matches a note that contains this text. */
+export const matchNote = (text: string): unknown =>
+  expect.objectContaining({ status: "note", text: expect.stringContaining(text) as unknown });
+
 /** Matches a check that passed with this text. */
 export const matchPassed = (text: string): unknown => expect.objectContaining({ status: "well", text });
+
+/** Path and text of a state with a server, in the store of the testbed. */
+export const RUNNING_STATE = [
+  "/s3/states/demo/terraform.tfstate",
+  JSON.stringify({
+    resources: [
+      {
+        mode: "managed",
+        type: "openstack_compute_instance_v2",
+        name: "node",
+        instances: [{ attributes: { id: "s1" } }],
+      },
+    ],
+  }),
+] as const;

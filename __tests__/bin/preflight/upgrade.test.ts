@@ -1,5 +1,6 @@
 import type { CheckContext } from "../../../bin/lib/preflight/check";
 import { toolsCheck, upgradeCheck } from "../../../bin/lib/preflight/machine";
+import { DEFAULT_VERSIONS } from "../../../constructs/config/releases";
 import { programs } from "../../../runtime/exec";
 import { buildFile } from "../../support/synth";
 
@@ -30,11 +31,18 @@ test("preflight prints no upgrade notes for a new cluster or one that keeps its 
   expect(await readOutput({})).toBeUndefined();
 });
 
+const OUTPUTS: Readonly<Record<string, string>> = {
+  tofu: "OpenTofu v1.12.0",
+  talosctl: "Tag: v1.13.6",
+  kubectl: `Client Version: ${DEFAULT_VERSIONS.kubernetes}`,
+  node: "v20.9.0",
+};
+
 test("talosctl before 1.13.7 needs attention only if running nodes get another Talos version", async () => {
   const run = jest
     .spyOn(programs, "run")
     .mockImplementation(({ program }) =>
-      Promise.resolve({ status: 0, stdout: program === "talosctl" ? "Tag: v1.13.6" : "", stderr: "" }),
+      Promise.resolve({ status: 0, stdout: OUTPUTS[program] ?? "", stderr: program === "ssh" ? "OpenSSH_9.2p1" : "" }),
     );
   const checkTools = (version: string, resources = [SERVER]) => {
     const state = { resources, outputs: { rollout: { value: { "demo-general-0": "Talos v1.13.5" } } } };

@@ -25,7 +25,7 @@ export const toOutcome = (problems: readonly Problem[], successText: string): Ch
 /** Result of one check. */
 export interface CheckResult {
   readonly name: string;
-  /** `note`: something that this cluster does not have, or that was not checked. */
+  /** `note`: a warning, something that this cluster does not have, or that was not checked. The screen calls `well` "ok". */
   readonly status: "well" | "note" | "unknown" | "attention";
   /** A short result, or the reason why it is unknown; empty if something needs attention. */
   readonly text: string;
@@ -70,6 +70,7 @@ export function formatCheckTable(checks: readonly CheckResult[]): string {
         ? ["unknown", ...names, text]
         : ["unknown", `${names.length} checks`, `${text}: ${names.join(", ")}`];
     }),
-    ...[...filterByStatus("note"), ...filterByStatus("well")].map(({ name, status, text }) => [status, name, text]),
+    ...filterByStatus("note").map(({ name, text }) => ["note", name, text]),
+    ...filterByStatus("well").map(({ name, text }) => ["ok", name, text]),
   ]);
 }

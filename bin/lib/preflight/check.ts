@@ -21,6 +21,20 @@ export interface CheckContext extends ResolvedFile {
   readonly servers: readonly DesiredServer[];
 }
 
+/** A warning, or something that was not checked. It stops no apply, and leaves the exit status as it is. */
+export interface Note {
+  readonly note: string;
+}
+
+/** Result of a check: a text for what was checked and works, problems for what cannot work, otherwise a note. */
+export type Outcome = CheckOutcome | Note;
+
+/** Note about something that will probably fail. */
+export const warn = (text: string): Note => ({ note: `warning: ${text}` });
+
+/** Note about something that cannot be known before the apply. */
+export const markUnchecked = (text: string): Note => ({ note: `not checked: ${text}` });
+
 /** A check. If it throws, its result is unknown, with the message as the reason. */
 export interface Check {
   readonly name: string;
@@ -30,12 +44,12 @@ export interface Check {
    * @default - every cluster needs it
    */
   readonly isNeeded?: (context: CheckContext) => boolean;
-  readonly run: (context: CheckContext) => Promise<CheckOutcome>;
+  readonly run: (context: CheckContext) => Promise<Outcome>;
 }
 
 /** A check that queries OpenStack. */
 export interface CloudCheck extends Omit<Check, "run"> {
-  readonly run: (context: CheckContext, cloud: OpenStack) => Promise<CheckOutcome>;
+  readonly run: (context: CheckContext, cloud: OpenStack) => Promise<Outcome>;
 }
 
 /** A root disk, or a data volume. */
@@ -90,6 +104,11 @@ export const listDesiredServers = (resources: readonly StackResource[]): readonl
       body,
     };
   });
+
+/** True if the state is known to have no server yet. */
+export const isFirstApply = ({ state }: CheckContext): boolean =>
+  state === undefined ||
+  (!("reason" in state) && !state.resources.some(({ type, mode }) => type === SERVER && mode === "managed"));
 
 /** The volumes among resources: data volumes, and the servers' root volumes. */
 export const listDesiredVolumes = (resources: readonly StackResource[]): readonly DesiredVolume[] => [

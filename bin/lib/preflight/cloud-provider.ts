@@ -57,7 +57,10 @@ export const cloudProviderCheck: CloudCheck = {
       ({ text, remedy }) => `; warning: ${text}, and the apply refuses the class unless it is installed: ${remedy}`,
     );
     const successText = `can create ${parts.map(({ what }) => what).join(" and ")}${warnings.join("")}`;
-    return toOutcome(await checkPodTls(context, cloud), successText);
+    const untrusted = await checkPodTls(context, cloud);
+    if (untrusted === undefined)
+      return { note: `${successText}; not checked behind a proxy: whether pods trust the cloud's certificate` };
+    return untrusted.length === 0 && warnings.length > 0 ? { note: successText } : toOutcome(untrusted, successText);
   },
 };
 
@@ -111,10 +114,14 @@ const requiresCertificate = ({ status, text }: LoginError): boolean =>
     ? /alert (certificate required|bad certificate|handshake failure)/.test(text)
     : [400, 401, 403, 496].includes(status);
 
-/** Logs in as the pods would: without the CAs of this machine, and without its client certificate. */
-async function checkPodTls({ config }: CheckContext, { credentials }: OpenStack): Promise<readonly Problem[]> {
+/** Logs in as the pods would: without the CAs of this machine, and without its client certificate. Undefined if that cannot be tried. */
+async function checkPodTls(
+  { config }: CheckContext,
+  { credentials }: OpenStack,
+): Promise<readonly Problem[] | undefined> {
+  if (!credentials.url.startsWith("https:")) return [];
   // Pods use no proxy, and one that inspects TLS hides the certificate that they would see.
-  if (!credentials.url.startsWith("https:") || hasProxy(credentials.url)) return [];
+  if (hasProxy(credentials.url)) return undefined;
   const cacert = credentials.cacert ?? [...rootCertificates, bundleCertificates(config.talos.trustedCAs)].join("\n");
   const tries = [
     {

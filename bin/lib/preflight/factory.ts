@@ -4,7 +4,7 @@ import { schematicId } from "../../../constructs/machine/schematic";
 import { type HttpResponse, send, type TlsSettings } from "../../../runtime/http";
 import { resolveCredentials } from "../../../runtime/openstack/clouds";
 import { type CheckOutcome, type Problem, toOutcome } from "../cluster/checks";
-import { type Check, type CheckContext, dedupeBy, listProblems, sortUnique } from "./check";
+import { type Check, type CheckContext, dedupeBy, markUnchecked, type Outcome, sortUnique } from "./check";
 
 type Factory = Extract<ResolvedImage, { kind: "factory" }>;
 
@@ -54,8 +54,10 @@ export const factoryCheck: Check = {
         }
       }),
     );
-    const problems = dedupeBy(outcomes.flatMap(listProblems), ({ text }) => text);
-    return toOutcome(problems, sortUnique(outcomes.filter((one) => typeof one === "string")).join(", "));
+    const problems = outcomes.flatMap((one) => (typeof one === "string" || "note" in one ? [] : one));
+    if (problems.length > 0) return dedupeBy(problems, ({ text }) => text);
+    const note = outcomes.find((one) => typeof one !== "string" && "note" in one);
+    return note ?? sortUnique(outcomes.filter((one) => typeof one === "string")).join(", ");
   },
 };
 
@@ -121,7 +123,7 @@ async function checkMirror({ image, key }: ImageDownload, talos: string, trust: 
 }
 
 /** Checks the lists of Image Factory, since a request for an image would build it, which takes minutes. */
-async function checkFactory({ image, key }: ImageDownload, talos: string, trust: TlsSettings): Promise<CheckOutcome> {
+async function checkFactory({ image, key }: ImageDownload, talos: string, trust: TlsSettings): Promise<Outcome> {
   const { url, schematic } = image;
   const [versions, extensions] = await Promise.all([
     request("GET", `${url}/versions`, trust),
@@ -129,7 +131,7 @@ async function checkFactory({ image, key }: ImageDownload, talos: string, trust:
       ? undefined
       : request("GET", `${url}/version/${talos}/extensions/official`, trust),
   ]);
-  if (versions.status === 404) return `${url} answers, and has no list of versions`;
+  if (versions.status === 404) return markUnchecked(`whether ${url} has Talos ${talos}: it has no list of versions`);
   const known = parseList(versions);
   if (known === undefined) {
     const remedy = "correct image.factoryUrl, or check the proxy and firewall of this machine";
@@ -147,7 +149,10 @@ async function checkFactory({ image, key }: ImageDownload, talos: string, trust:
       text: `it has no extension ${name} for Talos ${talos}`,
       remedy: `correct ${key}.schematic.extensions: ${url}/version/${talos}/extensions/official lists those that exist`,
     }));
-  return toOutcome([...problems, ...(await checkUnverifiedDownload(image, trust))], `${url} has Talos ${talos}`);
+  problems.push(...(await checkUnverifiedDownload(image, trust)));
+  if (problems.length === 0 && extensions !== undefined && official === undefined)
+    return markUnchecked(`whether ${url} has the extensions: it has no list of them for Talos ${talos}`);
+  return toOutcome(problems, `${url} has Talos ${talos}`);
 }
 
 /** Parses the list in a response; undefined if it has none, for example for the page of a proxy. */

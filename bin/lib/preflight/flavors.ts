@@ -1,9 +1,9 @@
-import { existsSync } from "node:fs";
 import { isUuid } from "../../../constructs/config/texts";
 import { formatList } from "../cli/format";
 import { type Problem, toOutcome } from "../cluster/checks";
+import { MIN_DISK, MIN_MEMORY } from "../cluster/node-size";
 import { type Flavor, listFlavors } from "../openstack/lists";
-import { type CloudCheck, dedupeBy, type DesiredServer, getLiteral, listNewServers, sortUnique } from "./check";
+import { type CloudCheck, dedupeBy, type DesiredServer, listNewServers, sortUnique } from "./check";
 
 /** Flavors that the provider finds for a text: the stack gives it a UUID as an ID, and everything else as a name. */
 const findFlavors = (text: string, flavors: readonly Flavor[]): readonly Flavor[] =>
@@ -15,11 +15,6 @@ export const findFlavor = (text: string, flavors: readonly Flavor[]): Flavor | u
 
 /** One server of each pool, whose servers all have the same size. */
 export const pickOnePerPool = (servers: readonly DesiredServer[]) => dedupeBy(servers, ({ configKey }) => configKey);
-
-/** Minimum memory of Talos in MiB. https://docs.siderolabs.com/talos/v1.13/getting-started/system-requirements */
-const MIN_MEMORY = { controlPlane: 2048, worker: 1024 };
-/** Minimum disk of a node in GiB. */
-const MIN_DISK = 10;
 
 /** Root volume for a flavor without a disk. */
 const ROOT_VOLUME = { sizeGiB: 20 };
@@ -98,33 +93,5 @@ export const flavorsCheck: CloudCheck = {
       checkFlavor(server, flavors, cloud.has("volumev3"), growing.has(server.configKey)),
     );
     return toOutcome(problems, sortUnique(servers.map(({ flavor }) => flavor)).join(", "));
-  },
-};
-
-const listKeyPairNames = (servers: readonly DesiredServer[]) =>
-  sortUnique(servers.flatMap(({ body }) => getLiteral(body["key_pair"]) ?? []));
-
-/** Checks that the key pair of the load balancer exists, and that its private key is on this machine. */
-export const keyPairCheck: CloudCheck = {
-  name: "key pair",
-  isNeeded: ({ servers }) => listKeyPairNames(servers).length > 0,
-  run: async ({ servers, config: { loadBalancer } }, cloud) => {
-    const names = listKeyPairNames(servers);
-    const problems: Problem[] = [];
-    for (const name of names) {
-      if ((await cloud.find("compute", `/os-keypairs/${encodeURIComponent(name)}`)) !== undefined) continue;
-      problems.push({
-        text: `the user of the credentials has no key pair ${name}`,
-        remedy: `openstack keypair create --public-key ~/.ssh/id_ed25519.pub ${name}, or correct loadBalancer.keyPair`,
-      });
-    }
-    const file = "sshPrivateKeyFile" in loadBalancer ? loadBalancer.sshPrivateKeyFile : undefined;
-    if (file !== undefined && !existsSync(file)) {
-      problems.push({
-        text: `its private key ${file} is not on this machine`,
-        remedy: "put it there, correct loadBalancer.sshPrivateKeyFile, or remove that setting to use the SSH agent",
-      });
-    }
-    return toOutcome(problems, names.join(", "));
   },
 };

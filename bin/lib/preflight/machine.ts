@@ -1,15 +1,24 @@
 import { existsSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { parse, satisfies } from "semver";
+import { coerce, parse, satisfies } from "semver";
 import { DEFAULT_VERSIONS, listUpgradeNotes } from "../../../constructs/config/releases";
 import { parseNodeSummary } from "../../../constructs/review/rollout";
-import { explainFailure, programs } from "../../../runtime/exec";
+import { type ExecResult, explainFailure, programs } from "../../../runtime/exec";
 import { getOutputDirectory } from "../../../runtime/files";
 import { getMessage } from "../../../runtime/result";
 import { type Problem, toOutcome } from "../cluster/checks";
 import type { Json } from "../tofu/stack";
-import { type Check, type CheckContext, filterByType, findMissingFiles, getLiteral } from "./check";
+import {
+  type Check,
+  type CheckContext,
+  filterByType,
+  findMissingFiles,
+  getLiteral,
+  type Note,
+  markUnchecked,
+  warn,
+} from "./check";
 
 /** A version of Talos or Kubernetes that the output `rollout` of the last apply has; that of a file without one by default. */
 function findVersion(rollout: Json, what: "Talos" | "Kubernetes"): string {
@@ -54,6 +63,14 @@ interface Tool {
   readonly needed?: (context: CheckContext) => boolean;
   /** Supported versions, as a semver range. */
   readonly versions?: (context: CheckContext) => string;
+  /**
+   * Finds the version in its output.
+   *
+   * @default - the first one with three numbers on stdout
+   */
+  readonly parseVersion?: (output: Omit<ExecResult, "status">) => string | undefined;
+  /** Warning about a version that usually works. */
+  readonly warnAbout?: (version: string, context: CheckContext) => string | undefined;
   readonly install: string;
 }
 
@@ -73,14 +90,26 @@ const TOOLS: readonly Tool[] = [
       // The first one with `upgrade --no-reboot`.
       return minor <= 13 && upgradesTalos(context) ? ">=1.13.7" : `>=${major}.${minor}.0-0`;
     },
-    install: "https://docs.siderolabs.com/talos/latest/getting-started/talosctl",
+    install: "https://docs.siderolabs.com/talos/v1.14/getting-started/talosctl",
   },
-  { command: "kubectl", args: ["version", "--client"], install: "https://kubernetes.io/docs/tasks/tools/" },
+  {
+    command: "kubectl",
+    args: ["version", "--client"],
+    // https://kubernetes.io/releases/version-skew-policy/#kubectl
+    warnAbout: (version, { config: { kubernetes } }) =>
+      Math.abs((parse(version)?.minor ?? 0) - (parse(kubernetes.version)?.minor ?? 0)) > 1
+        ? `kubectl ${version} is more than one minor version from Kubernetes ${kubernetes.version}, which is not supported`
+        : undefined,
+    install: "https://kubernetes.io/docs/tasks/tools/",
+  },
   { command: "node", args: ["--version"], versions: () => ">=20.9.0", install: "https://nodejs.org/en/download" },
   {
     command: "ssh",
     args: ["-V"],
     needed: ({ config }) => config.loadBalancer.kind === "haproxy",
+    // The first one with StrictHostKeyChecking=accept-new: https://www.openssh.com/txt/release-7.6
+    versions: () => ">=7.6.0",
+    parseVersion: ({ stderr }) => coerce(/^OpenSSH_(\d+\.\d+)/.exec(stderr)?.[1])?.version,
     install: "the package openssh-client",
   },
   {
@@ -91,10 +120,13 @@ const TOOLS: readonly Tool[] = [
   },
 ];
 
+const parseFirstVersion = ({ stdout }: Pick<ExecResult, "stdout">): string | undefined =>
+  /\bv?(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(stdout)?.[1];
+
 async function checkTool(
-  { command, args, versions, install }: Tool,
+  { command, args, versions, parseVersion = parseFirstVersion, warnAbout, install }: Tool,
   context: CheckContext,
-): Promise<readonly Problem[]> {
+): Promise<readonly (Problem | Note)[]> {
   const call = { program: command, args, timeoutSeconds: 10 };
   // A file that cannot be executed is a finding too.
   const ended = await programs
@@ -106,9 +138,11 @@ async function checkTool(
     return [{ text: `${command} does not run: ${reason}`, remedy: `correct that, or install it again: ${install}` }];
   }
   const range = versions?.(context);
-  const version = /\bv?(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(ended.stdout)?.[1];
-  if (range === undefined || version === undefined) return [];
-  if (satisfies(version, range, { includePrerelease: true })) return [];
+  if (range === undefined && warnAbout === undefined) return [];
+  const version = parseVersion(ended);
+  if (version === undefined) return [markUnchecked(`the version of ${command}, which it does not print`)];
+  if (range === undefined || satisfies(version, range, { includePrerelease: true }))
+    return [warnAbout?.(version, context) ?? []].flat().map(warn);
   return [
     {
       text: `${command} has version ${version}, but must be ${range.replace(/-0$/, "")}`,
@@ -122,8 +156,11 @@ export const toolsCheck: Check = {
   name: "tools",
   run: async (context) => {
     const needed = TOOLS.filter((tool) => tool.needed?.(context) ?? true);
-    const problems = await Promise.all(needed.map((tool) => checkTool(tool, context)));
-    return toOutcome(problems.flat(), needed.map(({ command }) => command).join(", "));
+    const found = (await Promise.all(needed.map((tool) => checkTool(tool, context)))).flat();
+    const problems = found.filter((one) => "remedy" in one);
+    const notes = found.flatMap((one) => ("note" in one ? one.note : []));
+    if (problems.length === 0 && notes.length > 0) return { note: notes.join("; ") };
+    return toOutcome(problems, needed.map(({ command }) => command).join(", "));
   },
 };
 

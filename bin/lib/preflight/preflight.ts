@@ -4,7 +4,6 @@ import { resolveCredentials } from "../../../runtime/openstack/clouds";
 import { LoginError } from "../../../runtime/openstack/login";
 import { getMessage } from "../../../runtime/result";
 import {
-  type CheckOutcome,
   type CheckResult,
   createAttentionResult,
   createResult,
@@ -15,18 +14,20 @@ import { findMissingResources } from "../tofu/resources";
 import type { Stack } from "../tofu/stack";
 import { synthesizeStack } from "../tofu/synthesized";
 import { backupCheck } from "./backup";
-import { type Check, type CheckContext, type CloudCheck, listDesiredServers } from "./check";
+import { type Check, type CheckContext, type CloudCheck, listDesiredServers, type Outcome } from "./check";
 import { cloudProviderCheck } from "./cloud-provider";
 import { credentialsCheck, timeCheck } from "./credentials";
 import { factoryCheck } from "./factory";
-import { flavorsCheck, keyPairCheck } from "./flavors";
+import { flavorsCheck } from "./flavors";
 import { guestAgentCheck, imagesCheck, uploadCheck } from "./images";
+import { keyPairCheck } from "./key-pair";
 import { floatingIpCheck, octaviaCheck } from "./load-balancer";
 import { diskSpaceCheck, filesCheck, toolsCheck, upgradeCheck } from "./machine";
 import { networksCheck } from "./networks";
 import { patchesCheck } from "./patches";
 import { addressesCheck, portsCheck } from "./ports";
 import { balancerQuota, computeQuota, networkQuota, volumeQuota } from "./quota";
+import { accessCheck, bastionCheck, proxyCheck, resolverCheck, routeCheck } from "./reach";
 import { designateCheck, nameServerCheck } from "./records";
 import { leftoversCheck, readStoredState, stateCheck } from "./state";
 import { computeZones, volumeTypes, volumeZones } from "./zones";
@@ -53,6 +54,7 @@ const CLOUD_CHECKS: readonly CloudCheck[] = [
   guestAgentCheck,
   uploadCheck,
   keyPairCheck,
+  accessCheck,
   designateCheck,
   leftoversCheck,
 ];
@@ -60,6 +62,10 @@ const CLOUD_CHECKS: readonly CloudCheck[] = [
 /** All other checks. */
 const OTHER_CHECKS: readonly Check[] = [
   nameServerCheck,
+  resolverCheck,
+  routeCheck,
+  bastionCheck,
+  proxyCheck,
   stateCheck,
   upgradeCheck,
   backupCheck,
@@ -131,7 +137,7 @@ const toLoginFailure = ({ text, remedy }: Problem): CheckResult =>
 const toUnknownResult = (name: string, text: string): CheckResult => createResult(name, "unknown", text);
 
 /** Runs a check with a time limit; errors make its result unknown. */
-async function runCheck(name: string, check: () => Promise<CheckOutcome>): Promise<CheckResult> {
+async function runCheck(name: string, check: () => Promise<Outcome>): Promise<CheckResult> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
@@ -140,7 +146,8 @@ async function runCheck(name: string, check: () => Promise<CheckOutcome>): Promi
   });
   try {
     const outcome = await Promise.race([check(), timeout]);
-    return typeof outcome === "string" ? createResult(name, "well", outcome) : createAttentionResult(name, outcome);
+    if (typeof outcome === "string") return createResult(name, "well", outcome);
+    return "note" in outcome ? createResult(name, "note", outcome.note) : createAttentionResult(name, outcome);
   } catch (error) {
     return toUnknownResult(name, getMessage(error));
   } finally {

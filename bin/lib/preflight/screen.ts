@@ -11,11 +11,12 @@ const STATUS_LABELS = {
 
 const WRITE_HINT = "npm run preflight -- --write --dry-run shows what it can write into the cluster file by itself";
 
-/** Formats a preflight for the screen: problems with their remedies, unknown results, then the rest. */
+/** Formats a preflight for the screen: problems with their remedies, unknown results, notes, then the rest. */
 export function formatPreflight({ cluster, status, checks }: Preflight): string {
   const isWritable = checks.some(({ troubles }) => troubles.some(({ changes = [] }) => changes.length > 0));
   const hint = isWritable ? `\n\n${WRITE_HINT}` : "";
-  return `${cluster}  ${STATUS_LABELS[status]}\n\n${formatCheckTable(checks)}${hint}`;
+  const limit = status === "well" && checks.some((check) => check.status === "note") ? ", but read the notes" : "";
+  return `${cluster}  ${STATUS_LABELS[status]}${limit}\n\n${formatCheckTable(checks)}${hint}`;
 }
 
 /** A cluster file with the changes that a preflight proposes. */

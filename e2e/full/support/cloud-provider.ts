@@ -227,8 +227,8 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
   check("npm run check finds that volumes and load balancers work", async () => {
     const args = ["bin/run.mjs", "bin/check.ts", "--timeout=300"];
     const { text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
-    expect(text).toMatch(/well +volumes +cinder: written on \S+, read on \S+/);
-    expect(text).toMatch(/well +load balancers +\S+ answers this machine/);
+    expect(text).toMatch(/ok +volumes +cinder: written on \S+, read on \S+/);
+    expect(text).toMatch(/ok +load balancers +\S+ answers this machine/);
   });
 
   step("a volume restored from a VolumeSnapshot has the same data", async () => {

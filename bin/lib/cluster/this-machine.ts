@@ -1,0 +1,44 @@
+/** How this machine is connected. Nothing here sends a packet, except to its own resolver. */
+import { createSocket } from "node:dgram";
+import { lookup, Resolver } from "node:dns/promises";
+import { networkInterfaces } from "node:os";
+import { findReservedNetworks, isPrivate } from "../../../constructs/config/ip";
+
+/** The documentation network in cluster files that are examples; it admits no client. */
+export const PLACEHOLDER_CIDR = "192.0.2.0/24";
+
+/** Replaced in tests. */
+export const thisMachine = {
+  detectAddress,
+  /** Addresses of its interfaces, without those of loopback. */
+  listAddresses: (): readonly string[] =>
+    Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap((one) => (one.internal ? [] : one.address))),
+  /** Asks the system's resolver, as ssh, talosctl and kubectl do. */
+  resolveName: (name: string): Promise<unknown> => lookup(name),
+  resolveZone: (zone: string): Promise<unknown> => new Resolver({ timeout: 3000, tries: 2 }).resolveSoa(zone),
+};
+
+/**
+ * Address of this machine from the cloud's point of view, in CIDR notation; undefined behind NAT, where only an outside server could
+ * tell it.
+ */
+async function detectAddress(url: string): Promise<string | undefined> {
+  const { address: cloud } = await lookup(new URL(url).hostname, 4);
+  const own = await findSourceAddress(cloud);
+  const isKnown = findReservedNetworks(`${own}/32`).length === 0 && (!isPrivate(own) || isPrivate(cloud));
+  return isKnown ? `${own}/32` : undefined;
+}
+
+/** Source address of packets to another address; no packet is sent. */
+async function findSourceAddress(address: string): Promise<string> {
+  const socket = createSocket("udp4");
+  try {
+    await new Promise<void>((resolve, reject) => {
+      socket.on("error", reject);
+      socket.connect(443, address, resolve);
+    });
+    return socket.address().address;
+  } finally {
+    socket.close();
+  }
+}
