@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
 import { renderClusterFile } from "../../../bin/lib/init/cluster-text";
 import type { Offer } from "../../../bin/lib/init/offer";
-import { type Answers, complete } from "../../../bin/lib/init/questions";
+import { type Answers, applyDefaults } from "../../../bin/lib/init/questions";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../../constructs/config/releases";
 import { loadText, parseFile } from "../../../constructs/load";
@@ -33,7 +33,7 @@ const cloud: Offer = {
 };
 
 const renderText = (given: Partial<Answers> = {}, offer = cloud) =>
-  renderClusterFile(complete(given, offer), offer, { root: "..", cloud: undefined });
+  renderClusterFile(applyDefaults(given, offer), offer, { root: "..", cloud: undefined });
 const buildFile = (given?: Partial<Answers>, offer?: Offer) => parse(renderText(given, offer)) as ClusterFile;
 
 test("init defaults to what the cloud offers, the smallest sufficient flavor and the newest Debian", () => {
@@ -88,6 +88,8 @@ const VARIANTS: readonly Partial<Answers>[] = [
   { domain: "prod.example.org", image: "ubuntu-24.04" },
   { "load-balancer": "octavia", workers: "0", zones: "any" },
   { "load-balancer": "none", network: "shared", domain: "example.com" },
+  { volumes: "yes", "service-load-balancers": "yes", state: "https://s3.example.org" },
+  { "load-balancer": "octavia", network: "nodes", "service-load-balancers": "yes" },
 ];
 
 test.each(VARIANTS)("the file that init writes for %p is valid, and repeats no default", (given) => {
@@ -119,4 +121,37 @@ test("init enables IPv6 on HAProxy if an access network is IPv6", () => {
   expect(access.talosApi).toEqual(["198.18.0.7/32", "2001:db8::7/128", "2001:db8:1::/48"]);
   expect(loadBalancer).toMatchObject({ ipv6: true });
   expect(() => loadText(renderText({ network: "shared", access: "2001:db8::7" }), "cluster.yaml")).not.toThrow();
+});
+
+test("init writes cloudProvider and an S3 state if they are chosen", () => {
+  const chosen = { volumes: "yes", "service-load-balancers": "yes", state: "https://s3.example.org" };
+  expect(buildFile(chosen, { ...cloud, balancers: ["amphora", "ovn"] })).toMatchObject({
+    cloudProvider: { volumes: {}, loadBalancers: {} },
+    state: { kind: "s3", endpoint: "https://s3.example.org", bucket: "demo-state" },
+  });
+});
+
+test("init admits the clients of Services to the node ports if Octavia has only ovn", () => {
+  expect(buildFile({ "service-load-balancers": "yes" })).toMatchObject({
+    cloudProvider: { loadBalancers: { provider: "ovn" } },
+    access: { nodePorts: ["198.18.0.7/32"] },
+  });
+});
+
+test("init writes the region of an endpoint of AWS", () => {
+  expect(buildFile({ state: "https://s3.eu-central-1.amazonaws.com" }).state).toMatchObject({ region: "eu-central-1" });
+});
+
+test.each([
+  ["a cloud", cloud],
+  ["no cloud", {}],
+])("with %s, the keys in init's comments give a valid file with cloudProvider and an S3 state", (_, offer) => {
+  const text = renderText({}, offer).replace(/^( *)# (?=(cloudProvider|state|nodePorts):| {2}\w)/gm, "$1");
+  const { config, settings } = loadText(text, "cluster.yaml");
+  expect([config.cloudProvider.volumes, config.cloudProvider.loadBalancers]).not.toContain(undefined);
+  expect(settings.state.kind).toBe("s3");
+});
+
+test("init does not mention cloudProvider on a cloud without Cinder and Octavia", () => {
+  expect(renderText({}, { ...cloud, volumeZones: [], balancers: [] })).not.toContain("cloudProvider");
 });

@@ -85,3 +85,76 @@ test("init's interview skips questions that options already answer", async () =>
   expect(await interview(user, offer, given, findNoProblems)).toMatchObject(given);
   expect(filterQuestions(user.heard)).toHaveLength(5);
 });
+
+describe("on a cloud with Cinder, Octavia and an object store, behind NAT", () => {
+  const objectStore = "https://swift.example.org";
+  const full: Offer = { ...offer, project: "project prod", volumeZones: ["nova"], balancers: ["amphora"], objectStore };
+  const given = {
+    name: "blue",
+    network: "public",
+    "load-balancer": "haproxy",
+    "control-planes": "3",
+    workers: "2",
+    domain: "none",
+  };
+  const withAccess = { ...given, access: "10.0.0.0/8" };
+  let printed: jest.SpyInstance;
+  beforeEach(() => {
+    printed = jest.spyOn(console, "error").mockReturnValue();
+  });
+  afterEach(() => {
+    printed.mockRestore();
+  });
+
+  test("init's interview asks again if Enter would admit no client", async () => {
+    const user = createUser("", "198.18.0.7");
+    expect((await interview(user, full, given, findNoProblems)).access).toBe("198.18.0.7");
+    expect(user.heard).toContainEqual(expect.stringMatching(/^needs your network or address/));
+  });
+
+  test("init's interview ends if an input has nothing but empty lines", async () => {
+    await expect(interview(createUser(), full, given, findNoProblems)).rejects.toThrow(/^nothing is written/);
+  });
+
+  test("Enter in init's interview puts no credentials into the cluster, and keeps the state local", async () => {
+    const answers = await interview(createUser(), full, withAccess, findNoProblems);
+    expect(answers).toMatchObject({ volumes: "no", "service-load-balancers": "no", state: "local", bucket: "" });
+    expect(printed).not.toHaveBeenCalled();
+  });
+
+  test("init's interview offers volumes, load balancers and the object store, and says how to create the bucket", async () => {
+    const answers = await interview(createUser("yes", "2", "2"), full, withAccess, findNoProblems);
+    expect(answers).toMatchObject({ volumes: "yes", "service-load-balancers": "yes", state: objectStore });
+    expect(printed).toHaveBeenCalledWith(expect.stringContaining("bucket blue-state: npx talos-openstack bucket"));
+  });
+
+  test("init's interview does not offer cloudProvider to a login that cannot create credentials", async () => {
+    const user = createUser();
+    await interview(user, { ...full, credentialObstacle: "restricted" }, withAccess, findNoProblems);
+    expect(user.heard.join()).not.toMatch(/Cinder|Octavia/);
+  });
+
+  test("init's interview asks again after a flavor on which Talos cannot run", async () => {
+    const flavors = [...(offer.flavors ?? []), { id: "2", name: "tiny", vcpus: 1, ram: 512, disk: 1 }];
+    const user = createUser("tiny");
+    expect((await interview(user, { ...full, flavors }, withAccess, findNoProblems)).flavor).toBe("m1.large");
+    expect(user.heard).toContainEqual(expect.stringMatching(/^tiny has 512 MiB of memory/));
+  });
+
+  describe("with the key pairs of two machines", () => {
+    const privateKeys: Offer["privateKeys"] = new Map([
+      ["desktop", { status: "missing", text: "its private key is elsewhere", remedy: "add it" }],
+      ["laptop", { status: "found", text: "the SSH agent" }],
+    ]);
+    const withKeys = { ...full, keyPairs: ["desktop", "laptop"], privateKeys };
+
+    test("init proposes the key pair whose private key this machine has", async () => {
+      expect((await interview(createUser(), withKeys, withAccess, findNoProblems))["key-pair"]).toBe("laptop");
+    });
+
+    test("init says what to do before the apply if this machine lacks the chosen key", async () => {
+      await interview(createUser("desktop"), withKeys, withAccess, findNoProblems);
+      expect(printed).toHaveBeenCalledWith(expect.stringContaining("desktop: its private key is elsewhere; add it"));
+    });
+  });
+});

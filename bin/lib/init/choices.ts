@@ -1,6 +1,8 @@
 import { formatSuggestion } from "../../../runtime/common/nearest";
+import { MIN_DISK, MIN_MEMORY } from "../cluster/node-size";
+import { PLACEHOLDER_CIDR } from "../cluster/this-machine";
 import type { Flavor } from "../openstack/lists";
-import type { Offer, OfferedNetwork } from "./offer";
+import { hasCloud, type Offer, type OfferedNetwork } from "./offer";
 
 /** A proposed answer. */
 export interface Choice {
@@ -50,6 +52,12 @@ export function listNetworkChoices(offer: Offer): readonly Choice[] {
   return applyFallback([...external, ...existing], FALLBACKS.network);
 }
 
+/** Error for the example that stands in where the cloud lists no usable network. */
+export const validateNetwork = (network: string, offer: Offer): readonly string[] =>
+  offer.networks !== undefined && findNetwork(network, offer) === undefined
+    ? ["the project sees no external network, and no other with an IPv4 subnet; ask the cloud's operator for one"]
+    : [];
+
 /** Minimum size of a flavor, memory in MiB, disk in GiB. Flavors of 4 GB have slightly less on some clouds. */
 const NODE = { ram: 3800, vcpus: 2, disk: 10 };
 const SMALL = { ram: 900, vcpus: 1, disk: 5 };
@@ -75,6 +83,17 @@ export const listFlavorChoices = (offer: Offer): readonly Choice[] =>
     FALLBACKS.flavor,
   );
 
+/** Errors for a flavor on which Talos cannot run. */
+export function validateFlavor(name: string, { flavors, volumeZones }: Offer): readonly string[] {
+  const flavor = flavors?.find((one) => one.name === name);
+  if (flavor === undefined) return flavors === undefined ? [] : [`the cloud has no flavor ${name}`];
+  const hasDisk = flavor.disk === 0 ? volumeZones?.length !== 0 : flavor.disk >= MIN_DISK;
+  if (flavor.ram >= MIN_MEMORY.controlPlane && hasDisk) return [];
+  return [
+    `${name} has ${flavor.ram} MiB of memory and a disk of ${flavor.disk} GiB, but a control plane needs ${MIN_MEMORY.controlPlane} MiB and ${MIN_DISK} GiB; choose a larger flavor`,
+  ];
+}
+
 /** Flavor of the load balancer: the smallest one that is large enough for Debian. */
 export const pickSmallFlavor = (offer: Offer): string => rankFlavors(offer, SMALL)[0]?.name ?? FALLBACKS.small;
 
@@ -96,9 +115,23 @@ export function listImageChoices({ images = [] }: Offer): readonly Choice[] {
 /** Distribution of an image by its name, which is also the user that its cloud-init creates; empty for others. */
 export const detectDistribution = (image: string): string => /debian|ubuntu/.exec(image.toLowerCase())?.[0] ?? "";
 
-/** Key pairs of the user. */
-export const listKeyPairChoices = ({ keyPairs = [] }: Offer): readonly Choice[] =>
-  toChoices(keyPairs, FALLBACKS.keyPair);
+const KEY_HINTS = {
+  found: "this machine has its private key",
+  doubtful: "this machine may not be able to use its private key",
+  unknown: "",
+  missing: "ssh does not find its private key on this machine",
+};
+
+/** Key pairs of the user: first those that this machine can use. */
+export const listKeyPairChoices = ({ keyPairs = [], privateKeys }: Offer): readonly Choice[] =>
+  applyFallback(
+    Object.entries(KEY_HINTS).flatMap(([status, hint]) =>
+      keyPairs
+        .filter((name) => (privateKeys?.get(name)?.status ?? "unknown") === status)
+        .map((name) => createChoice(name, hint)),
+    ),
+    FALLBACKS.keyPair,
+  );
 
 /** Missing prerequisites of HAProxy, and how to create them. */
 export const findMissingForHaproxy = ({ images, keyPairs }: Offer): readonly string[] => [
@@ -144,15 +177,17 @@ export const listDomainChoices = ({ domains = [] }: Offer): readonly Choice[] =>
   createChoice(NO_DOMAIN, "the API has only an address; enter another domain if you create its record yourself"),
 ];
 
-/** A documentation network, which allows no client; a synth warns about it. */
-export const PLACEHOLDER_CIDR = "192.0.2.0/24";
+const FIND_ADDRESS = "for a cloud on the internet, curl -4 https://ifconfig.me prints the address that it sees";
 
-/** Networks that may use the APIs: this machine, if its public address is known. */
-export const listAccessChoices = ({ address }: Offer): readonly Choice[] => [
-  address === undefined
-    ? createChoice(
-        PLACEHOLDER_CIDR,
-        "the default allows no client; curl -4 https://ifconfig.me usually prints the address that the cloud sees",
-      )
-    : createChoice(address, "the default is the address by which this machine reaches the cloud"),
-];
+/** Networks that may use the APIs: this machine, if its address is known. Only a file of examples gets an example. */
+export function listAccessChoices(offer: Offer): readonly Choice[] {
+  if (offer.address !== undefined)
+    return [createChoice(offer.address, "the default is the address by which this machine reaches the cloud")];
+  return hasCloud(offer)
+    ? [createChoice("", FIND_ADDRESS)]
+    : [createChoice(PLACEHOLDER_CIDR, `the default is an example that admits no client; ${FIND_ADDRESS}`)];
+}
+
+/** Error for an answer without a network. */
+export const validateAccess = (access: string): readonly string[] =>
+  access === "" ? [`needs your network or address, which cannot be detected here; ${FIND_ADDRESS}`] : [];

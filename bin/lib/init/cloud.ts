@@ -1,6 +1,3 @@
-import { createSocket } from "node:dgram";
-import { lookup } from "node:dns/promises";
-import { findReservedNetworks, isPrivate } from "../../../constructs/config/ip";
 import { OpenStack } from "../../../runtime/openstack/client";
 import {
   type CloudChoice,
@@ -9,35 +6,11 @@ import {
   resolveCredentials,
 } from "../../../runtime/openstack/clouds";
 import { Failure, getMessage } from "../../../runtime/result";
+import { thisMachine } from "../cluster/this-machine";
 import { createChoice, findMissingForHaproxy, validateChoice } from "./choices";
 import { promptUntilValid } from "./interview";
 import { fetchOffer, type Offer } from "./offer";
 import type { Terminal } from "./terminal";
-
-/**
- * Address of this machine from the cloud's point of view, in CIDR notation; undefined behind NAT, where only an outside server could
- * tell it.
- */
-async function detectOwnAddress(url: string): Promise<string | undefined> {
-  const { address: cloud } = await lookup(new URL(url).hostname, 4);
-  const own = await findSourceAddress(cloud);
-  const isKnown = findReservedNetworks(`${own}/32`).length === 0 && (!isPrivate(own) || isPrivate(cloud));
-  return isKnown ? `${own}/32` : undefined;
-}
-
-/** Source address of packets to another address; no packet is sent. */
-async function findSourceAddress(address: string): Promise<string> {
-  const socket = createSocket("udp4");
-  try {
-    await new Promise<void>((resolve, reject) => {
-      socket.on("error", reject);
-      socket.connect(443, address, resolve);
-    });
-    return socket.address().address;
-  } finally {
-    socket.close();
-  }
-}
 
 /** Entry of clouds.yaml for the cluster file; undefined if the environment selects the cloud. */
 export async function selectCloud(provided: string | undefined, terminal?: Terminal): Promise<string | undefined> {
@@ -75,7 +48,7 @@ Names of flavors, networks and the like are examples: replace them with those of
   const openStack = region === selection.region ? first : await login({ ...selection, region });
   const [offer, address] = await Promise.all([
     fetchOffer(openStack),
-    detectOwnAddress(openStack.credentials.url).catch(() => undefined),
+    thisMachine.detectAddress(openStack.credentials.url).catch(() => undefined),
   ]);
   for (const prerequisite of findMissingForHaproxy(offer))
     console.error(`HAProxy needs something that the cloud does not have yet: ${prerequisite}`);

@@ -2,6 +2,7 @@ import { isIpv6, toHostNetwork } from "../../../constructs/config/ip";
 import { NEW_CLUSTERS } from "../../../constructs/config/releases";
 import { isUuid } from "../../../constructs/config/texts";
 import { toInlineYaml } from "../cluster/edited-text";
+import { PLACEHOLDER_CIDR } from "../cluster/this-machine";
 import {
   ANY_ZONE,
   detectDistribution,
@@ -11,10 +12,10 @@ import {
   isExternal,
   NO_DOMAIN,
   pickSmallFlavor,
-  PLACEHOLDER_CIDR,
 } from "./choices";
 import type { Offer } from "./offer";
 import type { Answers } from "./questions";
+import { hasOnlyOvn, renderCloudProvider, renderNodePorts, renderState } from "./services";
 
 /** Values of a cluster file that are not answers. */
 export interface FileContext {
@@ -38,7 +39,9 @@ export function renderClusterFile(answers: Answers, offer: Offer, { root, cloud,
     renderBalancer(answers, offer),
     renderDns(answers, offer),
     ...renderPools(answers, offer),
-    renderAccess(answers),
+    renderAccess(answers, offer),
+    renderCloudProvider(answers, offer, root),
+    renderState(answers, offer, root),
   ];
   return `# yaml-language-server: $schema=${root}/cluster.schema.json
 # One file, one cluster. All other keys have defaults: ${root}/docs/cluster-file.md
@@ -90,7 +93,7 @@ function renderBalancer(answers: Answers, offer: Offer): readonly string[] {
   const address =
     pool === undefined ? [] : [`  floatingIpPool: ${toInlineYaml(pool)} # source of the APIs' public address`];
   if (kind !== "haproxy") {
-    const isOvn = kind === "octavia" && offer.balancers?.includes("amphora") === false;
+    const isOvn = kind === "octavia" && hasOnlyOvn(offer);
     return ["loadBalancer:", `  kind: ${toInlineYaml(kind)}`, ...(isOvn ? ["  provider: ovn"] : []), ...address];
   }
   const flavor = pickSmallFlavor(offer);
@@ -100,7 +103,7 @@ function renderBalancer(answers: Answers, offer: Offer): readonly string[] {
     ...renderRootVolume(flavor, offer, "  "),
     `  image: ${toInlineYaml(image)}`,
     ...(detectDistribution(image) === "ubuntu" ? ["  sshUser: ubuntu"] : []),
-    `  keyPair: ${toInlineYaml(keyPair)} # put its private key into the SSH agent, or add sshPrivateKeyFile`,
+    `  keyPair: ${toInlineYaml(keyPair)} # the apply needs its private key: in the SSH agent, as a default key of ssh, or in sshPrivateKeyFile`,
     ...(parseNetworks(answers.access).some(isIpv6) ? ["  ipv6: true # for the IPv6 networks of access"] : []),
     ...address,
   ];
@@ -151,11 +154,13 @@ const toYamlNumber = (text: string): string => toInlineYaml(/^\d+$/.test(text) ?
 const parseNetworks = (access: string): readonly string[] =>
   access.split(/[\s,]+/).flatMap((text) => (text === "" ? [] : (toHostNetwork(text) ?? text)));
 
-function renderAccess({ access }: Answers): readonly string[] {
+function renderAccess(answers: Answers, offer: Offer): readonly string[] {
+  const { access } = answers;
   const list = toYamlList(parseNetworks(access).join());
   return [
     `access: # who may use the APIs${access === PLACEHOLDER_CIDR ? "; replace this documentation network with yours" : ""}`,
     `  kubernetesApi: ${list}`,
     `  talosApi: ${list}`,
+    ...renderNodePorts(answers, offer, parseNetworks(access)),
   ];
 }

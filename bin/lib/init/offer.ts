@@ -1,6 +1,8 @@
 import type { OpenStack } from "../../../runtime/openstack/client";
+import { getGrantableRoles, UnusableCredentialError } from "../../../runtime/openstack/consumers";
 import { listOffers } from "../../../runtime/openstack/octavia";
 import { getMessage } from "../../../runtime/result";
+import { type KeySearch, SshKeys } from "../cluster/ssh-keys";
 import { type Flavor, listFlavors, listNetworks, listZones, type Network } from "../openstack/lists";
 
 /** Names and sizes that a cloud offers for a cluster file; undefined for failed queries. */
@@ -14,6 +16,8 @@ export interface Offer {
   /** Names of active images. */
   readonly images?: readonly string[] | undefined;
   readonly keyPairs?: readonly string[] | undefined;
+  /** Whether this machine has the private keys of the key pairs, by name. */
+  readonly privateKeys?: ReadonlyMap<string, KeySearch> | undefined;
   /** Availability zones of Nova. */
   readonly zones?: readonly string[] | undefined;
   readonly volumeZones?: readonly string[] | undefined;
@@ -21,8 +25,19 @@ export interface Offer {
   readonly balancers?: readonly string[] | undefined;
   /** Zones of Designate, without the trailing dot; none if the cloud has no Designate. */
   readonly domains?: readonly string[] | undefined;
+  /** URL at which the cloud's object store probably serves S3. */
+  readonly objectStore?: string | undefined;
+  /** Why this login cannot give a cluster application credentials; undefined if it can. */
+  readonly credentialObstacle?: string | undefined;
   /** Address by which this machine reaches the cloud, in CIDR notation. */
   readonly address?: string | undefined;
+}
+
+/** False without a cloud, where all proposals are examples. */
+export const hasCloud = ({ project }: Offer): boolean => project !== undefined;
+
+interface KeyPair {
+  readonly keypair: { readonly name: string; readonly public_key?: string };
 }
 
 /** A network, with the properties that decide how a cluster can use it. */
@@ -44,7 +59,7 @@ export async function fetchOffer(cloud: OpenStack): Promise<Offer> {
     catchAndNote("flavors", listFlavors(cloud)),
     catchAndNote("networks", listOfferedNetworks(cloud)),
     catchAndNote("images", cloud.list<{ name: string | null }>("image", "/v2/images?status=active", "images")),
-    catchAndNote("key pairs", cloud.list<{ keypair: { name: string } }>("compute", "/os-keypairs", "keypairs")),
+    catchAndNote("key pairs", cloud.list<KeyPair>("compute", "/os-keypairs", "keypairs")),
     catchAndNote("zones", listZones(cloud, "compute")),
     cloud.has("volumev3") ? catchAndNote("volume zones", listZones(cloud, "volumev3")) : [],
     cloud.has("load-balancer") ? catchAndNote("load balancers", listProviders()) : [],
@@ -56,11 +71,40 @@ export async function fetchOffer(cloud: OpenStack): Promise<Offer> {
     networks,
     images: images && [...new Set(images.flatMap(({ name }) => name ?? []))].sort(),
     keyPairs: keyPairs?.map(({ keypair }) => keypair.name),
+    privateKeys: keyPairs && (await searchPrivateKeys(keyPairs)),
     zones,
     volumeZones,
     balancers: balancers?.map(({ name }) => name).filter((name) => ["amphora", "ovn"].includes(name)),
     domains: domains?.map(({ name }) => name.replace(/\.$/, "")),
+    objectStore: findObjectStore(cloud),
+    credentialObstacle: findCredentialObstacle(cloud),
   };
+}
+
+async function searchPrivateKeys(keyPairs: readonly KeyPair[]): Promise<ReadonlyMap<string, KeySearch>> {
+  const keys = new SshKeys();
+  const search = async ({ keypair }: KeyPair) => [keypair.name, await keys.search(keypair.public_key)] as const;
+  return new Map(await Promise.all(keyPairs.map(search)));
+}
+
+/** Catalogues usually list only Swift's API, which has a path. Ceph RGW and Swift's s3api serve S3 at the root of the same host. */
+function findObjectStore(cloud: OpenStack): string | undefined {
+  const s3 = cloud.resolveUrl("s3", "");
+  const url = s3 ?? cloud.resolveUrl("object-store", "");
+  if (url === undefined || !URL.canParse(url)) return undefined;
+  return s3 ?? new URL(url).origin;
+}
+
+function findCredentialObstacle(cloud: OpenStack): string | undefined {
+  if (!cloud.canCreateCredentials)
+    return "this login is an application credential, which must not create others; log in with a password, or add cloudProvider with a credentialsFile afterwards";
+  try {
+    getGrantableRoles(cloud, "cinder-csi");
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof UnusableCredentialError)) throw error;
+    return `this login has no role that may go into a cluster; ${error.remedy}`;
+  }
 }
 
 async function listOfferedNetworks(cloud: OpenStack): Promise<readonly OfferedNetwork[]> {
