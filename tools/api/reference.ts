@@ -6,6 +6,7 @@ const CONSTRUCTS = join(__dirname, "..", "..", "constructs");
 /** A page of the reference, and the modules of `constructs` whose exports it describes. */
 interface Page {
   readonly name: string;
+  readonly title: string;
   readonly about: string;
   readonly modules: RegExp;
 }
@@ -13,21 +14,25 @@ interface Page {
 const PAGES: readonly Page[] = [
   {
     name: "cluster",
-    about: "A whole cluster, as a stack or in a stack of your own, and the functions that read its file.",
+    title: "A whole cluster",
+    about: "A cluster as a stack, or in a stack of your own, and the functions that read its file.",
     modules: /^(cluster-stack|talos-cluster|talos\/cloud-provider|load|config\/(cluster|reader\/errors))$/,
   },
   {
     name: "parts",
-    about: "Parts of a cluster that also work alone: networks, security groups, load balancers, names and servers.",
+    title: "Parts of a cluster",
+    about: "Constructs that also work alone: networks, security groups, load balancers, names and servers.",
     modules: /^(openstack|dns)\//,
   },
   {
     name: "contracts",
+    title: "Contracts between the parts",
     about: "Values that the parts of a cluster pass to each other. A network or an image of your own implements one.",
     modules: /^(contracts|config\/sections\/pool)$/,
   },
   {
     name: "review",
+    title: "The review of a plan",
     about: "What an apply of a saved plan changes, and policies that refuse changes.",
     modules: /^review\//,
   },
@@ -53,12 +58,12 @@ export function renderApiReference(): ReadonlyMap<string, string> {
   if (source === undefined) throw new Error(`${index} cannot be read`);
   const entries = listEntries(source, program.getTypeChecker());
   const writer = new Writer(program.getTypeChecker(), entries);
-  const rows = PAGES.map(({ name, about }) => [`[${name}](${name}.md)`, about]);
+  const rows = PAGES.map(({ name, title, about }) => [`[${title}](${name}.md)`, about]);
   return new Map([
     ["README.md", `${NOTE}\n\n# Reference\n\n${INTRODUCTION}\n\n${renderTable(["Page", "Describes"], rows)}`],
-    ...PAGES.map(({ name, about }) => {
+    ...PAGES.map(({ name, title, about }) => {
       const texts = entries.filter(({ page }) => page === name).map((entry) => writer.describe(entry));
-      return [`${name}.md`, [`${NOTE}\n\n# ${name}\n\n${about}\n`, ...texts].join("\n")] as const;
+      return [`${name}.md`, [`${NOTE}\n\n# ${title}\n\n${about}\n`, ...texts].join("\n")] as const;
     }),
   ]);
 }
@@ -156,7 +161,7 @@ class Writer {
       helper === undefined
         ? this.renderLink(written, page)
         : `${object}${described === undefined ? "" : `, as ${renderCode(described)}`}`,
-      [this.getComment(member), formatDefault(member)]
+      [this.getComment(member) || this.describeType(item ?? type, item !== undefined), formatDefault(member)]
         .filter((text) => text !== "")
         .join(" ")
         .replace(/\s+/g, " "),
@@ -164,6 +169,13 @@ class Writer {
     if (helper === undefined || described !== undefined) return [row];
     const inner = (item ?? type).getProperties();
     return [row, ...inner.flatMap((one) => this.listRows(one, page, helpers, `${place}.`))];
+  }
+
+  /** The meaning of a member that has no comment: the first line of its type's, if that type is one of ours. */
+  private describeType(type: ts.Type, isList: boolean): string {
+    const symbol = type.aliasSymbol ?? type.getSymbol();
+    const [text = ""] = symbol !== undefined && isOwn(symbol) ? this.getComment(symbol).split("\n") : [];
+    return isList && text !== "" ? `Each item: ${text}` : text;
   }
 
   /** The interface of a type, if it has members and no section. */
