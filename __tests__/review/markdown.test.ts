@@ -1,5 +1,5 @@
 import { reviewMarkdown } from "../../constructs/review/markdown";
-import { reviewPlan } from "../../constructs/review/review";
+import { type PlanReview, reviewPlan } from "../../constructs/review/review";
 import { good } from "../config/good";
 import { buildPool } from "../support/clusters";
 import { buildPlan } from "../support/plan";
@@ -57,4 +57,20 @@ test.each([
   const markdown = reviewMarkdown(reviewPlan(buildPlan(open, open, besides), open));
   const row = markdown.split("\n").find((line) => line.includes("(tcp 22) of the load balancer")) ?? "";
   expect(row).toMatch(/^\| `[^`|]+` \| [^|]+ \| [^|]+ \|$/);
+});
+
+test("a review with only the keys of the first release compiles, and is rendered", () => {
+  const review: PlanReview = {
+    format: 1,
+    cluster: "demo",
+    status: "well",
+    changes: { add: 1, change: 0, destroy: 0 },
+    nodes: [],
+    access: [],
+    lost: [],
+    refused: [],
+    allowed: [],
+    unused: [],
+  };
+  expect(reviewMarkdown(review)).toBe("### Plan of demo: nothing is refused; 1 to add, 0 to change, 0 to destroy");
 });

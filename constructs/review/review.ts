@@ -18,7 +18,7 @@ export interface Refusal extends Objection {
   readonly word: string | null;
 }
 
-/** The review of a plan, as `npm run review -- --json` prints it. */
+/** The review of a plan, as `npm run review -- --json` prints it. Only the review of an older release lacks the optional keys. */
 export interface PlanReview {
   /** Increases when the meaning of a key changes or a key is removed, but not for new keys. */
   readonly format: 1;
@@ -29,13 +29,13 @@ export interface PlanReview {
   readonly changes: { readonly add: number; readonly change: number; readonly destroy: number };
   readonly nodes: readonly NodeChange[];
   /** Upgrade notes for the Talos and Kubernetes versions that nodes are upgraded to. */
-  readonly notes: readonly string[];
+  readonly notes?: readonly string[];
   /** What happens to the programs that create load balancers and volumes for Kubernetes. */
-  readonly cloudProvider: readonly string[];
+  readonly cloudProvider?: readonly string[];
   /** Ports whose clients change. */
   readonly access: readonly PortAccess[];
   /** Other security groups and addresses that ports get or lose. */
-  readonly ports: readonly PortChange[];
+  readonly ports?: readonly PortChange[];
   /** Other OpenStack resources that are destroyed or replaced, by address in the state. */
   readonly lost: readonly { readonly address: string; readonly action: string }[];
   readonly refused: readonly Refusal[];
@@ -73,7 +73,7 @@ export function reviewPlan(
   plan: unknown,
   reviewed: ReviewedFile,
   { policies = REVIEW_POLICIES, stack }: ReviewOptions = {},
-): PlanReview {
+): Required<PlanReview> {
   const { config } = reviewed;
   const validPlan = requirePlan(plan);
   const changes = listPlannedChanges(validPlan);

@@ -7,7 +7,14 @@ export interface Table {
 }
 
 /** Tables of a review, without empty ones: its nodes, notes about their versions, the clients of ports, what ports get or lose, and other destroyed resources. */
-export const buildTables = ({ nodes, notes, cloudProvider, access, ports, lost }: PlanReview): readonly Table[] =>
+export const buildTables = ({
+  nodes,
+  notes = [],
+  cloudProvider = [],
+  access,
+  ports = [],
+  lost,
+}: PlanReview): readonly Table[] =>
   [
     {
       head: ["Step", "Node", "What", "Why"],
