@@ -102,6 +102,7 @@ test("the resource addresses of the shipped cluster file stay the same", () => {
     output.nodes
     output.rollout
     output.talosconfig
+    output.usage
     terraform_data.access
     terraform_data.cluster_api_turn_5451C5A9
     terraform_data.cluster_guard_control-planes_counted_1BBAB377

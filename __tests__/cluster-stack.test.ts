@@ -78,6 +78,7 @@ describe("outputs", () => {
       "nodes",
       "rollout",
       "talosconfig",
+      "usage",
     ]);
     expect(output).toMatchObject({
       api_endpoint: { value: "https://${local.api_endpoint}:6443" },

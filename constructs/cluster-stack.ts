@@ -16,6 +16,7 @@ import type { ResolvedState } from "./config/sections/state";
 import { stackWarnings } from "./config/warnings";
 import { toStackPath } from "./core/paths";
 import { buildStateEncryption } from "./core/state-encryption";
+import { formatUsage } from "./core/usage";
 import { FILE_VARIABLE, hashClusterFile } from "./review/origin";
 import { TalosCluster } from "./talos-cluster";
 
@@ -39,19 +40,21 @@ export class ClusterStack extends TerraformStack {
     });
     this.addProviders(settings);
     const { talosconfig, kubeconfigs } = config.directories;
+    const talosconfigDir = this.addDirectory(
+      "talosconfig_dir",
+      talosconfig,
+      "Directory of secrets.yaml, talosconfig and the machine configs",
+    );
+    const kubeconfigsDir = this.addDirectory("kubeconfigs_dir", kubeconfigs, "Directory of the kubeconfigs");
     this.cluster = new TalosCluster(this, "cluster", {
       config,
-      talosconfigDir: this.addDirectory(
-        "talosconfig_dir",
-        talosconfig,
-        "Directory of secrets.yaml, talosconfig and the machine configs",
-      ),
-      kubeconfigsDir: this.addDirectory("kubeconfigs_dir", kubeconfigs, "Directory of the kubeconfigs"),
+      talosconfigDir: talosconfigDir.stringValue,
+      kubeconfigsDir: kubeconfigsDir.stringValue,
       protect: this.addProtect(config),
     });
     // Short names in the state. In your own stack, resources keep the names made from their paths.
     for (const [name, resource] of Object.entries(this.cluster.known)) resource.overrideLogicalId(name);
-    this.addLocalsAndOutputs();
+    this.addLocalsAndOutputs(formatUsage(config.fqdn, kubeconfigsDir, talosconfigDir));
     for (const warning of [...remarks, ...stackWarnings(settings)]) Annotations.of(this).addWarning(warning);
   }
 
@@ -98,9 +101,8 @@ export class ClusterStack extends TerraformStack {
     this.addOverride("terraform.required_providers.null.version", providers.null);
   }
 
-  private addDirectory(name: string, path: string, description: string): string {
-    return new TerraformVariable(this, name, { type: "string", default: toStackPath(this, path), description })
-      .stringValue;
+  private addDirectory(name: string, path: string, description: string): TerraformVariable {
+    return new TerraformVariable(this, name, { type: "string", default: toStackPath(this, path), description });
   }
 
   private addProtect({ protect, protectIfSeveral }: ResolvedFile["config"]): IResolvable {
@@ -115,7 +117,7 @@ export class ClusterStack extends TerraformStack {
     return variable.booleanValue;
   }
 
-  private addLocalsAndOutputs(): void {
+  private addLocalsAndOutputs(usage: string): void {
     const { cluster } = this;
     const fqdn = new TerraformLocal(this, "cluster_fqdn", cluster.host);
     const endpoint = new TerraformLocal(this, "api_endpoint", fqdn.asString);
@@ -148,5 +150,7 @@ export class ClusterStack extends TerraformStack {
     // A plan ends with these lines: the nodes that change, and what changes on each; what changes in Kubernetes.
     addOutput("rollout", cluster.rollout, "Versions and configuration that the last apply set on each node");
     addOutput("manifests", cluster.manifests, "Versions of what the last apply installed in Kubernetes");
+    // OpenTofu sorts outputs by name, so an apply ends with this one.
+    addOutput("usage", usage, "How to reach the cluster, and what to back up");
   }
 }

@@ -171,6 +171,7 @@ export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes
     nodes,
     podNetwork: config.cni.kind !== "none" && config.cni.waitForReady,
     shared: balancer.sharedAddress !== undefined,
+    kubeconfigPath: context.kubeconfigPath,
   });
   const { done: bootstrap } = new TalosBootstrap(scope, "bootstrap", {
     api,

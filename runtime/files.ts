@@ -19,6 +19,7 @@ import {
 } from "node:fs";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { shellQuote } from "./common/text";
 import { log } from "./log";
 import { getStartTime } from "./process";
 
@@ -116,7 +117,9 @@ function writeAtomically(path: string, write: (tempFile: string) => void): void 
 export function warnIfExposed(path: string): void {
   const directory = dirname(path);
   if ((statSync(directory).mode & 0o002) !== 0) {
-    log.info(`warning: every user of this machine can write to ${directory}, which holds keys; chmod 700 ${directory}`);
+    log.info(
+      `warning: every user of this machine can write to ${directory}, which holds keys; chmod 700 ${shellQuote(directory)}`,
+    );
   }
   const { status } = spawnSync("git", ["-C", directory, "check-ignore", "--quiet", basename(path)]);
   // 1: not ignored; more: not a repository.

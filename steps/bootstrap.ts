@@ -5,6 +5,7 @@ import { isEtcdMember } from "../runtime/cluster/etcd";
 import type { ClusterNode } from "../runtime/cluster/nodes";
 import { recordRestore } from "../runtime/cluster/revision";
 import { detectSnapshotKind, getTransferTimeout } from "../runtime/cluster/snapshot";
+import { shellQuote } from "../runtime/common/text";
 import { log } from "../runtime/log";
 import { checkAll, err, Failure, OK, ok, type Result, type Status, unwrap } from "../runtime/result";
 import { requireOpentofu } from "../runtime/supervisor";
@@ -53,7 +54,7 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
         bootstrapEtcd(cluster, first, recovery, input.talosApiSeconds),
       ),
       (reason) =>
-        `etcd cannot be bootstrapped on ${first.name} after ${input.talosApiSeconds}s: ${reason}. See 'talosctl --talosconfig ${input.talosconfig} -n ${first.address} dmesg', then apply again; timeouts.talosApi sets the timeout`,
+        `etcd cannot be bootstrapped on ${first.name} after ${input.talosApiSeconds}s: ${reason}. See 'talosctl --talosconfig ${shellQuote(input.talosconfig)} -n ${first.address} dmesg', then apply again; timeouts.talosApi sets the timeout`,
     );
     if (recovery.length > 0) warning = recordRestore(output, input.talosconfig);
   }
@@ -67,7 +68,7 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
   unwrap(
     serving,
     (reason) =>
-      `${url} does not answer 200 or 401 after ${timeoutSeconds}s but ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi sets the timeout`,
+      `${url} does not answer 200 or 401 after ${timeoutSeconds}s but ${reason}. See 'talosctl --talosconfig ${shellQuote(talosconfig)} -n ${first.address} service' and the load balancer's log, then apply again; timeouts.kubernetesApi sets the timeout`,
   );
 }
 
@@ -101,7 +102,7 @@ async function findMember(
     const isMember = unwrap(
       await waitFor(timeoutSeconds, `${name} to say whether it is a member of etcd`, () => isEtcdMember(cluster, node)),
       (reason) =>
-        `${name} does not report whether it is a member of etcd, so nothing is bootstrapped: ${reason}. See 'talosctl --talosconfig ${talosconfig} -n ${address} service etcd', then apply again`,
+        `${name} does not report whether it is a member of etcd, so nothing is bootstrapped: ${reason}. See 'talosctl --talosconfig ${shellQuote(talosconfig)} -n ${address} service etcd', then apply again`,
     );
     // An unhealthy member counts too: etcd without quorum must be repaired, not bootstrapped a second time.
     if (isMember) member = node;

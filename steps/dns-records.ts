@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { shellQuote } from "../runtime/common/text";
 import { exec, getLastLine, programs } from "../runtime/exec";
 import { log } from "../runtime/log";
 import { err, Failure, getMessage, ok, type Result, unwrap } from "../runtime/result";
@@ -146,13 +147,14 @@ async function setByProgram(action: "create" | "update", record: RecordInput, se
  */
 function findProgram({ directory, program }: ServiceInput): Result<string> {
   const path = join(directory, program);
-  if (!existsSync(path)) return err("it does not exist on this machine");
+  if (!existsSync(path)) return err(`it does not exist on this machine, at ${path}`);
   const relativePath = relative(realpathSync(directory), realpathSync(dirname(path)));
   if (lstatSync(path).isSymbolicLink() || relativePath.split("/")[0] === "..") {
     return err("it is a symbolic link, or behind one that leaves the directory of the cluster file");
   }
   const { mode } = statSync(path);
-  if (!statSync(path).isFile() || (mode & 0o111) === 0) return err("it is not an executable file; run chmod +x");
+  if (!statSync(path).isFile() || (mode & 0o111) === 0)
+    return err(`it is not an executable file; run chmod +x ${shellQuote(path)}`);
   return ok(realpathSync(path));
 }
 

@@ -15,6 +15,7 @@ import { awaitLoadBalancer } from "./load-balancer";
 import { renderMachineConfig } from "./machine-config";
 import { removeMadeByKubernetes } from "./made-by-kubernetes/made-by-kubernetes";
 import { createSecrets } from "./make-secrets";
+import { printNextSteps } from "./next-steps";
 import { awaitNodesReady } from "./nodes-ready";
 import { rollOut } from "./rollout/rollout";
 import { registerSchematic } from "./schematic";
@@ -41,6 +42,7 @@ export const STEPS = {
   "cloud-provider": installCloudProvider,
   "address-pools": applyAddressPools,
   "roll-out": rollOut,
+  "next-steps": printNextSteps,
   "unmount-volumes": unmountVolumes,
   "leave-cluster": leave,
   "note-destroying": markDestroying,

@@ -6,11 +6,13 @@ import {
   requireSecrets,
   type Secrets,
 } from "../runtime/cluster/secrets";
+import { shellQuote } from "../runtime/common/text";
 import { exec } from "../runtime/exec";
 import { ensureWorkDir, listDirectory, readIfExists, warnIfExposed, writePrivate } from "../runtime/files";
 import { log } from "../runtime/log";
 import { Failure, unwrap } from "../runtime/result";
 import { parseSecretYaml } from "../runtime/secret-yaml";
+import { markFirstApply } from "./next-steps";
 
 export interface MakeSecretsInput extends Secrets {
   /** Version contract, for example v1.13. */
@@ -20,6 +22,7 @@ export interface MakeSecretsInput extends Secrets {
 /** Creates secrets.yaml if it does not exist. */
 export async function createSecrets({ contract, ...secrets }: MakeSecretsInput): Promise<void> {
   const { file } = secrets;
+  markFirstApply(secrets.cluster);
   if (existsSync(file)) {
     await requireSecrets(secrets);
     refuseSharing(secrets);
@@ -31,7 +34,7 @@ export async function createSecrets({ contract, ...secrets }: MakeSecretsInput):
   const nodes = join(dirname(file), "nodes");
   if (listDirectory(nodes).some((name) => name.endsWith(".yaml"))) {
     throw new Failure(
-      `${file} is missing, but ${nodes} has machine configs made from it: ${adviseRestoreSecrets(secrets, `${nodes}/CONTROL_PLANE.yaml`)}. For a new cluster, remove ${nodes}`,
+      `${file} is missing, but ${nodes} has machine configs made from it: ${adviseRestoreSecrets(secrets, `${shellQuote(nodes)}/CONTROL_PLANE.yaml`)}. For a new cluster, remove ${nodes}`,
     );
   }
   const { CI = "" } = process.env;

@@ -2,6 +2,8 @@ import { gunzipSync } from "node:zlib";
 import { log } from "../runtime/log";
 import { Failure, getMessage, getStackFrames } from "../runtime/result";
 import { type StepName, STEPS } from "./index";
+import { type NextStepsInput, printExports } from "./next-steps";
+import { locateAdvice, resolvePaths } from "./paths";
 
 const isStep = (name: string): name is StepName => Object.hasOwn(STEPS, name);
 
@@ -17,14 +19,20 @@ function takeInput(): string {
 
 /** Runs a step by name, and prints its errors. */
 export async function runStep(name: string): Promise<void> {
+  log.adapt = locateAdvice;
+  let input: Partial<NextStepsInput> = {};
   try {
     if (!isStep(name)) throw new Failure(`unknown step ${name}; the steps are ${Object.keys(STEPS).join(", ")}`);
     // The constructs are type-checked against the input of each step.
     const step = STEPS[name] as (input: unknown) => void | Promise<void>;
-    await step(JSON.parse(takeInput()));
+    input = resolvePaths(JSON.parse(takeInput())) as typeof input;
+    await step(input);
   } catch (error) {
     if (error instanceof Error && !(error instanceof Failure))
       console.error(`${error.name}: ${getMessage(error)}\n${getStackFrames(error)}`);
+    // Without their files, the commands that the message recommends would reach no cluster, or another one.
+    const { secrets } = input;
+    if (secrets !== undefined && /\b(kubectl|talosctl) /.test(getMessage(error))) printExports({ ...input, secrets });
     log.error(getMessage(error));
     process.exitCode = 1;
   }

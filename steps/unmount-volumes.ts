@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
 import { isForced } from "../runtime/cluster/drain";
 import { Lock } from "../runtime/cluster/lock";
@@ -50,7 +51,7 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
     const machineType = type === "controlplane" ? type : "worker";
     return member.endpoint === endpoint ? [{ name, machineType, pool: input.pools[name] ?? "leaving", address }] : [];
   });
-  const cluster = await Cluster.open({ ...input, endpoint, secrets, nodes });
+  const cluster = await Cluster.open({ ...input, endpoint, secrets: resolve(secrets), nodes });
   const work: (readonly [ClusterNode, readonly string[]])[] = [];
   for (const node of cluster.nodes) {
     const volumes = await listMountedVolumes(cluster, node, detached.get(node.name) ?? [], timeoutSeconds);

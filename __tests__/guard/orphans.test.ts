@@ -96,6 +96,6 @@ test("a server attached to an unexpected port fails a postcondition that suggest
   const [message = "", text = ""] =
     /\$\{format\(local\.([\w-]+), self\.name/.exec(String(check?.["error_message"])) ?? [];
   expect(message).not.toBe("");
-  expect((json["locals"] as Readonly<Record<string, string>>)[text]).toMatch(/tofu apply -replace=%s$/);
+  expect((json["locals"] as Readonly<Record<string, string>>)[text]).toMatch(/in one apply: add -replace=%s$/);
   expect(check?.["error_message"]).toContain(`"openstack_compute_instance_v2.${server}")}`);
 });

@@ -33,7 +33,7 @@ test("a plan warns before talosconfig and kubeconfig expire, and suggests -repla
           {
             condition: '${timecmp(plantimestamp(), timeadd(terraform_data.access.input.made, "1440h")) < 0}',
             error_message: expect.stringMatching(
-              /expires after 90 days\. To create new ones: tofu apply -replace=terraform_data\.access$/,
+              /expires after 90 days\. To create new ones, apply with -replace=terraform_data\.access$/,
             ) as string,
           },
         ],

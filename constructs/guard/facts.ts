@@ -199,7 +199,7 @@ const buildChecks = (currentFacts: string, address: string): Postcondition[] =>
     const [was, now] = [`self.input.${key}`, `${currentFacts}.${key}`];
     const unknown = MAY_BE_UNKNOWN.includes(key) ? `${was} == "" || ${now} == "" || ` : "";
     const overrideHint = movable
-      ? `. If it is meant: add -replace=${address}, once, after docs/changes.md, "Protection"`
+      ? `. If it is meant: add -replace=${address}, once, after reading "Protection" in docs/changes.md (installed: below node_modules/talos-openstack)`
       : "";
     const toComparable = (fact: string) => (except === undefined ? fact : `replace(${fact}, "${except}", "")`);
     return {

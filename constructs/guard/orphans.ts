@@ -58,7 +58,7 @@ export class Orphans extends Construct implements IAspect {
       errorMessage:
         `OpenStack has ports or subnets of cluster ${cluster} that the state does not have, and this plan would create them again: \${join(", ", ${names})}. ` +
         "If this project has another cluster with this name, choose a new name. Otherwise an apply was killed before it could store them, or this is not the state of the cluster: " +
-        'add them with "npm run adopt" (installed: "npx talos-openstack adopt"). To delete them, do the same, and then "tofu destroy"',
+        'add them with "npm run adopt" (installed: "npx talos-openstack adopt"). To delete them, do the same, and then destroy the cluster',
     };
   }
 
@@ -143,7 +143,7 @@ const PORT = /^\$\{(openstack_networking_port_v2\.[\w-]+)\.id\}$/;
 /** In a local, since OpenTofu parses the message of each server several times in every plan. */
 const WRONG_PORT_MESSAGE =
   "server %s is on port %s, but the state has port %s (%s) for it, so it cannot be reached: a killed apply created one of them. " +
-  "To get a server on the right port, replace all servers that are named here in one apply: tofu apply -replace=%s";
+  "To get a server on the right port, replace all servers that are named here in one apply: add -replace=%s";
 
 /**
  * Nothing else detects this, since running servers ignore changes of their networks. An imported server has no port in

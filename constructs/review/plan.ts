@@ -58,7 +58,7 @@ export interface Plan {
   };
 }
 
-const SHOW_COMMAND = "tofu show -json plan > plan.json";
+const SHOW_COMMAND = "tofu -chdir=cdktf.out/stacks/NAME show -json plan > plan.json";
 
 /**
  * Checks that data is a plan that can be reviewed.

@@ -56,7 +56,7 @@ export class Access extends Construct {
       assert: [
         {
           condition: `\${timecmp(plantimestamp(), timeadd(${made}, "${Math.ceil((hours * 2) / 3)}h")) < 0}`,
-          error_message: `talosconfig and kubeconfig of ${api.cluster} were created at \${${made}}, and the ${kubeconfigHours > DEFAULT_LIFETIME_HOURS ? "talosconfig" : "kubeconfig"} expires after ${days >= 2 ? `${Math.floor(days)} days` : `${hours} hours`}. To create new ones: tofu apply -replace=${address}`,
+          error_message: `talosconfig and kubeconfig of ${api.cluster} were created at \${${made}}, and the ${kubeconfigHours > DEFAULT_LIFETIME_HOURS ? "talosconfig" : "kubeconfig"} expires after ${days >= 2 ? `${Math.floor(days)} days` : `${hours} hours`}. To create new ones, apply with -replace=${address}`,
         },
       ],
     });

@@ -35,6 +35,12 @@ export interface ClusterApiProps {
    * @default false
    */
   readonly shared?: boolean;
+  /**
+   * Path of the kubeconfig that the apply writes, for the messages of steps; may be a token.
+   *
+   * @default - messages name only the talosconfig
+   */
+  readonly kubeconfigPath?: string;
 }
 
 /** Access of steps to a cluster. The list of nodes is a local, so that the JSON contains it only once. */
@@ -54,6 +60,7 @@ export class ClusterApi extends Construct implements IClusterApi {
       cluster: props.cluster,
       endpoint: props.endpoint,
       secrets: props.secrets.file,
+      ...(props.kubeconfigPath === undefined ? {} : { kubeconfig: props.kubeconfigPath }),
       nodes: toLocal(this, "Resource", nodes),
       podNetwork: props.podNetwork,
       sharedAddress: props.shared ?? false,

@@ -172,7 +172,7 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     await change({ general: { count: 1 } });
     const refused = await apply(run.project, run.first);
     const [output = ""] = listErrors(refused);
-    expect([refused.code, output]).toEqual([1, expect.stringContaining(`FORCE_NODES=${dead} tofu apply`)]);
+    expect([refused.code, output]).toEqual([1, expect.stringMatching(`FORCE_NODES=${dead} tofu -chdir=/\\S+ apply`)]);
     await row("a worker that is down", refused, output, true);
     const applied = await forcing(dead);
     expect(applied.code).toBe(0);

@@ -15,6 +15,8 @@ export interface ClusterInput {
   readonly endpoint: string;
   /** Path of secrets.yaml. */
   readonly secrets: string;
+  /** Path of the operator's kubeconfig, for messages. */
+  readonly kubeconfig?: string;
   /** The nodes, control planes first. */
   readonly nodes: readonly ClusterNode[];
   /** False if nodes stay NotReady for lack of a pod network. */

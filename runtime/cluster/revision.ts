@@ -3,6 +3,7 @@
  * seen, so `npm run restore` raises it to the time of the restore.
  */
 import { dirname, join } from "node:path";
+import { shellQuote } from "../common/text";
 import { readIfExists, writePrivate } from "../files";
 
 /** Revisions for each second since 1970: far more than etcd can write, and few enough for clients that count in floating point. */
@@ -26,7 +27,7 @@ export function recordRestore(output: string, talosconfig: string): string | und
   const concern = revision === undefined ? UNKNOWN : checkRevision(BigInt(revision), before);
   return concern === undefined
     ? undefined
-    : `warning: ${concern} clients with an open watch on the Kubernetes API miss changes. Once the API answers, restart the kubelet of each worker (talosctl --talosconfig ${talosconfig} -n ADDRESS service kubelet restart), then all pods that kept running, such as those of the pod network and your operators`;
+    : `warning: ${concern} clients with an open watch on the Kubernetes API miss changes. Once the API answers, restart the kubelet of each worker (talosctl --talosconfig ${shellQuote(talosconfig)} -n ADDRESS service kubelet restart), then all pods that kept running, such as those of the pod network and your operators`;
 }
 
 const UNKNOWN = "talosctl has not printed the revision of this snapshot. Unless npm run restore has just prepared it,";

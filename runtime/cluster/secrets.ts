@@ -2,6 +2,7 @@ import { createPrivateKey, sign, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
+import { shellQuote } from "../common/text";
 import { exec } from "../exec";
 import { ensureWorkDir } from "../files";
 import { Failure, unwrap } from "../result";
@@ -17,7 +18,7 @@ export interface Secrets {
 
 /** Command that creates secrets.yaml by hand, for messages. */
 export const formatGenSecretsCommand = ({ file }: Secrets, option: string): string =>
-  `(umask 077 && talosctl gen secrets ${option} --output-file ${file})`;
+  `(umask 077 && talosctl gen secrets ${option} --output-file ${shellQuote(file)})`;
 
 /** Instructions to restore a missing secrets.yaml, for messages. */
 export const adviseRestoreSecrets = (secrets: Secrets, config = "CONTROL_PLANE.yaml"): string =>

@@ -12,3 +12,7 @@ export const sha256 = (text: string): string => createHash("sha256").update(text
 
 /** Short fingerprint of a text, with 16 hex digits, which shows whether a config must be rendered again. */
 export const fingerprint = (text: string): string => sha256(text).slice(0, 16);
+
+/** Quotes a text as one argument for bash, zsh and fish. */
+export const shellQuote = (text: string): string =>
+  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

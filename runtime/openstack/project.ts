@@ -18,7 +18,11 @@ export interface ProjectInput {
  */
 export async function loginTo({ cloud, region, endpoints, project }: ProjectInput): Promise<OpenStack> {
   const found = await OpenStack.login(
-    resolveCredentials({ cloud: cloud || undefined, region: region || undefined, endpoints }, process.env, "."),
+    resolveCredentials(
+      { cloud: cloud || undefined, region: region || undefined, endpoints },
+      process.env,
+      process.cwd(),
+    ),
   );
   if (found.project.id === project) return found;
   throw new Failure(

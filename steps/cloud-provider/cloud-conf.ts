@@ -92,7 +92,7 @@ export async function buildBalancerSettings(
         : await resolveId(cloud, "subnets", floatingSubnet, `&network_id=${network ?? ""}`),
     // Without a network for floating IPs, the controller would take any external one that it finds.
     "internal-lb": network === undefined ? true : undefined,
-    // Otherwise a node that has failed would get connections for ever.
+    // Otherwise a node that has failed would get connections forever.
     "create-monitor": true,
   };
 }

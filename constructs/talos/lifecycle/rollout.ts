@@ -84,8 +84,13 @@ export class Rollout extends Construct {
       kubernetes: kubernetes.upgradeTo ?? "",
       kubernetesImages: buildUpgradeImageArgs(config),
     };
+    const { cluster, secrets, kubeconfig = "" } = input;
     this.done = new Resource(this, "Resource", {
-      provisioners: [step(this, "roll-out", input, { isLong: true })],
+      provisioners: [
+        step(this, "roll-out", input, { isLong: true }),
+        // Here, since a resource of its own would be a change in the plan of every existing cluster.
+        step(this, "next-steps", { cluster, secrets, kubeconfig }),
+      ],
       dependsOn: [...dependsOn],
     });
     const desired = kubernetes.upgradeTo === undefined ? {} : { kubernetes: kubernetes.upgradeTo };
