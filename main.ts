@@ -9,7 +9,7 @@ const HELP: CommandHelp = {
   does: "Checks the cluster file and writes the JSON that OpenTofu applies. Needs no cloud and no network.",
   clusterFile: "argument",
   example: "npm run synth -- blue.yaml",
-  environment: CLUSTER_VARIABLES,
+  environment: { ...CLUSTER_VARIABLES, SYNTH_HCL_OUTPUT: "true writes HCL instead of JSON" },
 };
 
 void command(HELP, () => {

@@ -56,7 +56,7 @@ test("a synth writes cluster.yaml as one stack at cdktf's path, without machine-
   const { status, stdout, stderr } = main();
   expect([status, stderr]).toEqual([0, expect.stringMatching(/^warning: access: only documentation networks .*\n$/)]);
   expect(stdout).toMatch(/^cdktf\.out\/stacks\/demo\/cdk\.tf\.json is written from cluster\.yaml:$/m);
-  expect(stdout).toMatch(/^Next: tofu -chdir=cdktf\.out\/stacks\/demo init && .* apply\n$/m);
+  expect(stdout).toMatch(/^Next: tofu -chdir=cdktf\.out\/stacks\/demo init && .* apply\nOr, .*: npm run apply\n$/m);
   const stacks = join(directory, "cdktf.out", "stacks");
   expect(readdirSync(stacks)).toEqual(["demo"]);
   const text = readFileSync(join(stacks, "demo", "cdk.tf.json"), "utf8");
@@ -157,6 +157,38 @@ describe("a synth of another cluster", () => {
     }
     expect(stacks["green"]?.annotations).toHaveLength(1);
     expect(stacks["blue"]).toMatchObject({ workingDirectory: "stacks/blue", annotations: [] });
+  });
+});
+
+describe("a synth of HCL", () => {
+  const HCL = { SYNTH_HCL_OUTPUT: "true" };
+  const outdir = () => join(directory, "cdktf.out");
+  const writeFile = (file: string, name: string) => {
+    const text = readFileSync(join(ROOT, "cluster.yaml"), "utf8");
+    writeFileSync(join(directory, file), text.replace("name: demo", `name: ${name}`));
+  };
+  beforeEach(() => {
+    writeFile("cluster.yaml", "demo");
+    expect(main(HCL).stdout).toMatch(/^cdktf\.out\/stacks\/demo\/cdk\.tf is written/);
+  });
+
+  test("renaming a cluster that is still in its state is refused after a synth of HCL", async () => {
+    writeFileSync(join(directory, "terraform.demo.tfstate"), JSON.stringify({ resources: [{}] }));
+    writeFile("cluster.yaml", "other");
+    expect((await synth()).stderr).toMatch(/^error: cluster.yaml belongs to cluster demo/);
+  });
+
+  test("the manifest names only HCL that exists, since the cdktf CLI formats it, and would damage JSON", async () => {
+    for (const name of ["blue", "green"]) writeFile(`${name}.yaml`, name);
+    await synth({ CLUSTER_FILE: "blue.yaml" });
+    main({ ...HCL, CLUSTER_FILE: "green.yaml" });
+    const { stacks } = JSON.parse(readFileSync(join(outdir(), "manifest.json"), "utf8")) as Manifest;
+    const toFiles = (name: string) => ({
+      synthesizedStackPath: `stacks/${name}/cdk.tf`,
+      stackMetadataPath: `stacks/${name}/metadata.json`,
+    });
+    expect(stacks).toMatchObject({ demo: toFiles("demo"), blue: toFiles("green"), green: toFiles("green") });
+    expect(readFileSync(join(outdir(), "stacks", "demo", "cdk.tf"), "utf8")).toMatch(/^terraform \{\n/);
   });
 });
 

@@ -12,6 +12,7 @@ import type {
   IServiceAddress,
   KnownResources,
 } from "./contracts";
+import { adoptStack } from "./core/adopt-stack";
 import { toStackPath } from "./core/paths";
 import { Tags } from "./core/tags";
 import type { SecurityGroups } from "./openstack/firewall/groups";
@@ -98,6 +99,7 @@ export class TalosCluster extends Construct {
 
   public constructor(scope: Construct, id: string, props: TalosClusterProps) {
     super(scope, id);
+    adoptStack(this);
     const { config } = props;
     for (const warning of configWarnings(config)) Annotations.of(this).addWarning(warning);
     const { tags } = config.openstack;

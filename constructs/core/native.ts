@@ -12,12 +12,26 @@ export function toNativeValue(value: unknown): string {
 }
 
 /** Content of a quoted template: literal parts are escaped, expressions stay unchanged. */
-function renderTemplate(text: string): string {
-  const start = text.search(/(?<!\$)\$\{/);
-  if (start === -1) return escapeLiteral(text);
-  const end = findExpressionEnd(text, start);
-  return escapeLiteral(text.slice(0, start)) + text.slice(start, end) + renderTemplate(text.slice(end));
+const renderTemplate = (text: string): string =>
+  splitTemplate(text)
+    .map((part, at) => (at % 2 === 0 ? escapeLiteral(part) : part))
+    .join("");
+
+/** Parts of a template in turn: literal text, which may be empty, then `${…}` or `%{…}`. The last part is literal. */
+export function splitTemplate(text: string): string[] {
+  const starts = /(?<!\$)\$\{|(?<!%)%\{/g;
+  const parts = [];
+  let end = 0;
+  for (let start = starts.exec(text); start !== null; start = starts.exec(text)) {
+    parts.push(text.slice(end, start.index));
+    end = starts.lastIndex = findExpressionEnd(text, start.index);
+    parts.push(text.slice(start.index, end));
+  }
+  return [...parts, text.slice(end)];
 }
+
+/** A comment or a heredoc, whose braces and quotes do not count. */
+const OPAQUE = /(?:#|\/\/)[^\n]*|\/\*[^]*?\*\/|<<-?([\w-]+)\r?\n(?:[^\n]*\n)*?[ \t]*\1(?=\s*\n)/y;
 
 /** Offset after the closing brace of an expression, which may contain other braces and quoted templates. */
 function findExpressionEnd(source: string, start: number): number {
@@ -25,7 +39,8 @@ function findExpressionEnd(source: string, start: number): number {
   for (let at = start + 1; at < source.length;) {
     if (source[at] === "{") depth += 1;
     if (source[at] === "}") depth -= 1;
-    at = source[at] === '"' ? findStringEnd(source, at) : at + 1;
+    OPAQUE.lastIndex = at;
+    at = source[at] === '"' ? findStringEnd(source, at) : at + (OPAQUE.exec(source)?.[0].length ?? 1);
     if (depth === 0) return at;
   }
   return source.length;

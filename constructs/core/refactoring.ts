@@ -1,5 +1,6 @@
 import { TerraformElement, type TerraformResource } from "cdktf";
 import type { Construct } from "constructs";
+import { requireOpenTofu } from "./required-version";
 
 /** Resource of an older release, with its new address. */
 export interface MovedProps {
@@ -16,6 +17,7 @@ export class Moved extends TerraformElement {
   public constructor(scope: Construct, id: string, props: MovedProps) {
     super(scope, id);
     this.props = props;
+    if ("type" in props.from) requireOpenTofu(this, "1.10.0");
   }
 
   public override toTerraform(): unknown {
@@ -34,6 +36,7 @@ export class Removed extends TerraformElement {
   public constructor(scope: Construct, id: string, type: string) {
     super(scope, id);
     this.#type = type;
+    requireOpenTofu(this, "1.10.0");
   }
 
   public override toTerraform(): unknown {
@@ -70,5 +73,6 @@ export class Imports extends TerraformElement {
  * OpenTofu 1.12 stores the setting in the state with the next apply; cdktf 0.21 has no property for it.
  */
 export const keepInCloud = (resource: TerraformResource): void => {
+  requireOpenTofu(resource, "1.12.0");
   resource.addOverride("lifecycle.destroy", false);
 };

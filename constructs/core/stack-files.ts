@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ISynthesisSession, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { adoptStack } from "./adopt-stack";
 
 /** Generated files that each synth writes next to the JSON of a stack. */
 export class StackFiles extends Construct {
@@ -9,6 +10,7 @@ export class StackFiles extends Construct {
 
   private constructor(stack: TerraformStack) {
     super(stack, "talos-files");
+    adoptStack(stack);
     const { synthesizer } = stack;
     stack.synthesizer = {
       synthesize: (session) => {

@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import type { ClusterFile } from "../config/cluster-file";
 import { dns } from "../config/sections/dns";
 import { createStandaloneContext, parseSection } from "../config/standalone";
+import { adoptStack } from "../core/adopt-stack";
 import { ClusterDns } from "./index";
 
 export interface DnsNameProps {
@@ -34,6 +35,7 @@ export class DnsName extends Construct {
   /** @throws ConfigError with every problem of `dns`. */
   public constructor(scope: Construct, id: string, props: DnsNameProps) {
     super(scope, id);
+    adoptStack(this);
     const { name, addresses, ipv6Addresses = [], timeoutSeconds = 600 } = props;
     const clusterDns = new ClusterDns(this, "dns", {
       dns: parseSection("dns", dns, props.dns, createStandaloneContext(name)),

@@ -5,6 +5,7 @@ import { DataOpenstackImagesImageV2 } from "@cdktf/provider-openstack/data-opens
 import { ImagesImageV2, type ImagesImageV2Config } from "@cdktf/provider-openstack/images-image-v2";
 import { GUEST_AGENT, GUEST_AGENT_PROPERTY } from "../config/guest-agent";
 import type { INodeImage } from "../contracts";
+import { adoptStack } from "../core/adopt-stack";
 import { escapeTemplate } from "../core/escape";
 import { toStackPath } from "../core/paths";
 import { keepInCloud } from "../core/refactoring";
@@ -97,6 +98,7 @@ export class NodeImage extends Construct implements INodeImage {
 
   public constructor(scope: Construct, id: string, props: NodeImageProps) {
     super(scope, id);
+    adoptStack(this);
     const { source: image } = props;
     switch (image.kind) {
       case "id":

@@ -1,11 +1,10 @@
-import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { App, Testing } from "cdktf";
 import { ClusterStack } from "../../../constructs/cluster-stack";
 import type { ResolvedFile } from "../../../constructs/config/cluster";
 import { readIfExists } from "../../../runtime/files";
 import { runTofu } from "../../../runtime/tofu";
-import { parseMessages, summarizeErrors } from "../tofu/stack-directory";
+import { findStackJson, parseMessages, summarizeErrors } from "../tofu/stack-directory";
 
 /** Changes of the next apply, or the reason why they are unknown. */
 export type NextApply =
@@ -22,7 +21,7 @@ export type NextApply =
 export async function planNextApply(resolved: ResolvedFile, directory: string): Promise<NextApply> {
   const { name } = resolved.config;
   if (!isSynthesized(resolved, directory)) {
-    return { reason: `${join(directory, "cdk.tf.json")} does not match the cluster file: run npm run synth` };
+    return { reason: `${findStackJson(directory)} does not match the cluster file: run npm run synth` };
   }
   const args = ["plan", "-refresh=false", "-lock=false", "-input=false", "-json"];
   const result = await runTofu({ args: [`-chdir=${directory}`, ...args], timeoutSeconds: 30 });
@@ -40,7 +39,7 @@ export async function planNextApply(resolved: ResolvedFile, directory: string): 
 
 /** True if the stack's JSON is up to date with the cluster file. */
 function isSynthesized(resolved: ResolvedFile, directory: string): boolean {
-  const json = readIfExists(join(directory, "cdk.tf.json"));
+  const json = readIfExists(findStackJson(directory));
   if (json === undefined) return false;
   const written: unknown = JSON.parse(json, (name, value: unknown) => (name === "//" ? undefined : value));
   // The only function of cdktf that returns a stack's JSON without writing it; its result has no comments.

@@ -62,16 +62,17 @@ function keepOtherStacks(manifest: Manifest): string[] {
     .sort();
   for (const name of others) {
     const workingDirectory = join(Manifest.stacksFolder, name);
-    const json = join(workingDirectory, manifest.stackFileName);
-    // The CLI reads the JSON of every stack, and fails if one is missing.
-    const synthesizedStackPath = existsSync(join(manifest.outdir, json)) ? json : own.synthesizedStackPath;
+    const synthesizedStackPath = join(workingDirectory, manifest.stackFileName);
+    const stackMetadataPath = join(workingDirectory, Manifest.stackMetadataPath);
+    // The CLI reads these files of every stack, and fails if one is missing. With --hcl it also formats the first, even if it is JSON.
+    const files = [synthesizedStackPath, ...(manifest.hclOutput ? [stackMetadataPath] : [])];
+    const hasSameForm = files.every((file) => existsSync(join(manifest.outdir, file)));
     manifest.stacks[name] = {
       ...own,
+      ...(hasSameForm ? { synthesizedStackPath, stackMetadataPath } : {}),
       name,
       constructPath: name,
       workingDirectory,
-      synthesizedStackPath,
-      stackMetadataPath: join(workingDirectory, Manifest.stackMetadataPath),
       annotations: [],
       dependencies: [],
     };
@@ -104,7 +105,9 @@ export function reportSynth(file: string, resolved: ResolvedFile, manifest: Mani
     if (locked !== undefined && existsSync(join(dirname(file), LOCK_FILE))) console.log(`${locked}\n`);
     return directory;
   }
-  console.log(`${join(manifest.outdir, stack.synthesizedStackPath)} is written from ${file}:\n\n${formatSummary(resolved)}\n`);
+  console.log(
+    `${join(manifest.outdir, stack.synthesizedStackPath)} is written from ${file}:\n\n${formatSummary(resolved)}\n`,
+  );
   if (others.length > 0) {
     const kept = others.map((name) => join(manifest.outdir, "stacks", name)).join(" ");
     console.log(`Other clusters, unchanged: ${kept}\n`);
@@ -116,6 +119,6 @@ export function reportSynth(file: string, resolved: ResolvedFile, manifest: Mani
     `tofu -chdir=${directory} apply`,
   ];
   console.log(`Next: ${steps.join(" && ")}`);
-  console.log(adaptCommands("Or, with a review in place of the plan: npm run apply"));
+  console.log(adaptCommands("Or, with a review instead of the raw plan: npm run apply"));
   return directory;
 }

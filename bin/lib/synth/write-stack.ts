@@ -5,6 +5,7 @@ import type { ResolvedState } from "../../../constructs/config/sections/state";
 import { getOutputDirectory, getStacksDirectory, readIfExists } from "../../../runtime/files";
 import { Failure } from "../../../runtime/result";
 import { isEncrypted } from "../tofu/stack";
+import { findStackJson } from "../tofu/stack-directory";
 
 /** Writes the files of a stack; removes new directories again if that fails. */
 export function writeStack<T>(name: string, write: () => T): T {
@@ -71,7 +72,7 @@ interface Backend {
 
 /** True if the stack has resources; for a remote state, if it was ever initialized. */
 function hasCluster(directory: string): boolean {
-  const json = readIfExists(join(directory, "cdk.tf.json"));
+  const json = readIfExists(findStackJson(directory));
   if (json === undefined) return false;
   const local = (JSON.parse(json) as Backend).terraform?.backend?.local;
   if (local === undefined) return existsSync(join(directory, ".terraform"));

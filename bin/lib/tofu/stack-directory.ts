@@ -1,5 +1,6 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { STACK_FILES } from "../../../constructs/core/hcl/files";
 import { getStacksDirectory, readIfExists } from "../../../runtime/files";
 import { Failure } from "../../../runtime/result";
 import { runTofu } from "../../../runtime/tofu";
@@ -26,6 +27,12 @@ export const summarizeErrors = (text: string): string =>
     .flatMap(({ diagnostic }) => (diagnostic?.severity === "error" ? [diagnostic.summary] : []))
     .join("; ");
 
+/** Path of the JSON of a stack, which may not exist. After a synth of HCL it is the copy that OpenTofu does not read. */
+export function findStackJson(directory: string): string {
+  const [json, copy] = [join(directory, STACK_FILES.json), join(directory, STACK_FILES.copy)];
+  return !existsSync(json) && existsSync(copy) ? copy : json;
+}
+
 /** Working directory of OpenTofu for one cluster. */
 export class StackDirectory {
   public readonly path: string;
@@ -35,7 +42,7 @@ export class StackDirectory {
   }
 
   public get stack(): Stack {
-    return JSON.parse(this.read("cdk.tf.json")) as Stack;
+    return JSON.parse(this.read(basename(findStackJson(this.path)))) as Stack;
   }
 
   /** The state, or undefined where there is none. */

@@ -1,6 +1,7 @@
 import { Construct } from "constructs";
 import { NetworkingSecgroupRuleV2 } from "@cdktf/provider-openstack/networking-secgroup-rule-v2";
 import { NetworkingSecgroupV2 } from "@cdktf/provider-openstack/networking-secgroup-v2";
+import { adoptStack } from "../../core/adopt-stack";
 import { stripBraces } from "../../core/expression";
 import {
   buildFirewallRules,
@@ -45,6 +46,7 @@ export class SecurityGroups extends Construct {
 
   public constructor(scope: Construct, id: string, props: SecurityGroupsProps) {
     super(scope, id);
+    adoptStack(this);
     for (const group of listGroups(props)) this.addGroup(group, props);
     for (const rule of buildFirewallRules({ ...props, virtualAddress: props.virtualAddress ?? true }))
       this.addRule(rule);

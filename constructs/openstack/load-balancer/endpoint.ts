@@ -2,6 +2,7 @@ import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port-v2";
 import type { IApiEndpoint, INodeNetwork } from "../../contracts";
+import { adoptStack } from "../../core/adopt-stack";
 import { TerraformData } from "../../core/terraform-data";
 import {
   buildIpv4Expression,
@@ -67,6 +68,7 @@ export class PortEndpoint extends Construct implements IPortEndpoint {
 
   public constructor(scope: Construct, id: string, props: PortEndpointProps) {
     super(scope, id);
+    adoptStack(this);
     const port = new NetworkingPortV2(this, "port", {
       ...buildPortArguments(props.network),
       name: props.name,

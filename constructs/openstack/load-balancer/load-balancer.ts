@@ -5,6 +5,7 @@ import { access, type WrittenAccess } from "../../config/sections/access";
 import { loadBalancer as section } from "../../config/sections/load-balancer";
 import { createStandaloneContext, parseSection } from "../../config/standalone";
 import type { Backends, IApiEndpoint, ILoadBalancer, INodeNetwork, ServedEndpoint } from "../../contracts";
+import { adoptStack } from "../../core/adopt-stack";
 import { createLoadBalancer } from "./index";
 
 export interface LoadBalancerProps {
@@ -49,6 +50,7 @@ export class LoadBalancer extends Construct implements ILoadBalancer {
   /** @throws ConfigError with every problem of `loadBalancer` and `access`. */
   public constructor(scope: Construct, id: string, props: LoadBalancerProps) {
     super(scope, id);
+    adoptStack(this);
     const { network, securityGroupIds, knownHostsDir = "ssh", timeoutSeconds = 600 } = props;
     const context = createStandaloneContext(props.name);
     const keys = { ...section, rules: [...(section.rules ?? []), { id: "ipv6-keys", check: findConflictingKeys }] };

@@ -8,6 +8,7 @@ import { NetworkingRouterV2 } from "@cdktf/provider-openstack/networking-router-
 import { NetworkingSubnetV2 } from "@cdktf/provider-openstack/networking-subnet-v2";
 import { listFreeRanges } from "../../config/ip";
 import type { INodeNetwork } from "../../contracts";
+import { adoptStack } from "../../core/adopt-stack";
 import { stripBraces } from "../../core/expression";
 import { lookupBy } from "../by-name-or-id";
 
@@ -60,6 +61,7 @@ export class CreatedNetwork extends Construct implements INodeNetwork {
 
   public constructor(scope: Construct, id: string, props: CreatedNetworkProps) {
     super(scope, id);
+    adoptStack(this);
     const { name, cidr, dnsServers = [], fixedAddresses = [] } = props;
     const external = new DataOpenstackNetworkingNetworkV2(this, "external", {
       ...lookupBy(props.externalNetwork, "networkId"),

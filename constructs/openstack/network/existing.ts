@@ -4,6 +4,7 @@ import { DataOpenstackNetworkingNetworkV2 } from "@cdktf/provider-openstack/data
 import { DataOpenstackNetworkingSubnetIdsV2 } from "@cdktf/provider-openstack/data-openstack-networking-subnet-ids-v2";
 import { DataOpenstackNetworkingSubnetV2 } from "@cdktf/provider-openstack/data-openstack-networking-subnet-v2";
 import type { INodeNetwork } from "../../contracts";
+import { adoptStack } from "../../core/adopt-stack";
 import { stripBraces } from "../../core/expression";
 import { lookupBy } from "../by-name-or-id";
 
@@ -35,6 +36,7 @@ export class ExistingNetwork extends Construct implements INodeNetwork {
 
   public constructor(scope: Construct, id: string, props: ExistingNetworkProps) {
     super(scope, id);
+    adoptStack(this);
     this.networkId =
       "networkId" in props
         ? props.networkId

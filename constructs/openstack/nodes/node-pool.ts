@@ -6,6 +6,7 @@ import type { NetworkingPortV2 } from "@cdktf/provider-openstack/networking-port
 import { formatServerGroupName } from "../../config/names";
 import type { MachineType } from "../../config/sections/pool";
 import type { INode, INodeImage, INodePool } from "../../contracts";
+import { adoptStack } from "../../core/adopt-stack";
 import { readFileAtApply, stripBraces } from "../../core/expression";
 import { toStackPath } from "../../core/paths";
 import { buildIpv4Expression } from "../port";
@@ -150,6 +151,7 @@ export class NodePool extends Construct implements INodePool {
 
   public constructor(scope: Construct, id: string, props: NodePoolProps) {
     super(scope, id);
+    adoptStack(this);
     this.name = props.name;
     this.machineType = props.machineType;
     const groups = this.addServerGroups(props);
