@@ -127,11 +127,15 @@ test("no command imports a step", () => {
 /** Directories of `bin/lib` that several commands use; each imports only from those before it. Every other one is a command's. */
 const SHARED = ["cli", "tofu", "openstack", "cluster", "s3"];
 
+/** `plan`, `apply` and `destroy` run these commands in turn. */
+const RUN_BY_APPLY = ["synth", "preflight", "review"];
+
 test("a directory of bin/lib imports only from shared ones below it", () => {
   const getDirectory = (file: string) => /^bin\/lib\/([^/]+)\//.exec(file)?.[1] ?? "";
   const wrong = listFiles("bin/lib").flatMap((file) => {
     const own = getDirectory(file);
     const allowed = [own, ...(SHARED.includes(own) ? SHARED.slice(0, SHARED.indexOf(own)) : SHARED)];
+    if (file === "bin/lib/apply/run.ts") allowed.push(...RUN_BY_APPLY);
     const others = readImports(file).filter((from) => from.startsWith("bin/") && !allowed.includes(getDirectory(from)));
     return own === "" ? [`${file} is in no directory`] : others.map((other) => `${file} imports ${other}`);
   });

@@ -7,6 +7,9 @@ import { formatHelpTable } from "./lib/cli/help";
 /** Modules of the commands, which run when they are imported. */
 const PROGRAMS: Readonly<Record<string, () => Promise<unknown>>> = {
   init: () => import("./init"),
+  plan: () => import("./plan"),
+  apply: () => import("./apply"),
+  destroy: () => import("./destroy"),
   bucket: () => import("./bucket"),
   preflight: () => import("./preflight"),
   synth: () => import("./synth"),
@@ -27,7 +30,7 @@ const PROGRAMS: Readonly<Record<string, () => Promise<unknown>>> = {
 const HELP = [
   `usage: npx ${PACKAGE} COMMAND [ARGUMENTS]`,
   "",
-  "Talos Kubernetes on OpenStack from one cluster file: synth turns it into JSON, and tofu applies that.",
+  "Talos Kubernetes on OpenStack from one cluster file: init writes it, and apply creates the cluster with OpenTofu.",
   ...formatHelpTable("Commands", COMMANDS),
   ...formatHelpTable("Exit status", EXIT_MEANINGS),
   "",

@@ -18,12 +18,23 @@ export function ignoreBrokenPipe(): void {
 
 interface Arguments {
   readonly positionals: readonly string[];
+  readonly tofuOptions: readonly string[];
   /** Values of an option, in order; none if it was not given. A flag has the value "true". */
   readonly option: (name: string) => readonly string[];
 }
 
 /** Options with a short form. */
 const SHORT: Readonly<Record<string, { short: string }>> = { file: { short: "f" }, help: { short: "h" } };
+
+/** Divides the command line into the command's own arguments and those for OpenTofu; its own flags may stand anywhere. */
+function splitArguments({ takesTofuOptions = false, flags = {} }: CommandHelp): readonly [string[], string[]] {
+  const args = process.argv.slice(2);
+  // -fFILE is the cluster file.
+  const start = takesTofuOptions ? args.findIndex((arg) => /^(--$|-[a-eg-z][a-z])/.test(arg)) : -1;
+  const isOwn = (arg: string, i: number) =>
+    start === -1 || i < start || arg === "--help" || (arg.startsWith("--") && Object.hasOwn(flags, arg.slice(2)));
+  return [args.filter(isOwn), args.filter((arg, i) => !isOwn(arg, i) && arg !== "--")];
+}
 
 function parseArguments(help: CommandHelp): Arguments {
   const values = [...Object.keys(help.options ?? {}), ...(help.clusterFile === undefined ? [] : ["file"])];
@@ -32,7 +43,8 @@ function parseArguments(help: CommandHelp): Arguments {
   const options = Object.fromEntries(
     names.map((name) => [name, { type: flags.includes(name) ? "boolean" : "string", ...SHORT[name] }] as const),
   );
-  const { tokens } = parseArgs({ args: process.argv.slice(2), strict: false, tokens: true, options });
+  const [args, tofuOptions] = splitArguments(help);
+  const { tokens } = parseArgs({ args, strict: false, tokens: true, options });
   const optionTokens = tokens.filter((token) => token.kind === "option");
   for (const { name, rawName, value, inlineValue } of optionTokens) {
     if (!names.includes(name)) {
@@ -46,6 +58,7 @@ function parseArguments(help: CommandHelp): Arguments {
   }
   return {
     positionals: tokens.flatMap((token) => (token.kind === "positional" ? [token.value] : [])),
+    tofuOptions,
     option: (name) => optionTokens.flatMap((token) => (token.name === name ? [token.value ?? "true"] : [])),
   };
 }
@@ -88,7 +101,7 @@ function acceptArguments(help: CommandHelp, parsed: Arguments): readonly string[
   if (file === "") throw new UsageError("the name of the cluster file is empty");
   chooseClusterFile(file);
   if (from !== undefined) requireClusterFile(help);
-  return positionals;
+  return [...positionals, ...parsed.tofuOptions];
 }
 
 /** Fails if the cluster file does not exist, and says how to create or name one. */

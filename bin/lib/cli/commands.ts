@@ -18,6 +18,9 @@ export const isClone = (): boolean => existsSync(getAssetPath("bin/run.mjs"));
  */
 export const COMMANDS: Readonly<Record<string, string>> = {
   init: "Writes a cluster file: reads what your cloud offers, and asks a few questions",
+  plan: "Shows what an apply of the cluster file would change",
+  apply: "Creates or changes the cluster: plans, shows the review, asks, and applies that plan",
+  destroy: "Shows what a destroy deletes and keeps, asks, and destroys the cluster",
   bucket: "Prepares the S3 bucket of the state, and tests its lock",
   preflight: "Checks whether an apply can work, and prints a remedy for each problem",
   synth: "Checks the cluster file, and writes the JSON that OpenTofu applies",

@@ -40,10 +40,23 @@ export interface CommandHelp {
    * @default - it has none
    */
   readonly flags?: Readonly<Record<string, string>>;
+  /**
+   * True if its arguments are options for OpenTofu: those after `--`, or from the first long option with one dash.
+   *
+   * @default false
+   */
+  readonly takesTofuOptions?: boolean;
+  /**
+   * Exit statuses and their meaning.
+   *
+   * @default EXIT_MEANINGS
+   */
+  readonly exitStatuses?: Readonly<Record<string, string>>;
 }
 
 /** The text of `--help`, with commands as npm scripts: see `adaptCommands`. */
-export function formatHelp({ usage, does, example, clusterFile, options, flags, environment }: CommandHelp): string {
+export function formatHelp(help: CommandHelp): string {
+  const { usage, does, example, clusterFile, options, flags, environment, exitStatuses = EXIT_MEANINGS } = help;
   const file = clusterFile && { file: "the cluster file, also as -f (default: what CLUSTER_FILE names)" };
   const all = { ...file, ...options, ...flags, help: "prints this help" };
   return [
@@ -55,7 +68,7 @@ export function formatHelp({ usage, does, example, clusterFile, options, flags, 
     `  ${example}`,
     ...formatHelpTable("Options", Object.fromEntries(Object.entries(all).map(([name, text]) => [`--${name}`, text]))),
     ...formatHelpTable("Environment", environment),
-    ...formatHelpTable("Exit status", EXIT_MEANINGS),
+    ...formatHelpTable("Exit status", exitStatuses),
   ].join("\n");
 }
 
