@@ -17,7 +17,7 @@ const VERSIONED =
 /** A bucket of the object store. */
 export class Bucket {
   public readonly name: string;
-  private readonly credential: Ec2Credential;
+  public readonly credential: Ec2Credential;
 
   public constructor(name: string, credential: Ec2Credential) {
     this.name = name;

@@ -9,17 +9,14 @@ import { getLabDirectory } from "../../lab/directory";
 import type { LabProject } from "../../lab/project";
 import type { Ended } from "../../support/commands";
 
-const PROGRAMS = [
-  "filippo.io/age/cmd/age@v1.3.2",
-  "filippo.io/age/cmd/age-keygen@v1.3.2",
-  "github.com/getsops/sops/v3/cmd/sops@v3.13.3",
-];
+export const AGE = ["filippo.io/age/cmd/age@v1.3.2", "filippo.io/age/cmd/age-keygen@v1.3.2"];
+const SOPS = "github.com/getsops/sops/v3/cmd/sops@v3.13.3";
 
 /** Builds sops and age, which the lab does not have; the first time takes minutes. Returns their directory. */
-function installEncryptionTools(): string {
+export function installEncryptionTools(programs = [...AGE, SOPS]): string {
   const directory = join(getLabDirectory(), "encryption-tools");
   const env = { ...process.env, GOBIN: directory, GOTOOLCHAIN: "local" };
-  for (const program of PROGRAMS)
+  for (const program of programs)
     execFileSync("go", ["install", program], { env, stdio: ["ignore", "ignore", "inherit"] });
   return directory;
 }
