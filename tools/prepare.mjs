@@ -4,8 +4,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
 
-function run(program) {
-  const { status } = spawnSync(process.execPath, ["--import", "tsx", program], { stdio: "inherit" });
+function run(...args) {
+  const { status } = spawnSync(process.execPath, ["--import", "tsx", ...args], { stdio: "inherit" });
   if (status !== 0) process.exit(status ?? 1);
 }
 
@@ -17,5 +17,5 @@ const isCompiled = existsSync("dist") && ["pack", "publish"].includes(command);
 if (!isClone && !isCompiled) {
   run("tools/dist.ts");
   // npm runs neither `prepack` nor `postpack` here, so only the pages of its temporary clone may change.
-  if (basename(source).startsWith("git-clone")) run("tools/pack/pages.ts");
+  if (basename(source).startsWith("git-clone")) run("tools/pack/pages.ts", "--disable");
 }

@@ -4,12 +4,12 @@ import { disableLinks, restoreLinks } from "./links";
 
 void command(
   {
-    usage: "node --import tsx tools/pack/pages.ts [--restore]",
-    does: "Turns links to files that the package lacks into text, as npm pack does before it packs.",
-    example: "npm run postpack # restores the pages after an interrupted npm pack",
-    flags: { restore: "turns them into links again, as npm pack does after it has packed" },
+    usage: "npm run postpack",
+    does: "Restores the links of the pages that prepack has turned into text, as npm pack does after it has packed.",
+    example: "npm run postpack # after an interrupted npm pack",
+    flags: { disable: "turns links to files that the package lacks into text instead, as prepack does" },
   },
   (_, option) => {
-    (option("restore").length > 0 ? restoreLinks : disableLinks)(join(__dirname, "..", ".."));
+    (option("disable").length > 0 ? disableLinks : restoreLinks)(join(__dirname, "..", ".."));
   },
 );
