@@ -40,6 +40,8 @@ test("init makes a repository with the cluster file, cdktf.json and npm scripts,
     "## No commits yet on main\n?? .gitignore\n?? cdktf.json\n?? cluster.yaml\n?? package.json\n",
   );
   expect(readPackageJson("project")).toMatchObject({
+    name: expect.any(String) as unknown,
+    private: true,
     scripts: { synth: "talos-openstack synth" },
     bin: { cdktf: "node_modules/talos-openstack/tools/cdktf/cdktf.mjs" },
   });

@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { getAssetPath } from "../../../constructs/assets";
+import { shellQuote } from "../../../runtime/common/text";
 import { readIfExists } from "../../../runtime/files";
 import { Failure } from "../../../runtime/result";
 import { COMMANDS, PACKAGE, readVersion } from "../cli/commands";
-import { shellQuote } from "../cli/format";
 import { listAncestors } from "./project-files";
 
 /** npm scripts for the commands that need a cluster file; the manual and messages use these names. */
@@ -80,6 +80,8 @@ export function writePackage(directory: string, name: string): string | undefine
   ];
   if (added.length === 0) return undefined;
   const content = {
+    // The package.json of a first `npm install` has no name, and npx fails on a command of such a package.
+    ...(needsBin && present.name === undefined ? { name, private: true } : {}),
     ...present,
     scripts: { ...scripts, ...Object.fromEntries(missing) },
     ...(needsBin ? { bin: BIN } : {}),
