@@ -5,42 +5,20 @@ import { join } from "node:path";
 import { TerraformLocal, TerraformStack, Testing } from "cdktf";
 import { parse } from "yaml";
 import { good } from "../__tests__/config/good";
-import { createForm, loadAccepted } from "../__tests__/support/hostile-file";
-import { TEXTS } from "../__tests__/support/hostile-texts";
 import { resolveTestConfig, createClusterStack } from "../__tests__/support/synth";
 import { getVersionContract, NEW_CLUSTERS } from "../constructs/config/releases";
 import { escapeJson, escapeTemplate } from "../constructs/core/escape";
 import { resolveTokens } from "../constructs/core/expression";
 import { toNativeValue } from "../constructs/core/native";
-import { loadText } from "../constructs/load";
 import { buildCinderCsi, buildCloudController, buildVolumeClasses } from "../constructs/machine/cloud-provider";
 import { buildEtcdBackup } from "../constructs/machine/etcd-backup";
 import { parseList, parseTable } from "../constructs/talos/tables";
 import { render } from "../runtime/node/render";
-import { buildClusterJsonSchema } from "../tools/schema/json-schema";
-
-const texts = Object.values(TEXTS);
-const buildNumberedKeys = (key: string) => Object.fromEntries(texts.map((_, i) => [`${key}${i}`, "as before"]));
-
-/** Has a key and a value for each text wherever any text may stand; it is escaped on its way. */
-const FORM = createForm(
-  {
-    ...good,
-    image: { properties: buildNumberedKeys("hw_") },
-    workers: { general: { count: 1, flavor: "m1.large", annotations: buildNumberedKeys("example.org/") } },
-    patches: { global: [{ machine: { env: buildNumberedKeys("KEY") } }] },
-    cni: { cilium: { values: buildNumberedKeys("key") } },
-  },
-  buildClusterJsonSchema(),
-);
+import { loadHostileFile } from "./hcl/hostile-files";
 
 /** The stack of the file with all texts as values, or as keys, that are accepted there. */
 function synthHostileStack(what: "values" | "keys") {
-  const places = FORM.places.filter(({ isKey, original }) =>
-    what === "keys" ? isKey && /\d$/.test(String(original)) : original === "as before",
-  );
-  const desired = new Map(places.map((place, i) => [place, texts[i % texts.length] ?? ""]));
-  const { accepted, loaded } = loadAccepted(FORM, desired, (text) => loadText(text, "cluster.yaml"));
+  const { accepted, loaded } = loadHostileFile(what);
   return { accepted, json: Testing.synth(createClusterStack(loaded)) };
 }
 

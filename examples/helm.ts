@@ -32,7 +32,7 @@ const cluster = new TalosCluster(stack, "demo", {
 const charts = new TerraformStack(app, "helm-charts");
 new LocalBackend(charts, { path: "../../../terraform.helm-charts.tfstate" });
 const address = new TerraformLocal(charts, "address", cluster.endpoint.addresses[0]);
-// Overrides work like HCL and need no bindings. If you use a provider more, generate its classes with "cdktf get".
+// Overrides work like HCL and need no bindings. For classes of a provider, see "The cdktf CLI" in docs/compose.md.
 charts.addOverride("terraform.required_providers.helm", { source: "hashicorp/helm", version: "~> 3.0" });
 charts.addOverride("provider.helm", { kubernetes: { config_path: cluster.kubeconfigPath } });
 charts.addOverride("resource.helm_release.traefik", {
