@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { loadConfig } from "../constructs/load";
 import { restoreAccess } from "../runtime/cluster/access";
+import { shellQuote } from "../runtime/common/text";
 import { CLUSTER_VARIABLES, getClusterFile } from "./lib/cli/cluster-file";
 import { command } from "./lib/cli/command";
-import { shellQuote } from "./lib/cli/format";
 import { ACCESS_VARIABLES, buildAccessInput, findControlPlanes } from "./lib/cluster/access-input";
 import { countDaysUntil, parseKubeconfigExpiry, parseTalosconfigExpiry } from "./lib/cluster/certificate";
 

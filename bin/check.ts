@@ -25,7 +25,7 @@ void command(
     usage: "npm run check [-- FILE]",
     clusterFile: "argument",
     does: `Uses a running cluster as people do, and prints a remedy for each thing that does not work: pods on each node,
-kubectl logs and exec, the pod network, Services, DNS, the way out, volumes, load balancers and metrics.
+kubectl logs and exec, the pod network, Services, DNS, egress, volumes, load balancers and metrics.
 Works in a namespace of its own, and removes it with everything that it has created.`,
     example: "npm run check -- blue.yaml",
     options: {

@@ -260,7 +260,7 @@ export interface ClusterFile {
    * @default - true while the file or the cluster has more than one control plane
    */
   readonly protect?: boolean;
-  /** Changes that npm run review accepts. It has no effect on an apply. */
+  /** Changes that the commands review, plan and apply accept. tofu apply ignores it. */
   readonly review?: ReviewSection;
   /** Access to the cloud, and its limits. */
   readonly openstack?: OpenstackSection;
@@ -1686,7 +1686,7 @@ export interface TimeoutsSection {
   readonly drain?: number;
 }
 
-/** Changes that npm run review accepts. It has no effect on an apply. */
+/** Changes that the commands review, plan and apply accept. tofu apply ignores it. */
 export interface ReviewSection {
   /** Names, as the refusal prints them. Remove them after the apply. */
   readonly allow?: {

@@ -39,6 +39,6 @@ export const resolveTokens = (scope: IConstruct, value: unknown): unknown =>
  */
 export function readFileAtApply(directory: string, file: string, remedy: string): string {
   const path = `format("%s/${file}%s", ${toOperand(directory)}, substr(timestamp(), 0, 0))`;
-  const missing = `format("%s is missing on this machine: ${remedy}", path)`;
+  const missing = `format("%s is missing on this machine: ${remedy}", abspath(path))`;
   return `\${base64gzip(file([for path in [${path}] : fileexists(path) ? path : ${missing}][0]))}`;
 }

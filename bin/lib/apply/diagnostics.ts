@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { shellQuote } from "../cli/format";
+import { shellQuote } from "../../../runtime/common/text";
 import type { Diagnostic, TofuResult } from "./session";
 
 /** What messages need to know of a command. */

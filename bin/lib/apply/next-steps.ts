@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { shellQuote } from "../cli/format";
+import { shellQuote } from "../../../runtime/common/text";
 import type { State } from "../tofu/stack";
 
 /** What to do after an apply, from the outputs of its state. Paths are absolute, so that the lines can be pasted anywhere. */

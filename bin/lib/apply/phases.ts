@@ -11,7 +11,10 @@ const DELETIONS: readonly (readonly [phase: string, addresses: RegExp])[] = [
 const PHASES: readonly (readonly [phase: string, addresses: RegExp])[] = [
   ["keys and patches", /\.talos_secrets$|\.cluster_patches/],
   ["image", /^openstack_images_|_image_schematic/],
-  ["load balancer", /^openstack_lb_|^(?!openstack_networking).*\.cluster_load-balancer|\.(apply_haproxy_config|load_balancer)/],
+  [
+    "load balancer",
+    /^openstack_lb_|^(?!openstack_networking).*\.cluster_load-balancer|\.(apply_haproxy_config|load_balancer)/,
+  ],
   ["network", /^openstack_networking_/],
   ["DNS", /\.cluster_dns|\.a_records$/],
   ["machine configs", /\.cluster_configs_/],

@@ -13,7 +13,7 @@ const DEFAULT = "storageclass.kubernetes.io/is-default-class";
 const REMEDY =
   "look for the pods of the storage driver, and read their logs; npm run preflight shows the quota of volumes";
 
-const REAPPLY = "tofu apply -replace=null_resource.cloud_provider creates it";
+const REAPPLY = "npm run apply -- -replace=null_resource.cloud_provider creates it";
 
 const CINDER_REMEDY =
   "read the log of Cinder CSI: kubectl -n cinder-csi logs -l app=controller --all-containers; npm run preflight shows the quota of volumes";

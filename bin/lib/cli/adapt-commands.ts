@@ -1,8 +1,8 @@
 import { basename, relative } from "node:path";
 import { getAssetPath } from "../../../constructs/assets";
+import { shellQuote } from "../../../runtime/common/text";
 import { getChosenClusterFile } from "./cluster-file";
 import { COMMANDS, isClone, PACKAGE } from "./commands";
-import { shellQuote } from "./format";
 
 /** True if this program was started as `npx talos-openstack`, whose name is in `argv[1]` then. */
 const isInstalledCommand = basename(process.argv[1] ?? "").startsWith(PACKAGE);

@@ -1,5 +1,5 @@
+import { shellQuote } from "../../../runtime/common/text";
 import { COMMANDS, PACKAGE } from "./commands";
-import { shellQuote } from "./format";
 
 const commands = Object.entries(COMMANDS);
 

@@ -18,7 +18,3 @@ export const formatList = (texts: readonly string[]): string =>
   texts.length <= MAX_ITEMS
     ? texts.join(", ")
     : `${texts.slice(0, MAX_ITEMS).join(", ")} and ${texts.length - MAX_ITEMS} more`;
-
-/** Quotes a text as one argument for bash, zsh and fish. */
-export const shellQuote = (text: string): string =>
-  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
+import { shellQuote } from "../../../runtime/common/text";
 import { type Command, explainFailure, programs } from "../../../runtime/exec";
 import { Failure, getMessage } from "../../../runtime/result";
-import { shellQuote } from "../cli/format";
 
 /** Whether the apply can use a key. `text` is where it is, what is wrong, or why that is unknown. */
 export type KeySearch =

@@ -56,7 +56,7 @@ export function renderDiagram(diagram: Diagram): string {
 }
 
 /** Escapes text for XML; cluster files cannot contain characters that XML forbids. */
-const escapeXml = (text: string): string => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+export const escapeXml = (text: string): string => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 const round = (pixels: number): string => String(Math.round(pixels * 10) / 10);
 

@@ -1,11 +1,11 @@
 import { isAbsolute } from "node:path";
+import { shellQuote } from "../../../runtime/common/text";
 import {
   type CloudChoice,
   findCloudsFile,
   findYamlFile,
   listSearchDirectories,
 } from "../../../runtime/openstack/clouds";
-import { shellQuote } from "../cli/format";
 
 /** Exports that OpenTofu needs to find the same clouds.yaml, since it runs in the stack's directory and may use another home. */
 export function buildTofuExports(

@@ -89,7 +89,7 @@ export const leftoversCheck: CloudCheck = {
       problems.push({
         text: `OpenStack has resources of cluster ${config.name} that are not in its state: ${resources}`,
         remedy:
-          "npm run adopt adds them to the state, or says how to delete them; to remove the cluster, run tofu destroy afterwards",
+          "npm run adopt adds them to the state, or says how to delete them; to remove the cluster, run npm run destroy afterwards",
       });
     }
     if (foreign.length > 0) {

@@ -164,7 +164,7 @@ async function requireOldCasRefused(cluster: Cluster, address: string, file: str
     );
     if (![old.os, old.k8s].some(({ crt }) => containsCertificate(config, crt))) continue;
     throw new Failure(
-      `${node.name} still accepts an old CA, which an interrupted rotation has left there. Give all nodes their machine configs again, which have only the new CAs: tofu apply -replace=terraform_data.facts -replace=null_resource.rollout. ${again}`,
+      `${node.name} still accepts an old CA, which an interrupted rotation has left there. Give all nodes their machine configs again, which have only the new CAs: npm run apply -- -replace=terraform_data.facts -replace=null_resource.rollout. ${again}`,
     );
   }
   const talosconfig = join(cluster.workDir, "before");

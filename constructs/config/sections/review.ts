@@ -31,7 +31,10 @@ const allow = z
 const schema = z
   .strictObject({ allow })
   .prefault({})
-  .meta({ id: "Review", description: "Changes that npm run review accepts. It has no effect on an apply." });
+  .meta({
+    id: "Review",
+    description: "Changes that the commands review, plan and apply accept. tofu apply ignores it.",
+  });
 
 /** Exceptions for the review of a plan. */
 export const review = section({
