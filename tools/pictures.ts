@@ -6,7 +6,7 @@ import { PICTURES, renderPictures } from "./docs/pictures";
 void command(
   {
     usage: "npm run pictures",
-    does: "Draws the shipped cluster file and every example into docs/pictures, as npm run diagram does.",
+    does: "Draws the shipped cluster file and every example, and the recorded first apply, into docs/pictures.",
     example: "npm run pictures && git diff --stat docs/pictures",
   },
   () => {

@@ -7,7 +7,8 @@ test("docs/pictures has exactly the diagrams that npm run pictures writes", () =
   expect(new Map(kept)).toEqual(renderPictures());
 });
 
-test("examples/README.md shows every picture", () => {
+test("examples/README.md shows every diagram of a cluster", () => {
   const page = readFileSync("examples/README.md", "utf8");
-  expect([...renderPictures().keys()].filter((name) => !page.includes(`="../docs/pictures/${name}"`))).toEqual([]);
+  const diagrams = [...renderPictures().keys()].filter((name) => name !== "apply.svg");
+  expect(diagrams.filter((name) => !page.includes(`="../docs/pictures/${name}"`))).toEqual([]);
 });
