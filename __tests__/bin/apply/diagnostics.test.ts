@@ -8,6 +8,29 @@ test("the error of a step is printed once, without OpenTofu's copy of its output
   expect(explain("step-fails")).toBe("error: the Talos API does not answer: check access.talosApi");
 });
 
+describe("machine configs that are not valid", () => {
+  const INVALID =
+    "error: the machine config of prod-general-0 is not valid: etcd config is only allowed on control plane machines";
+  const REFUSED = "error: cluster.yaml:99 (patches.global[1]): talosctl refuses this patch for prod-general-0";
+  const explainSteps = (outputs: Readonly<Record<string, string>>) => {
+    const events = Object.entries(outputs).map(([name, output]) => ({
+      type: "provision_progress",
+      hook: { resource: { addr: `null_resource.${name}` }, output },
+    }));
+    return explainTofuFailure({ status: 1, events, output: "" }, { name: "apply", directory: ".", isApplying: true });
+  };
+
+  test("a refused patch is reported once, with its line, and not for each machine config", () => {
+    expect(explainSteps({ cluster_configs_general_0_FE2BD233: INVALID, cluster_patches_302B935B: REFUSED })).toBe(
+      REFUSED,
+    );
+  });
+
+  test("an invalid machine config is reported if the check of patches has not failed", () => {
+    expect(explainSteps({ cluster_configs_general_0_FE2BD233: INVALID })).toBe(INVALID);
+  });
+});
+
 test("a protected cluster gets one message that names the variable, and not OpenTofu's advice to exclude the guard", () => {
   expect(explain("protected")).toMatch(
     /^error: the cluster is protected, and this plan would remove pool general, demo-control-plane-0\. To confirm it: npm run destroy -- -var protect=false\. [^\n]+$/,

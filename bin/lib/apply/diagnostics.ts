@@ -12,6 +12,7 @@ export interface FailedCommand {
 }
 
 const LAST_LINES = 15;
+const INVALID_CONFIG = /^error: the machine config of \S+ is not valid/;
 const PROTECTED = /\.protected_unless_var_protect_is_false\["(.*?)"\]/;
 
 const listDiagnostics = ({ events }: TofuResult, severity: string): readonly Diagnostic[] =>
@@ -38,7 +39,7 @@ export function explainTofuFailure(result: TofuResult, command: FailedCommand): 
   const protectedNames = errors.flatMap(({ detail }) => PROTECTED.exec(detail)?.[1] ?? []);
   const others = errors.filter(({ detail }) => !PROTECTED.test(detail));
   const causes = [
-    ...stepErrors.values(),
+    ...selectStepErrors(stepErrors),
     ...groupDiagnostics(others).map((text) => addDirectory(text, command.directory)),
     ...(protectedNames.length === 0 ? [] : [explainProtection(protectedNames, command)]),
   ];
@@ -59,6 +60,12 @@ function listStepErrors({ events }: TofuResult): ReadonlyMap<string, string> {
     if (output.startsWith("error: ")) errors.set(resource.addr, `${previous.get(resource.addr) ?? ""}${output}`);
   }
   return errors;
+}
+
+/** A bad patch also fails the machine config of each node that gets it, but only the check of patches knows the line and the remedy. */
+function selectStepErrors(errors: ReadonlyMap<string, string>): readonly string[] {
+  const hasBadPatch = [...errors.keys()].some((address) => address.includes(".cluster_patches_"));
+  return [...errors.values()].filter((text) => !(hasBadPatch && INVALID_CONFIG.test(text)));
 }
 
 /** One message for all resources that have failed for the same reason. */
