@@ -62,7 +62,8 @@ describe("a project of one's own, with the package installed from a tarball", ()
       for (const [key, value] of Object.entries(buildImageConfig(SCHEMATIC))) file.setIn(["image", key], value);
     });
     const stopped = await own.typeInTerminal(APPLY, "...    rollout");
-    expect([stopped.code, stopped.screen]).toEqual([1, expect.stringMatching(/run the apply again to continue$/)]);
+    // npx waits for the command, and then ends by the signal, whatever the command's status is.
+    expect([stopped.code, stopped.screen]).toEqual([130, expect.stringMatching(/run the apply again to continue$/)]);
     const { code, screen } = await own.typeInTerminal(APPLY);
     screens.set("upgrade", screen);
     expect([code, screen]).toEqual([0, expect.stringMatching(/prod-general-0 runs Talos [^]*kubectl get nodes$/)]);
