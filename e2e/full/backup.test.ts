@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CONTROL_PLANES, WORKERS } from "../lab/cluster";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { Bucket, ensureEc2Credential, renderCredentialsFile } from "../lab/s3";
 import { isReady } from "../support/kubernetes";
 import { deleteServers } from "../support/nova";
@@ -139,8 +139,8 @@ describe("a cluster keeps its objects when it loses all its control planes", () 
     );
   });
 
-  step("the restored cluster is destroyed without an error", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy of the restored cluster leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
   });
 
   const writeKey = (name: string, text: string) => {

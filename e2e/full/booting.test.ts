@@ -2,8 +2,7 @@ import type { Json } from "../../runtime/common/json";
 import { buildClusterFile, buildImageConfig, CLUSTER } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import type { LabProject } from "../lab/project";
-import { useRunWith } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRunWith } from "../lab/run";
 import { getInternalAddress, isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -98,8 +97,7 @@ describe("an apply and status report a node whose boot waits for an extension", 
   });
 
   step("a destroy leaves nothing", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 
   afterAll(() => {

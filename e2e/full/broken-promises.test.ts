@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CLUSTER } from "../lab/cluster";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { registerWorkloadChecks } from "../promises";
 import type { ClusterClient } from "../support/kubernetes";
 import { listGroupNames } from "../support/neutron";
@@ -131,8 +131,8 @@ describe("each workload check fails if the feature that it tests is missing", ()
     () => run.project,
   );
 
-  step("the cluster is destroyed, and the report covers every broken check", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy leaves nothing behind, and the report covers every broken check", async () => {
+    await destroyAndExpectEmpty(run);
     expect(rows.map(([name]) => name).sort()).toEqual(Object.keys(causes).sort());
     report(
       "broken-promises",

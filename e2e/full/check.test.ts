@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { OPERATOR } from "../lab/project";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import type { ClusterClient } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
@@ -181,8 +181,8 @@ describe("npm run check finds each fault of a broken cluster", () => {
     return [];
   });
 
-  step("the cluster is destroyed, and the report is written", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
     report("check", file, "A control plane and a worker with Flannel, broken in one way at a time.", {
       head: ["what is broken", "what needs attention", "what is said of it", "seconds"],
       rows,

@@ -4,10 +4,9 @@ import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import { buildShippedFile, CLUSTER } from "../lab/cluster";
 import { getLabDirectory } from "../lab/directory";
 import { serverReaches } from "../lab/reach";
-import { useRunWith } from "../lab/run";
+import { destroyAndExpectEmpty, useRunWith } from "../lab/run";
 import { bumpVersion } from "../lab/versions";
 import { readCiliumRelease, type Release } from "../support/helm";
-import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -100,8 +99,7 @@ describe("Cilium survives new values, upgrades and a hand-over", () => {
   });
 
   step("a destroy leaves nothing behind", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 
   afterAll(() => {

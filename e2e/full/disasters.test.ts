@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER, CONTROL_PLANES, WORKERS } from "../lab/cluster";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { deleteServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -108,9 +107,8 @@ describe("the procedures of docs/backup.md recover a cluster", () => {
     rows.push(["the same", did, secondsSince(start), `all ${objects.length} objects of a list, with their UIDs`]);
   });
 
-  step("the cluster is destroyed, and the report is written", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+  step("a destroy leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
     report(
       "disasters",
       file,

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CONTROL_PLANES } from "../lab/cluster";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import type { ClusterClient } from "../support/kubernetes";
 import { getNodeAddresses } from "../support/neutron";
 import { createScenario } from "../support/scenario";
@@ -163,9 +163,9 @@ describe("a full etcd is reported and defragmented", () => {
     await add();
   });
 
-  step("an apply and a destroy succeed after etcd is defragmented", async () => {
+  step("after etcd is defragmented, an apply succeeds and a destroy leaves nothing behind", async () => {
     expect((await apply(run.project, run.first)).code).toBe(0);
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+    await destroyAndExpectEmpty(run);
     report("etcd", file, `Three control planes with a quota of ${QUOTA / 1024 ** 2} MiB for etcd.`, {
       head: ["what", "seconds", "MB", "MB in use", "alarm"],
       rows,

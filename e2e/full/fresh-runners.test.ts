@@ -1,7 +1,7 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import type { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
 import { type Applied, apply, expectApply, listErrors } from "./support/apply";
@@ -113,8 +113,8 @@ describe("a rollout resumes on whichever machine applies next", () => {
     row("applied again by a fresh runner", next, "complete");
   });
 
-  step("the cluster is destroyed, and the report is written", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
     report(
       "fresh-runners",
       file,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER, CONTROL_PLANES } from "../lab/cluster";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { findDuplicates, takeInventory } from "../support/inventory";
 import { isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
@@ -84,8 +84,7 @@ describe("an apply that is killed at any moment is finished by the next one", ()
   });
 
   step("a destroy leaves nothing behind", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 
   /** One killed apply, and what it left, until the next one may begin. */

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER, CONTROL_PLANES, getFqdn, WORKERS } from "../lab/cluster";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { listFiles } from "../lab/secrets";
 import { isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
@@ -126,8 +126,8 @@ describe("no key leaks into files, logs or pods", () => {
     expect(text.match(/has this machine config already/g)).toHaveLength(2);
   });
 
-  step("the cluster is destroyed without an error after a CA rotation", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy after a CA rotation leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
   });
 
   /** Interrupts an apply, and looks at what it has left. */

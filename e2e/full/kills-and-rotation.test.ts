@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { CLUSTER, CONTROL_PLANES, NODES, WORKERS } from "../lab/cluster";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { createScenario } from "../support/scenario";
 import { apply, expectApply } from "./support/apply";
 import { expectNodes } from "./support/expect-nodes";
@@ -64,8 +63,7 @@ describe("a cluster keeps its majority through kills, and works after a rotation
   });
 
   step("a destroy leaves nothing behind", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 
   afterAll(() => {

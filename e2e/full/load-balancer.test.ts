@@ -152,7 +152,7 @@ describe("traffic through the load balancer continues during changes", () => {
     await destroy("an apply killed (SIGKILL) while it waited for the Talos API", lost);
   });
 
-  check("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "load-balancer",
       file,

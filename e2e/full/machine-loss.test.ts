@@ -2,8 +2,7 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { CONTROL_PLANES, getFqdn } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
 import { serverReaches } from "../lab/reach";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -72,8 +71,7 @@ describe("a cluster survives the loss of any one machine, behind each kind of lo
 
   step("a destroy leaves nothing", async () => {
     monitor.end();
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
     report(
       "machine-loss",
       file,

@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { buildShippedFile, CLUSTER } from "../lab/cluster";
-import { useRunWith } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRunWith } from "../lab/run";
 import type { ClusterClient } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
 import { expectApply, listErrors } from "./support/apply";
@@ -109,8 +108,7 @@ describe("manifests follow the cluster file, keep edits, and can be handed over"
   });
 
   step("a destroy leaves nothing behind", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 
   afterAll(() => {

@@ -2,7 +2,7 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import { buildImageConfig, CLUSTER } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
 import { type Applied, expectApply } from "./support/apply";
@@ -63,8 +63,8 @@ describe("a Service stays available while twelve workers are upgraded", () => {
     });
   }
 
-  step("the cluster is destroyed, and the report is written", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
     report(
       "many-workers",
       file,

@@ -7,7 +7,7 @@ import { DEFAULT_VERSIONS, listUpgradeNotes, NEW_CLUSTERS } from "../../construc
 import { CONTROL_PLANES, NODES } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
 import { OPERATOR } from "../lab/project";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
@@ -149,8 +149,8 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     await run.first.expectNoDiff();
   });
 
-  step("the cluster is destroyed, and the report is written", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
     report(
       "minors",
       file,

@@ -3,9 +3,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { buildImageConfig, CLUSTER, readMirrorPatch } from "../lab/cluster";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { readPublicOutputs, search } from "../lab/secrets";
-import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady, type Node } from "../support/kubernetes";
 import { parseMachineConfig, readUserData, listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -108,8 +107,7 @@ describe("nodes use the services of their environment, and control planes run wo
 
   step("a plan shows no changes, and a destroy leaves nothing behind", async () => {
     await run.first.expectNoDiff();
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 
   scenario.record(() => {

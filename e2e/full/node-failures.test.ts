@@ -1,7 +1,6 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
 import { expectApply } from "./support/apply";
@@ -83,7 +82,6 @@ describe("node failures time out with a reason, and the next apply resumes", () 
   });
 
   step("a destroy leaves nothing behind", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 });

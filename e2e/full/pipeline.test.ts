@@ -5,6 +5,7 @@ import { CLUSTER, getFqdn } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { STATE_KEY } from "../lab/state";
 import { ClusterClient, isReady } from "../support/kubernetes";
+import { takeInventory } from "../support/inventory";
 import { createScenario } from "../support/scenario";
 import { Forge, type Job } from "./support/forge";
 import { report } from "./support/report";
@@ -157,7 +158,7 @@ describe("a pipeline works with a fresh clone for each job", () => {
     ]);
   });
 
-  step("the job logs contain no cluster secret, age key or SSH key, and the destroy succeeds", async () => {
+  step("the job logs contain no cluster secret, age key or SSH key, and a destroy leaves nothing", async () => {
     const secrets = textOf(applied, join("talosconfig", CLUSTER, "secrets.yaml"));
     const { SOPS_AGE_KEY = "", SSH_PRIVATE_KEY = "" } = forge.secrets;
     const keys =
@@ -166,6 +167,7 @@ describe("a pipeline works with a fresh clone for each job", () => {
     const log = readFileSync(run.project.commands.log, "utf8");
     expect([SOPS_AGE_KEY, SSH_PRIVATE_KEY, ...keys].filter((key) => log.includes(key))).toHaveLength(0);
     await tofu("destroy", "-no-color", "-input=false", "-auto-approve");
+    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
     report(
       "pipeline",
       file,

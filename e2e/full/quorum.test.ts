@@ -3,8 +3,7 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { plan } from "../edits/plan";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER, CONTROL_PLANES, NODES, WORKERS } from "../lab/cluster";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, getInternalAddress } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -125,8 +124,7 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
   });
 
   step("a destroy leaves nothing behind", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
     report("quorum", file, "A cluster of three control planes and two workers that commit c3bdb107 has applied.", {
       head: ["change", "s", "result"],
       rows,

@@ -3,8 +3,7 @@ import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { buildShippedFile, CLUSTER, WORKERS } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
-import { useRunWith } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRunWith } from "../lab/run";
 import type { ClusterClient } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -195,8 +194,7 @@ describe("Services get addresses on a cloud without Octavia", () => {
   step("a destroy leaves nothing behind, even with reserved Service addresses", async () => {
     await run.first.synth(file);
     await expectApply(run.project, run.first);
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
     report(
       "service-addresses",
       file,

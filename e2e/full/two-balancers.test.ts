@@ -1,8 +1,7 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { CLUSTER } from "../lab/cluster";
 import { OPERATOR } from "../lab/project";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
@@ -109,11 +108,10 @@ describe("two load balancers share a virtual address", () => {
 
   step("a destroy leaves nothing", async () => {
     monitor.end();
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   });
 
-  check("the results are written to e2e/full/report.md", () => {
+  scenario.record(() => {
     report(
       "two-balancers",
       file,

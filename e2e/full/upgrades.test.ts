@@ -2,7 +2,7 @@ import type { ClusterFile } from "../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import { buildImageConfig, CONTROL_PLANES, NODES } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
-import { useRun } from "../lab/run";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { bumpVersion } from "../lab/versions";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
@@ -161,8 +161,8 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
     await expectHealthy(NEXT, NEXT_KUBERNETES);
   });
 
-  step("the cluster is destroyed, and the report is written", async () => {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+  step("a destroy leaves nothing behind", async () => {
+    await destroyAndExpectEmpty(run);
     const head = ["moment", "killed", "apply took", "what happened"];
     report(
       "upgrades",

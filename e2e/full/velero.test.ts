@@ -117,8 +117,9 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
     expect(await checksums()).toEqual(written);
   });
 
-  step("the cluster is destroyed, and the report is written", async () => {
+  step("a destroy leaves nothing behind", async () => {
     await run.first.tofu("destroy", "-input=false", "-auto-approve");
+    expect(await takeInventory(run.project.cloud)).toEqual(before);
     report(
       "velero",
       file,

@@ -3,8 +3,7 @@ import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { type Schematic, schematicId } from "../../constructs/machine/schematic";
 import { CLUSTER } from "../lab/cluster";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
+import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type Server, listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
@@ -206,7 +205,6 @@ describe("a Talos that boots from its image, in a virtual machine", () => {
   }
 
   async function destroy(): Promise<void> {
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+    await destroyAndExpectEmpty(run);
   }
 });

@@ -26,6 +26,12 @@ const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 /** The lab builds last what belongs to Cilium, which is the default. */
 const hasCilium = ({ cni }: Partial<ClusterFile>): boolean => (cni?.kind ?? "cilium") === "cilium";
 
+/** Destroys the cluster of the first checkout, and expects the cloud to have only what it had before. */
+export async function destroyAndExpectEmpty({ first, project, before }: Run<unknown>): Promise<void> {
+  await first.tofu("destroy", "-input=false", "-auto-approve");
+  expect(await takeInventory(project.cloud)).toEqual(before);
+}
+
 /** Gives a scenario a project of its own, and takes it away at the end; what is returned is filled by the first step. */
 export const useRun = (scenario: Scenario): Run => useRunWith(buildClusterFile, scenario);
 
