@@ -29,6 +29,7 @@ trap 'rm -rf "$copy"' EXIT
 git archive HEAD | tar -x -C "$copy"
 cd "$copy"
 npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
+must "some scenarios have not passed with this code; npm run scenarios -- --run runs them" npm run --silent scenarios
 npm pkg delete private
 # Provenance ties the package to the repository whose workflow made it, and npm compares the two.
 [ -z "${GITHUB_REPOSITORY:-}" ] || npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"

@@ -12,7 +12,8 @@ const scripts = Object.keys((JSON.parse(read("package.json")) as { scripts: Reco
 
 /** `npm run e2e:full`, or what npm calls by a shorter name. */
 const formatInvocation = (script: string) =>
-  ({ test: "npm test", prepack: "`prepack`", postpack: "`postpack`", prepare: "`prepare`" })[script] ?? `npm run ${script}`;
+  ({ test: "npm test", prepack: "`prepack`", postpack: "`postpack`", prepare: "`prepare`" })[script] ??
+  `npm run ${script}`;
 
 /** Code blocks of a page in one language. */
 const listCodeBlocks = (file: string, language: string): readonly string[] =>

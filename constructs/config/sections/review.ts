@@ -28,13 +28,10 @@ const allow = z
     description: "Names, as the refusal prints them. Remove them after the apply.",
   });
 
-const schema = z
-  .strictObject({ allow })
-  .prefault({})
-  .meta({
-    id: "Review",
-    description: "Changes that the commands review, plan and apply accept. tofu apply ignores it.",
-  });
+const schema = z.strictObject({ allow }).prefault({}).meta({
+  id: "Review",
+  description: "Changes that the commands review, plan and apply accept. tofu apply ignores it.",
+});
 
 /** Exceptions for the review of a plan. */
 export const review = section({

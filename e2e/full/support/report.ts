@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { resolveVersions } from "../../lab/versions";
+import { hashProgram } from "../../results/record";
 
 const ROOT = join(__dirname, "..", "..", "..");
 const FILE = join(ROOT, "e2e", "full", "report.md");
@@ -93,7 +94,7 @@ export function report(
 /** How to measure a chapter again, and with which versions this was measured: chapters are of different days. */
 function describeMeasurement(test: string, file: ClusterFile): string {
   const { talos, kubernetes, tofu, openstack } = resolveVersions(file);
-  return `Measured by \`npm run e2e:full -- ${test}\`, with Talos ${talos}, Kubernetes ${kubernetes}, OpenTofu ${tofu}, OpenStack provider ${openstack}.`;
+  return `Measured by \`npm run e2e:full -- ${test}\`, with Talos ${talos}, Kubernetes ${kubernetes}, OpenTofu ${tofu}, OpenStack provider ${openstack}, and the code ${hashProgram(ROOT)}.`;
 }
 
 /** What the file holds already, by title. */
@@ -110,7 +111,7 @@ function read(): Map<string, string> {
 
 const PREFACE = [
   "# What the long end-to-end tests measured",
-  "Written by `npm run e2e:full`, which applies clusters to the lab, an OpenStack on one machine with two cores; [What is tested where](../../docs/tested.md) says what is real in it. Times depend on the machine; what happens does not.",
+  "Written by `npm run e2e:full`, which applies clusters to the lab, an OpenStack on one machine with two cores; [What is tested where](../../docs/tested.md) says what is real in it. Times depend on the machine; what happens does not. A chapter names the code that it ran with, as the [results](../results.md) do; one that names none is of an earlier program.",
 ].join("\n\n");
 
 /** A table in Markdown; prettier aligns it. */

@@ -1,0 +1,79 @@
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { getStatuses } from "../../e2e/results/record";
+import { type FileResult, ResultReporter } from "../../e2e/results/reporter";
+
+const [SHORT, LONG] = ["e2e/cluster.test.ts", "e2e/full/cluster.test.ts"];
+const SOURCES = ["constructs/a/b.ts", "steps/a.ts", "runtime/a.ts", "bin/a.ts", "patches/a.yaml", "manifests/a.yaml"];
+let root: string;
+
+function write(file: string, text = "edited") {
+  mkdirSync(dirname(join(root, file)), { recursive: true });
+  writeFileSync(join(root, file), text);
+}
+
+function run(scenario: string, result: Partial<FileResult> = {}, editedMeanwhile?: string) {
+  const [reporter, path] = [new ResultReporter({ rootDir: root }), join(root, scenario)];
+  reporter.onTestFileStart({ path });
+  if (editedMeanwhile !== undefined) write(editedMeanwhile);
+  reporter.onTestFileResult({ path }, { numPassingTests: 3, numFailingTests: 0, numPendingTests: 0, ...result });
+}
+
+const listStatuses = () => [...getStatuses(root).values()];
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "scenarios-"));
+  for (const file of [SHORT, LONG, "main.ts", "startup.ts", ...SOURCES]) write(file, "");
+});
+afterEach(() => {
+  rmSync(root, { recursive: true });
+});
+
+test("a run records its own scenario, and keeps the results of the others", () => {
+  run(LONG);
+  expect(listStatuses()).toEqual(["not run", "passed"]);
+  run(SHORT);
+  expect(listStatuses()).toEqual(["passed", "passed"]);
+});
+
+test.each([
+  ["a failed test", { numFailingTests: 1 }],
+  ["an error outside of its tests", { testExecError: { message: "afterAll" } }],
+  ["no test", { numPassingTests: 0 }],
+])("a run with %s replaces an earlier pass by a failure", (_, result) => {
+  run(SHORT);
+  run(SHORT, result);
+  expect(listStatuses()).toEqual(["failed", "not run"]);
+});
+
+test("a run of only some tests of a scenario is not recorded", () => {
+  run(SHORT, { numPendingTests: 1 });
+  expect(listStatuses()).toEqual(["not run", "not run"]);
+});
+
+test("a run during which the program was edited is not recorded", () => {
+  run(SHORT, {}, "steps/a.ts");
+  expect(listStatuses()).toEqual(["not run", "not run"]);
+});
+
+test.each([...SOURCES, "main.ts", "steps/new.ts", SHORT])("an edit of %s makes a result stale", (file) => {
+  run(SHORT);
+  write(file);
+  expect(listStatuses()).toEqual(["stale", "not run"]);
+});
+
+test("a renamed file of the program makes a result stale", () => {
+  run(SHORT);
+  renameSync(join(root, "steps/a.ts"), join(root, "steps/b.ts"));
+  expect(listStatuses()).toEqual(["stale", "not run"]);
+});
+
+test.each(["constructs/README.md", "docs/start.md", "bin/.DS_Store", LONG])(
+  "an edit of %s leaves a result valid",
+  (file) => {
+    run(SHORT);
+    write(file);
+    expect(listStatuses()).toEqual(["passed", "not run"]);
+  },
+);
