@@ -80,7 +80,7 @@ export const PINS: Readonly<Record<string, Pin>> = {
       createPlace("lab/lib/settings.sh", (version) => `TALOS_VERSION=${version} `),
       createPlace("examples/pipelines/tools.sh", (version) => `TALOS=${version}`),
       createPlace("examples/lab/cluster.yaml", (version) => `talos-${version}`),
-      createPlace("docs/start.md", (version) => `Talos ${version}`),
+      createPlace("docs/compose.md", (version) => `talos: { version: "${version}" }`),
       createPlace("cluster.yaml", (version) => `talos: { version: ${version} }`),
       createPlace("README.md", (version) => `talos: { version: ${version} }`),
       ...listFixturePlaces("for example"),
@@ -94,7 +94,7 @@ export const PINS: Readonly<Record<string, Pin>> = {
     places: [
       createPlace(RELEASES, (version) => `kubernetes: "${version}" } as const`),
       createPlace("lab/lib/settings.sh", (version) => ` KUBERNETES_VERSION=${version}\n`),
-      createPlace("docs/start.md", (version) => `Kubernetes ${version}`),
+      createPlace("docs/compose.md", (version) => `kubernetes: { version: "${version}" }`),
       createPlace("examples/pipelines/tools.sh", (version) => `KUBERNETES=${version}`),
       createPlace("cluster.yaml", (version) => `kubernetes: { version: ${version} }`),
       createPlace("README.md", (version) => `kubernetes: { version: ${version} }`),

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { syncPins, type Files, readPinnedVersion, PINS, repin } from "../../tools/pins";
+import { type Files, PINS, readPinnedVersion, repin, syncPins } from "../../tools/pins";
 import { ROOT } from "../support/root";
 
 /** The files of the repository; what is written stays here. */
@@ -54,7 +54,7 @@ test("a version change in releases.ts is propagated to all other files that pin 
   );
   expect(syncPins(files)).toEqual(["talos", "kubernetes"]);
   expect(files.read("lab/lib/settings.sh")).toContain("TALOS_VERSION=v1.14.70 KUBERNETES_VERSION=v1.37.70\n");
-  expect(files.read("docs/start.md")).toContain("Talos v1.14.70");
+  expect(files.read("docs/compose.md")).toContain('talos: { version: "v1.14.70" }');
   expect(syncPins(files)).toEqual([]);
 });
 
