@@ -14,17 +14,17 @@ import { good } from "./config/good";
 import { buildPool } from "./support/clusters";
 import { findSchemaProblems } from "./support/provider-schema";
 import {
-  listAddresses,
-  findAll,
   buildFile,
-  resolveTestConfig,
+  createApp,
+  findAll,
+  findOnly,
   getBlockName,
   getStepInput,
+  listAddresses,
   loadConfigAt,
-  createApp,
-  findOnly,
   readLocal,
   resolve,
+  resolveTestConfig,
   type StackJson,
   synth,
   synthCluster,
@@ -37,7 +37,17 @@ test("TalosCluster creates no provider, backend, variable or output", () => {
   const json = synth((stack) => {
     new TalosCluster(stack, "cluster", { config: loadConfigAt("cluster.yaml") });
   });
-  expect(Object.keys(json).sort()).toEqual(["check", "data", "import", "locals", "moved", "removed", "resource"]);
+  expect(Object.keys(json).sort()).toEqual([
+    "check",
+    "data",
+    "import",
+    "locals",
+    "moved",
+    "removed",
+    "resource",
+    "terraform",
+  ]);
+  expect(json).toHaveProperty("terraform", { required_version: ">= 1.12.0" });
 });
 
 test("the bootstrap step gets the address of the cluster's marker resource", () => {

@@ -32,7 +32,7 @@ print(s.makefile().read())" | grep -q "^kubernetes-api,${STOPPED},.*,DOWN," && e
 
 describe("traffic through the load balancer continues during changes", () => {
   const scenario = createScenario();
-  const { step, check } = scenario;
+  const { step } = scenario;
   const run = useRun(scenario);
   const held: (string | number)[][] = [];
   const failover: (string | number)[][] = [];
