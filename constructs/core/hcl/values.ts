@@ -61,7 +61,7 @@ function renderKey(key: string, syntax: Syntax): string {
 function renderText(text: string, syntax: Syntax): string {
   if (syntax === "literal" || syntax === "requirement") return quoteLiteral(text);
   const [before, expression = "", ...after] = splitTemplate(text);
-  const isExpression = before === "" && after.join("") === "" && /^\$\{(?!~).*[^~\n]\}$/.test(expression);
+  const isExpression = before === "" && after.join("") === "" && /^\$\{(?!~)[^\r\n]*[^~\n]\}$/.test(expression);
   if (isExpression) return expression.slice(2, -1).trim();
   return syntax === "reference" ? text : quoteTemplate(text);
 }
