@@ -20,11 +20,11 @@ export function addLanguageStack(app: App): void {
     description: "${literal}\n",
     validation: [{ condition: "${length(var.texts.list) > 0}", errorMessage: "Has ${length(var.texts.list)}." }],
   });
-  new TerraformOutput(stack, "all", { value: texts.value, description: "%{literal}" });
+  new TerraformOutput(stack, "all", { value: texts.value as unknown, description: "%{literal}" });
   const addresses = TerraformIterator.fromList(["10.0.0.5", "10.0.0.6"]);
   const port = new NetworkingPortV2(stack, "port", {
     networkId,
-    allowedAddressPairs: addresses.dynamic({ ip_address: addresses.value }),
+    allowedAddressPairs: addresses.dynamic({ ip_address: addresses.value as unknown }),
     binding: { vnicType: "normal" },
     extraDhcpOption: [],
     securityGroupIds: [],
