@@ -58,6 +58,8 @@ step() { # NAME SCRIPT
 
 up() {
   check_machine
+  command -v micromamba >/dev/null ||
+    die "the lab takes the provider null from conda-forge: install micromamba (https://mamba.readthedocs.io) first"
   take_turn
   install_sources
   mkdir -p "$LOG"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds what an operator runs, OpenTofu, talosctl, kubectl and rclone, and lays out the providers as a filesystem mirror for
-# OpenTofu. The provider openstack is the newest that Go's module proxy has; the provider null is a stand-in (provider-null).
+# OpenTofu. The provider openstack is the newest that Go's module proxy has; the provider null is conda-forge's.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=../lib/settings.sh
@@ -23,7 +23,16 @@ build kubectl "kubernetes-$minor" k8s.io/kubernetes/cmd/kubectl \
 build rclone rclone . -ldflags "-s -w -X github.com/rclone/rclone/fs.Version=v1.76.0"
 build provider-openstack provider-openstack github.com/terraform-provider-openstack/terraform-provider-openstack/v3 \
   -ldflags "-s -w"
-build provider-null provider-null . -ldflags "-s -w"
+
+# Go's module proxy does not serve it.
+prefix=$CACHE/provider-null-$NULL_PROVIDER_VERSION
+null=$prefix/plugins/registry.terraform.io/hashicorp/null/$NULL_PROVIDER_VERSION/linux_amd64/terraform-provider-null_v$NULL_PROVIDER_VERSION
+if ! cmp -s "$null" "$BIN/provider-null"; then
+  rm -rf "$prefix"
+  micromamba create --yes --quiet --no-deps --override-channels --channel conda-forge --prefix "$prefix" \
+    "terraform-provider-null=$NULL_PROVIDER_VERSION"
+  install "$null" "$BIN/provider-null"
+fi
 
 # Only these on an operator's PATH, not the nodes' programs beside them.
 mkdir -p "$CACHE/tools"
