@@ -5,7 +5,11 @@ import { DEFAULT_VERSIONS } from "../../../constructs/config/releases";
 import { addImage, type LabProject } from "../../lab/project";
 
 /** Commits that count as released, by the format of the state that they write. */
-export const RELEASED = { "state format 1": "d72603a", "state format 2": "60e8eaa" } as const;
+export const RELEASED = {
+  "state format 1": "d72603a",
+  "state format 2": "60e8eaa",
+  "state format 3": "c3bdb107",
+} as const;
 
 const ROOT = join(__dirname, "..", "..", "..");
 
