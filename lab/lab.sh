@@ -11,6 +11,7 @@
 #   cloud-provider
 #               builds OpenStack's cloud controller and Cinder CSI, for clusters that run them
 #   velero      builds Velero, for clusters that back up their volumes
+#   conformance builds Kubernetes' own end-to-end suite, and the images of its tests
 #   releases    builds the other releases of Talos and Kubernetes, to upgrade to or from
 #   vm-image disk|installer SCHEMATIC
 #               makes, as Image Factory does, what a server with lab_machine: talosvm boots or is upgraded with
@@ -133,7 +134,7 @@ case ${1:-up} in
     in_environment "$@"
     ;;
   status) status ;;
-  cilium | velero | releases) add "$1" ;;
+  cilium | conformance | velero | releases) add "$1" ;;
   cloud-provider)
     # The manifests of this checkout say which images it needs. The others are built without its programs.
     export CLOUD_PROVIDER_MANIFESTS=${CLOUD_PROVIDER_MANIFESTS:-$(dirname "$here")/manifests}

@@ -18,9 +18,11 @@ done
 # shellcheck source=edits.sh
 . "$GO_MODULES/edits.sh"
 
+# With AS_TEST, the program is made of the tests of the package.
 build() { # PROGRAM MODULE PACKAGE FLAG...
-  local program=$1 module=$2 package=$3 began=$SECONDS key modfile
+  local program=$1 module=$2 package=$3 began=$SECONDS key modfile command=(build)
   shift 3
+  [ -z "${AS_TEST:-}" ] || command=(test -c -vet=off)
   key=$(build_key "$module" "$package" "$@")
   [ ! -x "$BIN/$program" ] || [ "$(cat "$BIN/.$program.key" 2>/dev/null)" != "$key" ] || return 0
   say "building $program"
@@ -28,7 +30,7 @@ build() { # PROGRAM MODULE PACKAGE FLAG...
   modfile=$(edited_modfile "$module") || die "the sources of $program cannot be prepared; the log is $LOG/build.log"
   # The machine has memory to spare while no cluster runs.
   (cd "$GO_MODULES/$module" && GOGC=400 nice -n 5 \
-    go build -modfile "$modfile" -trimpath "${COMPILER_FLAGS[@]}" "$@" -o "$BIN/.$program.new" "$package") \
+    go "${command[@]}" -modfile "$modfile" -trimpath "${COMPILER_FLAGS[@]}" "$@" -o "$BIN/.$program.new" "$package") \
     >>"$LOG/build.log" 2>&1 || {
     tail -n 20 "$LOG/build.log" >&2
     die "$program cannot be built; the whole log is $LOG/build.log"

@@ -49,3 +49,18 @@ debian_mirror() {
   mirror=${DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' | head -n 1)}
   printf '%s\n' "${mirror%/}"
 }
+
+# A file system of Debian with these packages, unless the folder has one.
+make_debian() { # FOLDER PACKAGE,...
+  local log=$LOG/debootstrap.log
+  [ ! -e "$1.done" ] || return 0
+  say "building a file system of Debian, about 45 s"
+  rm -rf "$1"
+  mkdir -p "$1"
+  nice debootstrap --variant=minbase --include="$2" bookworm "$1" "$(debian_mirror)" >"$log" 2>&1 || {
+    tail -n 5 "$log"
+    die "debootstrap failed; the whole log is $log"
+  }
+  rm -rf "$1"/var/cache/apt/archives/*.deb "$1"/var/lib/apt/lists/* "$1"/usr/share/{doc,man,locale}
+  : >"$1.done"
+}

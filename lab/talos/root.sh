@@ -26,17 +26,7 @@ debian=$CACHE/roots/debian-$(printf '%s\n' "$packages" "$mirror" | short_hash)
 root=$CACHE/roots/talos-$({ cat "$0" "${keys[@]}" && printf '%s\n' "$version"; } | short_hash)
 
 make_root() {
-  mkdir -p "$CACHE/roots"
-  if [ ! -e "$debian.done" ]; then
-    say "building the file system below it, about 45 s"
-    rm -rf "$debian"
-    nice debootstrap --variant=minbase --include="$packages" bookworm "$debian" "$mirror" >"$LOG/talos-root.log" 2>&1 || {
-      tail -n 5 "$LOG/talos-root.log"
-      die "debootstrap failed; the whole log is $LOG/talos-root.log"
-    }
-    rm -rf "$debian"/var/cache/apt/archives/*.deb "$debian"/var/lib/apt/lists/* "$debian"/usr/share/{doc,man,locale}
-    : >"$debian.done"
-  fi
+  make_debian "$debian" "$packages"
   rm -rf "$root"
   cp -a "$debian" "$root"
 
