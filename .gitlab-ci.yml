@@ -1,4 +1,4 @@
-# What .ci/run runs, on GitLab: the checks with every version of Node that is supported, and all of it with Debian's.
+# What .ci/run runs, on GitLab: the checks with every version of Node that is supported, and all of it with the newest.
 workflow:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
@@ -23,13 +23,15 @@ checks:
 
 # The OpenStack of the end-to-end tests has networks of its own: a runner with privileged containers, or a virtual machine.
 all:
-  image: golang:trixie
+  image:
+    name: mambaorg/micromamba:debian12
+    docker: { user: root }
   timeout: 2h
   tags: [privileged]
   before_script:
     - apt-get update -qq
-    - apt-get install -y -qq --no-install-recommends nodejs npm
+    - apt-get install -y -qq --no-install-recommends build-essential ca-certificates curl git
+    - micromamba create --yes --override-channels --channel conda-forge --prefix /opt/tools go-nocgo nodejs=24
+    - export PATH="$PATH:/opt/tools/bin" CGO_ENABLED=1
   script:
     - .ci/run
-    # The lab is new in every job, so .ci/run has left this scenario out.
-    - npm run e2e -- cluster

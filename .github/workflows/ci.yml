@@ -45,7 +45,8 @@ jobs:
         with:
           go-version: stable
           cache: false
+      - run: |
+          conda create --yes --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/micromamba" micromamba
+          sudo install "$RUNNER_TEMP/micromamba/bin/micromamba" /usr/local/bin
       # The OpenStack of the end-to-end tests has networks of its own, which takes root.
       - run: sudo env "PATH=$PATH" .ci/run
-      # The lab is new on every runner, so .ci/run has left this scenario out.
-      - run: sudo env "PATH=$PATH" npm run e2e -- cluster

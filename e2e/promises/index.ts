@@ -12,10 +12,11 @@ export function registerWorkloadChecks(
   scenario: Scenario,
   context: () => WorkloadContext,
   project: () => LabProject,
+  { hasPolicies } = { hasPolicies: true },
 ): void {
   startPods(scenario, context);
   registerKubeletChecks(scenario, context);
-  registerNetworkChecks(scenario, context, project);
+  registerNetworkChecks(scenario, context, project, hasPolicies);
   registerConfinementChecks(scenario, context, project);
   registerAuditChecks(scenario, context, project);
   registerTalosAccessChecks(scenario, context, project);

@@ -14,6 +14,7 @@ export function registerNetworkChecks(
   { check }: Scenario,
   context: () => WorkloadContext,
   project: () => LabProject,
+  hasPolicies: boolean,
 ): void {
   const inPod = (...command: string[]) => context().client.kubectl("exec", "client", "--", ...command);
   // The busybox of the lab ends in a fault when its wget has a time limit, and its nc limits only the connecting.
@@ -27,26 +28,28 @@ export function registerNetworkChecks(
     expect(await get(own, NODE_PORT)).toContain("it works");
   });
 
-  check("a deny-all NetworkPolicy blocks traffic from another node until it is deleted", async () => {
-    const { client, directory } = context();
-    const policy = join(directory, "policy.json");
-    const spec = { podSelector: { matchLabels: { app: "web" } }, policyTypes: ["Ingress"] };
-    const kind = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed" } };
-    writeFileSync(policy, JSON.stringify({ ...kind, spec }));
-    const answers = () =>
-      get("web.default.svc.cluster.local", 80).then(
-        (text) => text.includes("it works"),
-        () => false,
-      );
-    await client.kubectl("apply", "-f", policy);
-    try {
-      await waitUntil("the policy to deny", 30, async () => !(await answers()) || undefined);
-    } finally {
-      // The checks after this one need the Service.
-      await client.kubectl("delete", "-f", policy);
-    }
-    await waitUntil("the Service to answer again", 30, async () => (await answers()) || undefined);
-  });
+  // Flannel does not enforce them.
+  if (hasPolicies)
+    check("a deny-all NetworkPolicy blocks traffic from another node until it is deleted", async () => {
+      const { client, directory } = context();
+      const policy = join(directory, "policy.json");
+      const spec = { podSelector: { matchLabels: { app: "web" } }, policyTypes: ["Ingress"] };
+      const kind = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed" } };
+      writeFileSync(policy, JSON.stringify({ ...kind, spec }));
+      const answers = () =>
+        get("web.default.svc.cluster.local", 80).then(
+          (text) => text.includes("it works"),
+          () => false,
+        );
+      await client.kubectl("apply", "-f", policy);
+      try {
+        await waitUntil("the policy to deny", 30, async () => !(await answers()) || undefined);
+      } finally {
+        // The checks after this one need the Service.
+        await client.kubectl("delete", "-f", policy);
+      }
+      await waitUntil("the Service to answer again", 30, async () => (await answers()) || undefined);
+    });
 
   check("a node port that is in no access list is open on the node, and closed from outside", async () => {
     const ids = await listServers(project().cloud);
