@@ -1,7 +1,7 @@
 import { cpSync } from "node:fs";
 import { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
-import { registerCloudProviderTests } from "./support/cloud-provider";
+import { registerCloudProviderTests } from "./parts/cloud-provider";
 import { checkOutRelease, RELEASED } from "./support/releases";
 
 const COMMIT = RELEASED["state format 2"];

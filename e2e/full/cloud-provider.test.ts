@@ -1,4 +1,4 @@
-import { registerCloudProviderTests } from "./support/cloud-provider";
+import { registerCloudProviderTests } from "./parts/cloud-provider";
 
 describe("volumes and load balancers work in a new cluster", () => {
   registerCloudProviderTests({

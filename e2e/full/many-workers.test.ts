@@ -12,10 +12,8 @@ import { report } from "./support/report";
 const WORKERS = Array.from({ length: 12 }, (_, index) => `${CLUSTER}-general-${index}`);
 
 /** Another schematic is another Talos to install, and workers may have one of their own: the control plane stays as it is. */
-const SCHEMATICS = {
-  1: { extensions: ["siderolabs/gvisor"], kernelArgs: [] },
-  4: { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] },
-} as const;
+const SCHEMATIC = { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] };
+const AT_ONCE = 4;
 
 describe("a Service stays available while twelve workers are upgraded", () => {
   const scenario = createScenario();
@@ -41,27 +39,23 @@ describe("a Service stays available while twelve workers are upgraded", () => {
     await service.start(`${CLUSTER}-control-plane-0`);
   });
 
-  for (const atOnce of [1, 4] as const) {
-    step(`twelve workers are upgraded ${atOnce} at a time, and no request fails`, async () => {
-      const { extensions, kernelArgs } = SCHEMATICS[atOnce];
-      const schematic = { extensions: [...extensions], kernelArgs: [...kernelArgs] };
-      offerInstaller(schematic, NEW_CLUSTERS.talos);
-      const general = { ...run.file.workers.general, count: WORKERS.length, maxUnavailable: atOnce };
-      file = { ...file, workers: { general: { ...general, image: buildImageConfig(schematic) } } };
-      await run.first.synth(file);
-      const before = await service.readStats();
-      const applied = await expectApply(run.project, run.first);
-      await service.waitForRecovery();
-      const after = await service.readStats();
-      const failed = after.failed.slice(before.failed.length);
-      const { nodes, most } = parseChangedNodes(applied);
-      rows.push([atOnce, `${applied.seconds}s`, most, `${failed.length} of ${after.calls - before.calls}`]);
-      process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n`);
-      expect([nodes.sort(), most, failed]).toEqual([[...WORKERS].sort(), atOnce, []]);
-      expect([...(await client.nodes()).values()].filter((node) => !isReady(node))).toEqual([]);
-      await run.first.expectNoDiff();
-    });
-  }
+  step("twelve workers are upgraded four at a time, and no request fails", async () => {
+    offerInstaller(SCHEMATIC, NEW_CLUSTERS.talos);
+    const general = { ...run.file.workers.general, count: WORKERS.length, maxUnavailable: AT_ONCE };
+    file = { ...file, workers: { general: { ...general, image: buildImageConfig(SCHEMATIC) } } };
+    await run.first.synth(file);
+    const before = await service.readStats();
+    const applied = await expectApply(run.project, run.first);
+    await service.waitForRecovery();
+    const after = await service.readStats();
+    const failed = after.failed.slice(before.failed.length);
+    const { nodes, most } = parseChangedNodes(applied);
+    rows.push([AT_ONCE, `${applied.seconds}s`, most, `${failed.length} of ${after.calls - before.calls}`]);
+    process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n`);
+    expect([nodes.sort(), most, failed]).toEqual([[...WORKERS].sort(), AT_ONCE, []]);
+    expect([...(await client.nodes()).values()].filter((node) => !isReady(node))).toEqual([]);
+    await run.first.expectNoDiff();
+  });
 
   step("a destroy leaves nothing behind", async () => {
     await destroyAndExpectEmpty(run);

@@ -13,6 +13,7 @@ import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { type Applied, expectApply } from "./support/apply";
 import { BootWatch } from "./support/boots";
+import { describeCrashes } from "./support/crashes";
 import { createFreshRunner } from "./support/fresh-runner";
 import { killApply, unlock } from "./support/kill";
 import { listObjects, makeObjects } from "./support/objects";
@@ -32,6 +33,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
   const { step } = scenario;
   const run = useRun(scenario);
   const rows: (string | number)[][] = [];
+  const failures: string[] = [];
   let old: ClusterFile;
   let file: ClusterFile;
   let client: ClusterClient;
@@ -64,6 +66,8 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     const { calls, failed } = await requests.end();
     rows.push([what, victim, `${seconds}s`, `${failed.length} of ${calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
+    if (failed.length > 0) process.stderr.write(await describeCrashes(client));
+    failures.push(...failed);
   };
   const fresh = () => createFreshRunner(run, `runner-${runners++}`, file);
   const killAt = async (line: string) => {
@@ -147,6 +151,10 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     await expectAll(NEW, NEW_KUBERNETES);
     await run.first.synth(file);
     await run.first.expectNoDiff();
+  });
+
+  scenario.check("no request through the load balancer fails during the minor upgrades and the rollback", () => {
+    expect(failures).toEqual([]);
   });
 
   step("a destroy leaves nothing behind", async () => {

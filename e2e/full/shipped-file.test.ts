@@ -3,17 +3,22 @@ import { OPERATOR } from "../lab/project";
 import { useRunWith } from "../lab/run";
 import { type Inventory, takeInventory } from "../support/inventory";
 import { createScenario } from "../support/scenario";
+import { buildSuite, registerConformanceTests } from "./parts/conformance";
 import { expectApply } from "./support/apply";
 import { createExistingNetwork } from "./support/existing-network";
 import { findClusterSubnet, makeService } from "./support/made-by-kubernetes";
-import { report, secondsSince } from "./support/report";
+import { report, secondsSince, type Table } from "./support/report";
+import { buildTimeline } from "./support/timeline";
 
-describe("the shipped file leaves another installer's cluster of the same name alone", () => {
+describe("the shipped file gives a conformant cluster, and leaves another installer's cluster of the same name alone", () => {
   const scenario = createScenario();
   const { step, check } = scenario;
   const run = useRunWith(buildShippedFile, scenario);
   const rows: (string | number)[][] = [];
   let before: Inventory;
+  let timeline: Table;
+
+  step("the lab has built Kubernetes' end-to-end suite", buildSuite);
 
   step("the lab is set up with a load balancer of an unrelated cluster that has the same name", async () => {
     const { cloud } = run.project;
@@ -24,7 +29,10 @@ describe("the shipped file leaves another installer's cluster of the same name a
 
   step("one apply brings up the cluster of the shipped cluster.yaml", async () => {
     await run.first.prepare(run.file);
-    rows.push(["the first apply", (await expectApply(run.project, run.first)).seconds]);
+    const start = Date.now();
+    const applied = await expectApply(run.project, run.first);
+    rows.push(["the first apply", applied.seconds]);
+    timeline = buildTimeline(applied, start);
   });
 
   check("npm run check finds that the shipped cluster works", async () => {
@@ -33,6 +41,8 @@ describe("the shipped file leaves another installer's cluster of the same name a
     rows.push(["`npm run check`", secondsSince(start)]);
     expect(text).toMatch(new RegExp(`^${CLUSTER} +works`, "m"));
   });
+
+  registerConformanceTests(scenario, run);
 
   step(
     "a destroy deletes the load balancer of its own Service, but not that of a cluster with the same name",
@@ -51,11 +61,14 @@ describe("the shipped file leaves another installer's cluster of the same name a
     },
   );
 
-  afterAll(() => {
-    if (!scenario.passed()) return;
-    report("shipped-file", run.file, "`cluster.yaml` with the names of the lab's cloud.", {
-      head: ["what", "s"],
-      rows,
-    });
+  scenario.record(() => {
+    report(
+      "shipped-file",
+      run.file,
+      "`cluster.yaml` with the names of the lab's cloud: three control planes, two workers, Cilium.",
+      { head: ["what", "s"], rows },
+      "The first apply. Each line begins where the one before ends; much else happens at the same time.",
+      timeline,
+    );
   });
 });

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import type { Checkout } from "../../lab/checkout";
-import { waitForExit } from "../../support/commands";
 import type { LabProject } from "../../lab/project";
+import { waitForExit } from "../../support/commands";
 
 /** A line that tofu printed, and when. */
 export interface Line {
@@ -24,7 +24,7 @@ export type Watcher = (line: Line, tofu: ChildProcess) => void;
 /** Applies, in a session of its own so that all it starts can be ended with it, and shows each line to a watcher. */
 export async function apply(
   project: LabProject,
-  checkout: Checkout,
+  checkout: Pick<Checkout, "stack">,
   options: readonly string[] = [],
   watcher: Watcher = () => undefined,
   env: NodeJS.ProcessEnv = {},

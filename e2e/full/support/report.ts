@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { resolveVersions } from "../../lab/versions";
 import { hashProgram } from "../../results/record";
@@ -8,9 +8,8 @@ import { hashProgram } from "../../results/record";
 const ROOT = join(__dirname, "..", "..", "..");
 const FILE = join(ROOT, "e2e", "full", "report.md");
 
-/** The chapters of the report in their order, and the test that measures each. */
+/** The chapters of the report in their order. */
 const CHAPTERS = {
-  "first-apply": "A first apply",
   factory: "Failures of Image Factory",
   interruption: "Interruption",
   keys: "Keys",
@@ -21,12 +20,12 @@ const CHAPTERS = {
   "two-balancers": "Two load balancers",
   "machine-loss": "The loss of a machine",
   rollout: "Rollout",
-  "fresh-runners": "Rollout by fresh runners",
   upgrades: "Upgrades",
   minors: "From one minor version to the next",
   "many-workers": "Many workers",
   departures: "Nodes that leave, and that get new servers",
   "shipped-file": "The shipped file, beside a cluster of the same name",
+  conformance: "Kubernetes' conformance tests",
   quorum: "A majority through late calls",
   "kills-and-rotation": "A majority through kills, and a rotation",
   backup: "Backup and restore",
@@ -68,16 +67,16 @@ export interface Table {
  * @param file - says the versions that ran
  */
 export function report(
-  test: keyof typeof CHAPTERS,
+  chapter: keyof typeof CHAPTERS,
   file: ClusterFile,
   intro: string,
   ...parts: readonly (Table | string)[]
 ): void {
   const chapters = read();
   chapters.set(
-    CHAPTERS[test],
+    CHAPTERS[chapter],
     [
-      describeMeasurement(test, file),
+      describeMeasurement(file),
       intro,
       ...parts.map((part) => (typeof part === "string" ? part : formatTable(part))),
     ].join("\n\n"),
@@ -88,13 +87,14 @@ export function report(
   });
   writeFileSync(FILE, `${[PREFACE, ...ordered].join("\n\n")}\n`);
   execFileSync(join(ROOT, "node_modules", ".bin", "prettier"), ["--write", FILE], { cwd: ROOT, stdio: "ignore" });
-  process.stdout.write(`\n## ${CHAPTERS[test]}\n\n${read().get(CHAPTERS[test]) ?? ""}\n`);
+  process.stdout.write(`\n## ${CHAPTERS[chapter]}\n\n${read().get(CHAPTERS[chapter]) ?? ""}\n`);
 }
 
 /** How to measure a chapter again, and with which versions this was measured: chapters are of different days. */
-function describeMeasurement(test: string, file: ClusterFile): string {
+function describeMeasurement(file: ClusterFile): string {
   const { talos, kubernetes, tofu, openstack } = resolveVersions(file);
-  return `Measured by \`npm run e2e:full -- ${test}\`, with Talos ${talos}, Kubernetes ${kubernetes}, OpenTofu ${tofu}, OpenStack provider ${openstack}, and the code ${hashProgram(ROOT)}.`;
+  const scenario = basename(expect.getState().testPath ?? "", ".test.ts");
+  return `Measured by \`npm run e2e:full -- ${scenario}\`, with Talos ${talos}, Kubernetes ${kubernetes}, OpenTofu ${tofu}, OpenStack provider ${openstack}, and the code ${hashProgram(ROOT)}.`;
 }
 
 /** What the file holds already, by title. */

@@ -1,14 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterFile } from "../../constructs/config/cluster";
-import { OPERATOR } from "../lab/project";
-import { destroyAndExpectEmpty, useRun } from "../lab/run";
-import type { ClusterClient } from "../support/kubernetes";
-import { createScenario } from "../support/scenario";
-import { waitUntil } from "../support/wait";
-import { expectApply } from "./support/apply";
-import { addFloatingIp } from "./support/existing-network";
-import { report, secondsSince } from "./support/report";
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { OPERATOR } from "../../lab/project";
+import type { Run } from "../../lab/run";
+import type { ClusterClient } from "../../support/kubernetes";
+import type { Scenario } from "../../support/scenario";
+import { waitUntil } from "../../support/wait";
+import { expectApply } from "../support/apply";
+import { addFloatingIp } from "../support/existing-network";
+import { report, secondsSince } from "../support/report";
 
 interface Check {
   readonly name: string;
@@ -24,10 +24,9 @@ interface Rule {
 
 const noop = () => Promise.resolve();
 
-describe("npm run check finds each fault of a broken cluster", () => {
-  const scenario = createScenario();
+/** Breaks a control plane and a worker in one way at a time for `npm run check`. It leaves them without kube-proxy. */
+export function registerCheckFaults(scenario: Scenario, run: Run): void {
   const { step, check } = scenario;
-  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
@@ -181,8 +180,7 @@ describe("npm run check finds each fault of a broken cluster", () => {
     return [];
   });
 
-  step("a destroy leaves nothing behind", async () => {
-    await destroyAndExpectEmpty(run);
+  scenario.record(() => {
     report("check", file, "A control plane and a worker with Flannel, broken in one way at a time.", {
       head: ["what is broken", "what needs attention", "what is said of it", "seconds"],
       rows,
@@ -202,4 +200,4 @@ describe("npm run check finds each fault of a broken cluster", () => {
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
   }
-});
+}

@@ -12,18 +12,20 @@ import { type LabProject, OPERATOR } from "../../lab/project";
 import { recordVersions } from "../../lab/ran";
 import { useRun } from "../../lab/run";
 import { type Haystack, readPublicOutputs, search } from "../../lab/secrets";
+import { bumpVersion } from "../../lab/versions";
 import { Commands } from "../../support/commands";
 import { type Inventory, takeInventory } from "../../support/inventory";
 import { ClusterClient } from "../../support/kubernetes";
 import { listServers } from "../../support/nova";
 import { createScenario } from "../../support/scenario";
 import { waitUntil } from "../../support/wait";
-import { expectApply } from "./apply";
-import { applyObjects } from "./objects";
-import { report, secondsSince } from "./report";
-import { SteadyRequests } from "./steady-requests";
-import { listVolumes as inCinder } from "./volumes";
-import { makeZones, removeZones, ZONES } from "./zones";
+import { expectApply } from "../support/apply";
+import { describeCrashes } from "../support/crashes";
+import { applyObjects } from "../support/objects";
+import { report, secondsSince } from "../support/report";
+import { SteadyRequests } from "../support/steady-requests";
+import { listVolumes as inCinder } from "../support/volumes";
+import { makeZones, removeZones, ZONES } from "../support/zones";
 
 const LAB = join(__dirname, "..", "..", "..", "lab", "lab.sh");
 const IMAGE = "docker.io/library/busybox:1";
@@ -60,6 +62,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     const { calls, failed } = await requests.end();
     rows.push([what, seconds, `${failed.length} of ${calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
+    if (failed.length > 0) process.stderr.write(await describeCrashes(client));
     return { failed, text };
   };
   /** The cluster file with more keys in each pool. */
@@ -308,20 +311,31 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     seen = [...seen, ...used];
   });
 
-  step("during an upgrade, each worker leaves the load balancer before it reboots", async () => {
+  check("an upgrade of Talos fails no request: each worker leaves the load balancer before it reboots", async () => {
     // Another schematic is another Talos to install, and the only control plane stays as it is.
     const schematic = { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] };
     offerInstaller(schematic, run.file.talos.version);
     file = withPools({ image: buildImageConfig(schematic) });
     await run.first.synth(file);
-    // Requests may fail: Flannel can crash after a reboot, a limit that docs/cloud-provider.md names.
-    const { text } = await applied("three workers are upgraded");
+    const { text, failed } = await applied("three workers are upgraded");
     expect(text).not.toContain("may still send connections");
     const upgraded = text.match(new RegExp(` runs Talos .*${schematicId(schematic)}`, "g"));
     expect(upgraded).toHaveLength(REPLICAS.length);
     await expectData();
     const excluded = await client.kubectl("get", "nodes", "-l", EXCLUDED, "-o", "name");
     expect(excluded.trim()).toBe(`node/${CLUSTER}-control-plane-0`);
+    expect(failed).toEqual([]);
+  });
+
+  check("an upgrade of Kubernetes fails no request, although kube-proxy starts again on every node", async () => {
+    const version = bumpVersion(run.file.kubernetes.version, "patch");
+    file = { ...file, kubernetes: { version } };
+    await run.first.synth(file);
+    const { failed } = await applied("Kubernetes is upgraded");
+    const path = "jsonpath={.items[*].spec.containers[0].image}";
+    const images = await client.kubectl("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-proxy", "-o", path);
+    expect(images.split(" ").filter((image) => image.endsWith(`:${version}`))).toHaveLength(REPLICAS.length + 1);
+    expect(failed).toEqual([]);
   });
 
   step("after credentialsFile is removed, the apply generates application credentials again", async () => {

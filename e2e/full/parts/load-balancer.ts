@@ -1,23 +1,23 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterFile } from "../../constructs/config/cluster";
-import { CONTROL_PLANES } from "../lab/cluster";
-import { OPERATOR } from "../lab/project";
-import { useRun } from "../lab/run";
-import { takeInventory } from "../support/inventory";
-import type { ClusterClient } from "../support/kubernetes";
-import { listServers } from "../support/nova";
-import { createScenario } from "../support/scenario";
-import { waitUntil } from "../support/wait";
-import { findAddress } from "./support/addresses";
-import { adopt } from "./support/adopt";
-import { ApiCalls } from "./support/api-calls";
-import { apply, expectApply } from "./support/apply";
-import { Follower } from "./support/follow";
-import { killApply, unlock } from "./support/kill";
-import { runOnLoadBalancer, setPower } from "./support/machines";
-import { describeOrphans } from "./support/orphans";
-import { report, secondsSince } from "./support/report";
-import * as neutron from "../support/neutron";
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { CONTROL_PLANES } from "../../lab/cluster";
+import { OPERATOR } from "../../lab/project";
+import type { Run } from "../../lab/run";
+import { takeInventory } from "../../support/inventory";
+import type { ClusterClient } from "../../support/kubernetes";
+import { listServers } from "../../support/nova";
+import type { Scenario } from "../../support/scenario";
+import { waitUntil } from "../../support/wait";
+import { findAddress } from "../support/addresses";
+import { adopt } from "../support/adopt";
+import { ApiCalls } from "../support/api-calls";
+import { apply, expectApply } from "../support/apply";
+import { Follower } from "../support/follow";
+import { killApply, unlock } from "../support/kill";
+import { runOnLoadBalancer, setPower } from "../support/machines";
+import { describeOrphans } from "../support/orphans";
+import { report, secondsSince } from "../support/report";
+import * as neutron from "../../support/neutron";
 
 const STOPPED = CONTROL_PLANES[2] ?? "";
 const CALLS = 200;
@@ -30,10 +30,9 @@ s.connect(\\"/run/haproxy/admin.sock\\")
 s.sendall(b\\"show stat\\\\n\\")
 print(s.makefile().read())" | grep -q "^kubernetes-api,${STOPPED},.*,DOWN," && exit 0; sleep 0.2; done; exit 1`;
 
-describe("traffic through the load balancer continues during changes", () => {
-  const scenario = createScenario();
+/** Calls through HAProxy during changes, and then destroys of clusters that are not whole. It ends with an empty project. */
+export function registerLoadBalancerTraffic(scenario: Scenario, run: Run): void {
   const { step } = scenario;
-  const run = useRun(scenario);
   const held: (string | number)[][] = [];
   const failover: (string | number)[][] = [];
   const destroyed: (string | number)[][] = [];
@@ -43,7 +42,7 @@ describe("traffic through the load balancer continues during changes", () => {
   let log: Follower;
   let began: number;
 
-  step("a cluster of three control planes and one worker comes up, with a pod that logs continuously", async () => {
+  step("three API servers are Ready, and a pod logs continuously", async () => {
     file = { ...run.file, workers: { general: { ...run.file.workers.general, count: 1 } } };
     await run.first.prepare(file);
     await expectApply(run.project, run.first);
@@ -197,4 +196,4 @@ describe("traffic through the load balancer continues during changes", () => {
     ]);
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   };
-});
+}
