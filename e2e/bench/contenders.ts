@@ -135,6 +135,7 @@ function writeVariables(directory: string, file: LargeCluster): void {
       flavor: file.loadBalancer.flavor,
       image: file.loadBalancer.image,
       key_pair: file.loadBalancer.keyPair,
+      private_key: file.loadBalancer.sshPrivateKeyFile,
     },
     dns: { zone: file.dns.zone, ttl: file.dns.ttl },
     pools: {

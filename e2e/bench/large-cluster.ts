@@ -1,5 +1,5 @@
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { buildClusterFile } from "../lab/cluster";
+import { buildClusterFile, HELM_IMAGE } from "../lab/cluster";
 import { addImage, type LabProject } from "../lab/project";
 
 /** The load balancer's image: one that the lab makes a server of, and no machine. */
@@ -9,20 +9,30 @@ const IMAGE = "debian-12-none";
 export const addLoadBalancerImage = ({ cloud }: LabProject): Promise<void> =>
   addImage(cloud, { name: IMAGE, lab_machine: "none" });
 
-/** Three control planes and twenty workers, otherwise what the end-to-end tests apply, with the pod network of the shipped file. */
-export function buildLargeCluster(project: LabProject, factoryUrl: string) {
+/** Three control planes and two workers, as the end-to-end tests apply them, with the pod network of the shipped file. */
+export function buildSmallCluster(project: LabProject, factoryUrl: string) {
   const file = buildClusterFile(project, factoryUrl);
   return {
     ...file,
-    image: { ...file.image, properties: { lab_machine: "none" } },
-    loadBalancer: { ...file.loadBalancer, image: IMAGE },
     controlPlane: { ...file.controlPlane, serverGroupPolicy: "anti-affinity" },
     // The lab has four hosts, one less than a server group has members.
-    workers: { general: { ...file.workers.general, count: 20, serverGroupPolicy: "soft-anti-affinity" } },
-    cni: { kind: "cilium" },
+    workers: { general: { ...file.workers.general, serverGroupPolicy: "soft-anti-affinity" } },
+    cni: { kind: "cilium", cilium: { helmImage: HELM_IMAGE } },
+    timeouts: {},
     manifests: { kubeletServingCertApprover: true, metricsServer: true },
   } satisfies ClusterFile;
 }
 
-/** The cluster file of the measurement. */
+/** The same with twenty workers, and with no machines behind its servers. */
+export function buildLargeCluster(project: LabProject, factoryUrl: string) {
+  const file = buildSmallCluster(project, factoryUrl);
+  return {
+    ...file,
+    image: { ...file.image, properties: { lab_machine: "none" } },
+    loadBalancer: { ...file.loadBalancer, image: IMAGE },
+    workers: { general: { ...file.workers.general, count: 20 } },
+  } satisfies ClusterFile;
+}
+
+/** The cluster file of a measurement. */
 export type LargeCluster = ReturnType<typeof buildLargeCluster>;

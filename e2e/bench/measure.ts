@@ -4,7 +4,7 @@ import type { Contender } from "./contenders";
 import { type Footprint, readFootprint } from "./footprint";
 
 /** What is measured, in the order of a turn. */
-export const MEASURES = ["first plan", "apply up to the servers", "plan of the cluster"] as const;
+export const MEASURES = ["first plan", "apply up to the servers", "plan of the cluster", "unchanged apply"] as const;
 export type Measure = (typeof MEASURES)[number];
 
 /** Seconds that a contender took, by measure, and what it made. */
@@ -22,7 +22,7 @@ export const PLANS_PER_ROUND = 2;
 /** A contender that has had no turn yet. */
 export const createEmptyResult = (contender: Contender): Result => ({
   contender,
-  seconds: { "first plan": [], "apply up to the servers": [], "plan of the cluster": [] },
+  seconds: { "first plan": [], "apply up to the servers": [], "plan of the cluster": [], "unchanged apply": [] },
   footprint: {},
   resources: 0,
 });
@@ -48,6 +48,11 @@ export async function measureRound(project: LabProject, result: Result): Promise
   result.footprint = await readFootprint(project, contender.secrets);
   for (let plan = 0; plan < PLANS_PER_ROUND; plan++) {
     expectNothingNew(contender, await measured("plan of the cluster", "plan"));
+    const again = await measured("unchanged apply", "apply", "-auto-approve", ...contender.upToTheServers);
+    assert(
+      again.includes("0 added, 0 changed, 0 destroyed"),
+      `${contender.name} changes what it has applied:\n${again}`,
+    );
   }
   await tofu("destroy", "-auto-approve");
 }

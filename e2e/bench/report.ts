@@ -13,7 +13,8 @@ const FILE = join(__dirname, "lab.md");
 const MAX_RATIOS: Readonly<Record<Measure, number>> = {
   "first plan": 1.5,
   "apply up to the servers": 1.15,
-  "plan of the cluster": 1.15,
+  "plan of the cluster": 1.1,
+  "unchanged apply": 1.1,
 };
 
 type Row = readonly (string | number)[];
@@ -64,7 +65,7 @@ export function write(times: string, ours: Result, theirs: Result, file: LargeCl
     `${controlPlane.count} control planes and ${workers.general.count} workers on the OpenStack of the end-to-end tests. \
 The servers have no machines behind them: what is measured is OpenTofu, the provider and the APIs. The other side is a \
 module as one writes it by hand, [\`e2e/bench/module\`](module): \`for_each\` over the nodes, a \
-\`talosctl gen config\` per node, commands in \`null_resource\` as in the post that this program comes from, and no waits.`,
+\`talosctl gen config\` per node, commands in \`null_resource\` as in the post that this program comes from.`,
     times,
     `The fastest run decides, since it was disturbed least. In each of ${rounds} rounds both have a turn, from nothing to \
 the servers and back, with ${PLANS_PER_ROUND} plans of either kind. ${cpus().length} cores, shared with the OpenStack \
@@ -82,7 +83,8 @@ That is the price of JSON, once in a cluster's life; later plans wait for OpenSt
 - **Apply up to the servers**: \`tofu apply\` with its own plan, until all servers are ACTIVE. Both leave out, by \
 \`-exclude\`, the look at the name and the load balancer's configuration by SSH, this program also its checkpoint, which \
 waits 21 seconds; and so all that depends on them: bootstrap, nodes Ready, changed configs.
-- **Plan of the cluster**: with refresh, after that apply. It has nothing but what the apply left out; the run checks that.`,
+- **Plan of the cluster**: with refresh, after that apply. It has nothing but what the apply left out; the run checks that.
+- **Unchanged apply**: the same apply again, which has nothing to do.`,
     "The time of a synth is not in it; see [Measurements](../../docs/measurements.md).",
   ].join("\n\n");
   writeFileSync(FILE, `${text}\n`);

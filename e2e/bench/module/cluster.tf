@@ -1,7 +1,10 @@
-# What comes after the servers. The measurement plans it and leaves it out of the apply: there are no machines to speak to.
+# What comes after the servers. As in the post, each wait asks again every ten seconds.
 
 locals {
   talosctl = "talosctl --talosconfig '${var.directory}/talosconfig'"
+  kubectl  = "kubectl --kubeconfig '${var.directory}/kubeconfig'"
+  ssh      = "ssh -i '${var.load_balancer.private_key}' -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null 'debian@${openstack_networking_floatingip_v2.load_balancer.address}'"
+  retry    = "set -e; retry() { for i in $(seq 90); do \"$@\" && return; sleep 10; done; return 1; }"
 }
 
 resource "null_resource" "a_records" {
@@ -11,7 +14,7 @@ resource "null_resource" "a_records" {
   }
 
   provisioner "local-exec" {
-    command = "getent hosts '${local.fqdn}'"
+    command = "${local.retry}; retry getent hosts '${local.fqdn}'"
   }
 
   depends_on = [openstack_dns_recordset_v2.api]
@@ -24,7 +27,11 @@ resource "null_resource" "apply_haproxy_config" {
   }
 
   provisioner "local-exec" {
-    command = "printf '%s' \"$CONFIGURATION\" | ssh 'debian@${openstack_networking_floatingip_v2.load_balancer.address}' 'sudo tee /etc/haproxy/haproxy.cfg >/dev/null && sudo systemctl reload haproxy'"
+    command = <<-EOT
+      ${local.retry}
+      retry ${local.ssh} systemctl is-active haproxy
+      printf '%s' "$CONFIGURATION" | ${local.ssh} 'sudo tee /etc/haproxy/haproxy.cfg >/dev/null && sudo systemctl reload haproxy'
+    EOT
     environment = {
       CONFIGURATION = local.haproxy
     }
@@ -34,11 +41,14 @@ resource "null_resource" "apply_haproxy_config" {
 resource "null_resource" "talos_bootstrap" {
   provisioner "local-exec" {
     command = <<-EOT
+      ${local.retry}
       talosctl gen config '${var.name}' 'https://${local.fqdn}:6443' --with-secrets '${var.directory}/secrets.yaml' \
         --output-types talosconfig --output '${var.directory}/talosconfig'
       ${local.talosctl} config endpoint '${local.fqdn}'
       ${local.talosctl} config node '${local.control_planes[0].address}'
-      ${local.talosctl} bootstrap
+      retry ${local.talosctl} bootstrap
+      answers() { curl --insecure --silent 'https://${local.fqdn}:6443' | grep -q 401; }
+      retry answers
       ${local.talosctl} kubeconfig '${var.directory}/kubeconfig'
     EOT
   }
@@ -52,7 +62,11 @@ resource "null_resource" "nodes_ready" {
   }
 
   provisioner "local-exec" {
-    command = "kubectl --kubeconfig '${var.directory}/kubeconfig' wait --for=condition=Ready --timeout=10m node --all"
+    command = <<-EOT
+      ${local.retry}
+      are_ready() { [ "$(${local.kubectl} get nodes | grep -cw Ready)" = ${length(local.nodes)} ]; }
+      retry are_ready
+    EOT
   }
 
   depends_on = [null_resource.talos_bootstrap]

@@ -49,9 +49,10 @@ variable "access" {
 
 variable "load_balancer" {
   type = object({
-    flavor   = string
-    image    = string
-    key_pair = string
+    flavor      = string
+    image       = string
+    key_pair    = string
+    private_key = string
   })
 }
 
