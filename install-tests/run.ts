@@ -5,11 +5,14 @@ import { pathToFileURL } from "node:url";
 import { command } from "../bin/lib/cli/command";
 import { checkFirstProject, checkPages, checkPipelineInstall } from "./first-project";
 import { KINDS, NODES, PACKAGE_MANAGERS } from "./matrix";
-import { Project, PROGRAMS, run, synthHere } from "./project";
+import { PROGRAMS, Project, run, synthHere } from "./project";
 
 const ROOT = join(__dirname, "..");
 const REPORT = join(__dirname, "report.md");
-/** Maximum size of the package, in bytes. */
+/**
+ * Maximum size of the package, in bytes. It catches a directory that is packed by mistake: `e2e`, the smallest of those that
+ * users do not need, would add 250 kB. If the program outgrows it, pack less.
+ */
 const MAX_SIZE = 1_000_000;
 
 /** The binary of a major version of Node: the one that runs this, or one from the registry. */
