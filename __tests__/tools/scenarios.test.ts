@@ -1,10 +1,12 @@
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { getStatuses } from "../../e2e/results/record";
+import { basename, dirname, join } from "node:path";
+import { getPageCode, listPageScenarios, PAGE, renderPage } from "../../e2e/results/page";
+import { getStatuses, listScenarios, readResults } from "../../e2e/results/record";
 import { type FileResult, ResultReporter } from "../../e2e/results/reporter";
+import { ROOT } from "../support/root";
 
-const [SHORT, LONG] = ["e2e/cluster.test.ts", "e2e/full/cluster.test.ts"];
+const [SHORT, LONG] = ["e2e/parts/shipped-file.ts", "e2e/full/cluster.test.ts"];
 const SOURCES = ["constructs/a/b.ts", "steps/a.ts", "runtime/a.ts", "bin/a.ts", "patches/a.yaml", "manifests/a.yaml"];
 let root: string;
 
@@ -25,6 +27,7 @@ const listStatuses = () => [...getStatuses(root).values()];
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "scenarios-"));
   for (const file of [SHORT, LONG, "main.ts", "startup.ts", ...SOURCES]) write(file, "");
+  write(PAGE, "");
 });
 afterEach(() => {
   rmSync(root, { recursive: true });
@@ -61,6 +64,37 @@ test.each([...SOURCES, "main.ts", "steps/new.ts", SHORT])("an edit of %s makes a
   run(SHORT);
   write(file);
   expect(listStatuses()).toEqual(["stale", "not run"]);
+});
+
+test("an edit of a scenario's part makes its result stale, and no other", () => {
+  write(LONG, 'import { register } from "./parts/a";');
+  write("e2e/full/parts/a.ts", "");
+  run(SHORT);
+  run(LONG);
+  write("e2e/full/parts/a.ts");
+  expect(listStatuses()).toEqual(["passed", "stale"]);
+});
+
+test("a row of docs/tested.md says yes only while all of its scenarios have passed with the newest code", () => {
+  write("e2e/other.test.ts", "");
+  write(PAGE, "has passed with the code `0`\n| no | one | `cluster` |\n| no | both | `cluster`, `other` |\n");
+  const readRows = () => readFileSync(join(root, PAGE), "utf8").match(/yes|no/g);
+  run(SHORT);
+  expect(readRows()).toEqual(["yes", "no"]);
+  run("e2e/other.test.ts");
+  expect(readRows()).toEqual(["yes", "yes"]);
+  run("e2e/other.test.ts", { numFailingTests: 1 });
+  expect(readRows()).toEqual(["yes", "no"]);
+  write("steps/a.ts");
+  run("e2e/other.test.ts");
+  expect(readRows()).toEqual(["no", "no"]);
+});
+
+test("docs/tested.md names every scenario once, and agrees with e2e/results.md", () => {
+  const page = readFileSync(join(ROOT, PAGE), "utf8");
+  const names = listScenarios(ROOT).map((file) => basename(file, ".test.ts"));
+  expect(listPageScenarios(page).sort()).toEqual(names.sort());
+  expect(page).toBe(renderPage(page, readResults(ROOT), getPageCode(page)));
 });
 
 test("a renamed file of the program makes a result stale", () => {

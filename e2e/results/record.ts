@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { readIfExists } from "../../runtime/files";
 
 /** The record, from the root of the repository. */
@@ -15,7 +15,7 @@ export interface Result {
   readonly minutes: number;
   /** Hash of the program. */
   readonly code: string;
-  /** Hash of the scenario's file. */
+  /** Hash of the scenario's file and its parts. */
   readonly test: string;
 }
 
@@ -45,8 +45,11 @@ function hashFiles(root: string, paths: readonly string[]): string {
 /** Hash of the program as it is now. */
 export const hashProgram = (root: string): string => hashFiles(root, PROGRAM);
 
-/** Hash of a scenario's file as it is now. */
-export const hashScenario = (root: string, scenario: string): string => hashFiles(root, [scenario]);
+/** Hash of a scenario's file, and of the parts that it is made of, as they are now. */
+export function hashScenario(root: string, scenario: string): string {
+  const imports = readFileSync(join(root, scenario), "utf8").matchAll(/ from "\.\/(parts\/[\w-]+)"/g);
+  return hashFiles(root, [scenario, ...Array.from(imports, ([, part = ""]) => `${dirname(scenario)}/${part}.ts`)]);
+}
 
 /** The recorded results, by the scenario's file. */
 export function readResults(root: string): ReadonlyMap<string, Result> {
@@ -92,7 +95,7 @@ export function getStatuses(root: string): ReadonlyMap<string, Status> {
 const PREFACE = `# Results of the scenarios
 
 Each run of a scenario on the [lab](../lab/README.md) writes its row. "Code" is a hash of the program that ran, and "Test" one of the
-scenario's file. A row counts only for these: \`npm run scenarios\` lists what has not passed with the code as it is.
+scenario's file and its parts. A row counts only for these: \`npm run scenarios\` lists what has not passed with the code as it is.
 
 | Scenario | Result | Minutes | Code | Test |
 | --- | --- | --- | --- | --- |`;

@@ -1,5 +1,6 @@
 import { relative } from "node:path";
-import { hashProgram, hashScenario, writeResult } from "./record";
+import { writePage } from "./page";
+import { hashProgram, hashScenario, readResults, writeResult } from "./record";
 
 /** What Jest says of a file that has run. */
 export interface FileResult {
@@ -32,6 +33,7 @@ export class ResultReporter {
     const hasPassed = result.numPassingTests > 0 && result.numFailingTests === 0 && result.testExecError === undefined;
     const minutes = (performance.now() - start.time) / 60_000;
     writeResult(this.root, relative(this.root, path), { outcome: hasPassed ? "passed" : "failed", minutes, ...end });
+    writePage(this.root, readResults(this.root), end.code);
   }
 
   private hash(path: string) {
