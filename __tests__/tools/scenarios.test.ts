@@ -6,7 +6,7 @@ import { getStatuses, listScenarios, readResults } from "../../e2e/results/recor
 import { type FileResult, ResultReporter } from "../../e2e/results/reporter";
 import { ROOT } from "../support/root";
 
-const [SHORT, LONG] = ["e2e/parts/shipped-file.ts", "e2e/full/cluster.test.ts"];
+const [SHORT, LONG] = ["e2e/cluster.test.ts", "e2e/full/cluster.test.ts"];
 const SOURCES = ["constructs/a/b.ts", "steps/a.ts", "runtime/a.ts", "bin/a.ts", "patches/a.yaml", "manifests/a.yaml"];
 let root: string;
 
