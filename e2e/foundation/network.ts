@@ -1,4 +1,5 @@
 import { parseFile } from "../../constructs/load";
+import { buildFirewallInputs } from "../../constructs/openstack/firewall/inputs";
 import { buildFirewallRules } from "../../constructs/openstack/firewall/rules";
 import { CLUSTER, CONTROL_PLANES, getFqdn, WORKERS } from "../lab/cluster";
 import type { Run } from "../lab/run";
@@ -32,13 +33,7 @@ export function registerNetworkChecks({ check }: Scenario, run: Run): void {
   });
 
   check("the security groups have exactly the expected rules, each limited to a CIDR or a group", async () => {
-    const { access, cni, loadBalancer } = parseFile(run.file).config;
-    const table = buildFirewallRules({
-      access,
-      cni: cni.kind,
-      loadBalancer: "security-group",
-      ingress: loadBalancer.ingress,
-    });
+    const table = buildFirewallRules(buildFirewallInputs(parseFile(run.file).config));
     const actual = await neutron.listRules(run.project.cloud);
     expect(actual).toEqual(neutron.formatExpectedRules(table));
     expect(actual.filter((rule) => rule.endsWith(neutron.NEITHER))).toEqual([]);

@@ -43,7 +43,7 @@ describe("each workload check fails if the feature that it tests is missing", ()
       cause: "`manifests.metricsServer`",
       expectedError: /Metrics API not available/,
     },
-    "a pod reaches a Service on another node, by its DNS name and by the local node port": {
+    "a pod reaches a Service on another node, by its DNS name and by the node port of each worker": {
       cause: "the Service's pod",
       sabotage: async () => {
         await approveAll();

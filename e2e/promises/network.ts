@@ -22,10 +22,11 @@ export function registerNetworkChecks(
     inPod("sh", "-c", `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | busybox timeout 5 busybox nc ${host} ${port}`);
   const nodes = () => neutron.getNodeAddresses(project().cloud, WORKERS);
 
-  check("a pod reaches a Service on another node, by its DNS name and by the local node port", async () => {
+  check("a pod reaches a Service on another node, by its DNS name and by the node port of each worker", async () => {
     expect(await get("web.default.svc.cluster.local", 80)).toContain("it works");
-    const own = (await nodes())[WORKERS[1] ?? ""] ?? "";
-    expect(await get(own, NODE_PORT)).toContain("it works");
+    for (const [name, address] of Object.entries(await nodes())) {
+      expect([name, await get(address, NODE_PORT)]).toEqual([name, expect.stringContaining("it works")]);
+    }
   });
 
   // Flannel does not enforce them.

@@ -1,6 +1,6 @@
 import { formatPort } from "../../bin/lib/cluster/open-ports";
 import { listCiliumServices } from "../../constructs/machine/node-services";
-import { buildOwnRules, buildServiceRules } from "../../constructs/openstack/firewall/inputs";
+import { buildOwnRules, buildServiceRules, NODE_PORTS } from "../../constructs/openstack/firewall/inputs";
 import { buildFirewallRules, type FirewallInputs, type Remote } from "../../constructs/openstack/firewall/rules";
 
 /** Placeholders for the networks of the cluster file; the rules only pass them on. */
@@ -23,6 +23,7 @@ const buildCiliumInputs = (values: unknown): FirewallInputs => ({
 const VARIANTS: readonly (readonly [when: string, inputs: FirewallInputs])[] = [
   ["`cni.kind: cilium`", { ...OWN, cni: "cilium" }],
   ["`cni.kind: flannel`", { ...OWN, cni: "flannel" }],
+  ["Flannel, [some values](#node-ports) of Cilium", { ...OWN, cni: "flannel", own: NODE_PORTS }],
   ["`cni.kind: none`", OWN],
   ...(
     [

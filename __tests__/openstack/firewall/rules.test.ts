@@ -220,6 +220,38 @@ test("every security group allows all IPv4 and IPv6 egress", () => {
   );
 });
 
+describe("node ports between nodes", () => {
+  const listNodePortRules = (file: Partial<ClusterFile>) =>
+    buildFirewallRules(buildFirewallInputs(resolveTestConfig(file))).filter(({ ports }) => ports?.[0] === 30000);
+
+  test.each<[string, ClusterFile["cni"]]>([
+    ["Flannel", { kind: "flannel" }],
+    ["Cilium beside kube-proxy", { cilium: { values: { kubeProxyReplacement: false } } }],
+    [
+      "a Cilium that leaves the sockets of pods alone",
+      { cilium: { values: { socketLB: { hostNamespaceOnly: true } } } },
+    ],
+  ])("with %s, the nodes reach each other's node ports", (_name, cni) => {
+    expect(listNodePortRules({ cni }).map(formatRule)).toEqual([
+      "nodes tcp 30000-32767 from nodes",
+      "nodes udp 30000-32767 from nodes",
+    ]);
+  });
+
+  test.each(["cilium", "none"] as const)("with CNI %s, node ports get no rule of their own", (kind) => {
+    expect(listNodePortRules({ cni: { kind } })).toEqual([]);
+  });
+
+  // Neutron would refuse the new rule while the old one is there.
+  test.each(["rules", "nodes"])("a cluster that has opened the node ports in access.%s keeps that rule", (key) => {
+    const access = { ...good.access, [key]: [{ protocol: "tcp", port: 30000, endPort: 32767 }] };
+    expect(listNodePortRules({ cni: { kind: "flannel" }, access }).map(({ name }) => name)).toEqual([
+      "own-tcp-30000-32767",
+      "node-ports-udp",
+    ]);
+  });
+});
+
 describe("access.monitoring", () => {
   const more = (own: FirewallInputs["own"] = []) => {
     const before = listIngressRules({ own }).map(formatRule);

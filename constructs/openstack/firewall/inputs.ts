@@ -1,3 +1,4 @@
+import { getValueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../../config/cluster";
 import { isIpv6 } from "../../config/ip";
 import { listPools } from "../../config/nodes";
@@ -17,6 +18,7 @@ export const buildFirewallInputs = (
     ...buildOwnRules(config.access, config.cloudProvider.loadBalancers?.sources),
     // After the file's own rules: a running cluster that has opened one of these ports keeps its rule.
     ...(config.cloudProvider.serviceAddresses === undefined ? [] : buildServiceRules(config.access)),
+    ...(sendsToNodePorts(config.cni) ? NODE_PORTS : []),
   ],
   keepsWorkersGroup:
     (extraWorkerGroupIds.length > 0 || config.workers.some(({ securityGroups }) => securityGroups.length > 0)) &&
@@ -27,6 +29,23 @@ export const buildFirewallInputs = (
   virtualAddress: "virtualAddress" in config.loadBalancer && config.loadBalancer.virtualAddress,
   ingress: config.loadBalancer.ingress,
 });
+
+/** Node ports, from the nodes. https://kubernetes.io/docs/concepts/services-networking/service/#type-nodeport */
+export const NODE_PORTS: readonly OwnRule[] = (["tcp", "udp"] as const).map((protocol) => ({
+  group: "nodes",
+  name: `node-ports-${protocol}`,
+  protocol,
+  ports: [30000, 32767],
+}));
+
+/**
+ * True if a pod's packets for a node port of another node go there. By default, Cilium connects the pod's socket to an
+ * endpoint instead.
+ */
+const sendsToNodePorts = ({ kind, cilium: { values } }: ResolvedClusterConfig["cni"]): boolean =>
+  kind === "flannel" ||
+  (kind === "cilium" &&
+    (values["kubeProxyReplacement"] === false || getValueAt(values, ["socketLB", "hostNamespaceOnly"]) === true));
 
 const GROUP_BY_TARGET = { nodes: "nodes", controlPlanes: "control-plane", workers: "workers" } as const;
 
@@ -56,14 +75,7 @@ export const buildOwnRules = (
   { nodePorts, rules }: Pick<ResolvedClusterConfig["access"], "nodePorts" | "rules">,
   loadBalancers: readonly string[] = [],
 ): readonly OwnRule[] => [
-  ...(["tcp", "udp"] as const).map((protocol) => ({
-    group: "nodes" as const,
-    name: `node-ports-${protocol}`,
-    protocol,
-    // https://kubernetes.io/docs/concepts/services-networking/service/#type-nodeport
-    ports: [30000, 32767] as const,
-    from: [...new Set([...nodePorts, ...loadBalancers])],
-  })),
+  ...NODE_PORTS.map((rule) => ({ ...rule, from: [...new Set([...nodePorts, ...loadBalancers])] })),
   ...rules.map(({ to, protocol, port, endPort = port, from }): OwnRule => {
     const ports = port === undefined || endPort === undefined ? undefined : ([port, endPort] as const);
     return {
