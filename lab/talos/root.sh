@@ -49,7 +49,8 @@ make_root() {
   cp -a "$root"/usr/lib/cni/* "$root/opt/cni/bin/"
   program cni-flannel opt/cni/bin/flannel
 
-  # As in Talos's image.
+  # As in Talos's image. Plugins of the pod network, such as portmap, find iptables only here.
+  for name in {iptables,ip6tables}{,-save,-restore}; do ln -sf ../sbin/xtables-nft-multi "$root/usr/bin/$name"; done
   talos=$(module_folder "talos-$minor/machined" github.com/siderolabs/talos)
   install -m 644 "$talos/hack/containerd.toml" "$root/etc/containerd/config.toml"
   install -m 644 "$talos/hack/cri-containerd.toml" "$root/etc/cri/containerd.toml"
