@@ -299,6 +299,14 @@ describe("a pool with an image of its own", () => {
   });
 });
 
+test("the checkpoint beside the rollout looks for the rollout's address in the stored state", () => {
+  const json = synth((stack) => new TalosCluster(stack, "demo", { config: resolveTestConfig() }));
+  const { removed = "" } = getStepInput(findOnly(json, "null_resource", "changed-nodes"), "checkpoint", json);
+  expect(json.resource?.["null_resource"]?.[removed.replace("null_resource.", "")]).toBe(
+    findOnly(json, "null_resource", "rollout"),
+  );
+});
+
 test("a machine config refers to the ID of each data volume that Talos mounts", () => {
   const json = synth((stack) => {
     const volumes = [

@@ -9,6 +9,13 @@ export interface StateCheckpointProps {
   readonly trigger: string;
   /** Resources that must be in the state. */
   readonly dependsOn: readonly ITerraformDependable[];
+  /**
+   * State address of a resource whose removal is all that must be stored; may be a token. If the stored state lacks it,
+   * nothing waits.
+   *
+   * @default - it always waits
+   */
+  readonly removed?: string;
 }
 
 /**
@@ -27,7 +34,7 @@ export class StateCheckpoint extends Construct {
     super(scope, id);
     this.done = new Resource(this, "Resource", {
       triggers: { of: props.trigger },
-      provisioners: [step(this, "checkpoint", { seconds: 21 })],
+      provisioners: [step(this, "checkpoint", { seconds: 21, removed: props.removed })],
       dependsOn: [...props.dependsOn],
     });
   }

@@ -6,7 +6,7 @@ import type { RolloutInput } from "../../../steps/rollout/rollout";
 import type { ResolvedClusterConfig } from "../../config/cluster";
 import { listPools, type ResolvedPool } from "../../config/nodes";
 import type { INode } from "../../contracts";
-import { stripBraces } from "../../core/expression";
+import { getStateAddress, stripBraces } from "../../core/expression";
 import { toNativeValue } from "../../core/native";
 import { Removed } from "../../core/refactoring";
 import { step } from "../../core/step";
@@ -98,7 +98,11 @@ export class Rollout extends Construct {
     this.done.addOverride("triggers", `\${${triggers}}`);
     // The state must lack the rollout while it runs. Otherwise, after a kill, a plan with the old file would find no difference,
     // and leave the nodes that have changed.
-    new StateCheckpoint(scope, "changed-nodes", { trigger: `\${sha256(jsonencode(${triggers}))}`, dependsOn });
+    new StateCheckpoint(scope, "changed-nodes", {
+      trigger: `\${sha256(jsonencode(${triggers}))}`,
+      removed: getStateAddress("null_resource", this.done),
+      dependsOn,
+    });
     // Releases up to 60e8eaa had a resource for each node, and one for Kubernetes.
     for (const { name } of api.nodes) new Removed(configs.getConfig(name).scope, "applied", "null_resource");
     new Removed(new Construct(scope, "kubernetes"), "Resource", "null_resource");
