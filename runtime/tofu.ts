@@ -14,6 +14,9 @@ export async function runTofu(call: Omit<Command, "program">): Promise<ExecResul
   return result.status === 0 ? result : { ...result, reason: explainFailure({ ...call, program: "tofu" }, result) };
 }
 
+/** Name of a file beside the stack that exists from the start of a cluster's first apply until an apply completes the cluster. */
+export const getFirstApplyMarker = (cluster: string): string => `.first-apply-${cluster}`;
+
 /** Reason of `isInState` while there is no state, or a local one is being written. */
 export const NO_STATE = /No state file was found/;
 

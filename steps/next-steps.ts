@@ -3,15 +3,13 @@ import { dirname, join } from "node:path";
 import type { ClusterInput } from "../runtime/cluster/cluster";
 import { shellQuote } from "../runtime/common/text";
 import { log } from "../runtime/log";
+import { getFirstApplyMarker } from "../runtime/tofu";
 
 export type NextStepsInput = Pick<ClusterInput, "cluster" | "secrets" | "kubeconfig">;
 
-/** Marker file beside the stack. It outlives a failed apply, so the one that completes the cluster gives the advice. */
-const getMarkerFile = (cluster: string): string => `.first-apply-${cluster}`;
-
 /** Records that the first apply of a cluster has begun. */
 export function markFirstApply(cluster: string): void {
-  writeFileSync(getMarkerFile(cluster), "");
+  writeFileSync(getFirstApplyMarker(cluster), "");
 }
 
 /** Prints the line that points kubectl and talosctl at the cluster, for the files that this machine has. */
@@ -24,7 +22,7 @@ export function printExports({ secrets, kubeconfig = "" }: Omit<NextStepsInput, 
 
 /** Prints how to reach the cluster and, after its first apply, which file to back up. */
 export function printNextSteps(input: NextStepsInput): void {
-  const marker = getMarkerFile(input.cluster);
+  const marker = getFirstApplyMarker(input.cluster);
   if (existsSync(marker)) {
     log.next(`keep a copy of ${input.secrets} in a safe place: it holds every key of the cluster`);
     rmSync(marker);

@@ -67,6 +67,7 @@ describe("a project of one's own, with the package installed from a tarball", ()
     const { code, screen } = await own.typeInTerminal(APPLY);
     screens.set("upgrade", screen);
     expect([code, screen]).toEqual([0, expect.stringMatching(/prod-general-0 runs Talos [^]*kubectl get nodes$/)]);
+    expect(screen).not.toContain("safe place");
     expect(await countReadyNodes()).toBe(2);
   });
 

@@ -31,7 +31,8 @@ const buildState = (...addresses: readonly string[]) => ({
     }),
   }),
 });
-const RUNNING = buildState("openstack_compute_instance_v2.node", "null_resource.rollout");
+const BEFORE_ROLLOUT = ["openstack_compute_instance_v2.node", "null_resource.talos_secrets"];
+const RUNNING = buildState(...BEFORE_ROLLOUT, "null_resource.rollout");
 
 /** Starts a command for a running cluster, unless the answers of OpenTofu say otherwise. */
 function start(line: string, answers: object = {}, input = "") {
@@ -100,6 +101,15 @@ test("a first apply ends with the path of secrets.yaml", async () => {
   const { status, text } = await run("apply --skip-preflight --yes", { state: [{}, RUNNING] });
   expect(status).toBe(0);
   expect(text).toContain(`every key of the cluster:\n  ${shell.path("talosconfig/demo/secrets.yaml")}\n`);
+});
+
+test.each([
+  ["a resumed first apply ends with", true],
+  ["a resumed upgrade ends without", false],
+])("%s the advice to copy secrets.yaml", async (_name, isFirst) => {
+  if (isFirst) shell.write(`${STACK}/.first-apply-demo`, "");
+  const { status, text } = await run("apply --yes", { state: [buildState(...BEFORE_ROLLOUT), RUNNING] });
+  expect([status, text.includes("safe place")]).toEqual([0, isFirst]);
 });
 
 test("a failed apply ends with its cause, once, and with OpenTofu's status", async () => {

@@ -7,6 +7,7 @@ import { reviewPlan } from "../../../constructs/review/review";
 import { shellQuote } from "../../../runtime/common/text";
 import { findCloudsFile } from "../../../runtime/openstack/clouds";
 import { Failure, UsageError } from "../../../runtime/result";
+import { getFirstApplyMarker } from "../../../runtime/tofu";
 import { adaptCommands } from "../cli/adapt-commands";
 import { getClusterFile } from "../cli/cluster-file";
 import { buildTofuExports } from "../openstack/exports";
@@ -91,6 +92,10 @@ class Workflow {
     const before = isApply ? await this.readState() : undefined;
     if (isApply && this.request.skipsPreflight !== true && !hasResource(before, "openstack_compute_instance_v2"))
       await this.preflight();
+    // The rollout is no sign: an interrupted upgrade leaves the state without it too.
+    const isFirst =
+      !hasResource(before, "null_resource", "talos_secrets") ||
+      existsSync(join(this.tofu.directory, getFirstApplyMarker(this.cluster)));
     const plan = await this.plan();
     if (plan === undefined) {
       this.print(`${this.cluster}: ${this.isDestroy ? "there is nothing to destroy" : "no changes"}`);
@@ -106,7 +111,7 @@ class Workflow {
     }
     await this.confirm();
     await this.apply(plan);
-    if (isApply) this.printNextSteps(await this.stack.readState(), !hasResource(before, "null_resource", "rollout"));
+    if (isApply) this.printNextSteps(await this.stack.readState(), isFirst);
   }
 
   private print(text: string): void {
