@@ -3,17 +3,15 @@
  * the nodes are Ready: `npm run bench:first [-- ROUNDS]`. Ends with 1 when the bound is missed.
  */
 import { strict as assert } from "node:assert";
-import { execFileSync } from "node:child_process";
-import { join } from "node:path";
 import { apply } from "../full/support/apply";
 import { buildTimeline } from "../full/support/timeline";
+import { buildLabPart } from "../lab/directory";
 import { startImageServer } from "../lab/image-server";
 import { createProject, type LabProject } from "../lab/project";
 import { type Contender, prepareHandWritten, prepareThisProgram } from "./contenders";
 import { buildSmallCluster } from "./large-cluster";
 import { findFastest, formatTable, formatTime } from "./report";
 
-const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 const MAX_RATIO = 1.1;
 
 /** Seconds of an apply from nothing, which is destroyed again. */
@@ -55,7 +53,7 @@ async function runRounds(project: LabProject, factoryUrl: string, rounds: number
 
 async function main(rounds: number): Promise<void> {
   assert(rounds >= 1, "the number of rounds is 1 or more");
-  execFileSync(LAB, ["cilium"]);
+  await buildLabPart("cilium");
   const project = await createProject();
   const images = await startImageServer();
   let ratio: number | undefined;

@@ -1,10 +1,9 @@
-import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { DEFAULT_VERSIONS, listUpgradeNotes, NEW_CLUSTERS } from "../../constructs/config/releases";
 import { CONTROL_PLANES, NODES } from "../lab/cluster";
+import { buildLabPart } from "../lab/directory";
 import { offerInstaller } from "../lab/installers";
 import { OPERATOR } from "../lab/project";
 import { destroyAndExpectEmpty, useRun } from "../lab/run";
@@ -23,7 +22,6 @@ import { SteadyRequests } from "./support/steady-requests";
 import { listVolumes } from "./support/volumes";
 import * as neutron from "../support/neutron";
 
-const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 const { talos: OLD, kubernetes: OLD_KUBERNETES } = DEFAULT_VERSIONS;
 const { talos: NEW, kubernetes: NEW_KUBERNETES } = NEW_CLUSTERS;
 const STEP_OUTPUT = " \\(local-exec\\): ";
@@ -80,7 +78,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
   const finish = async () => expectApply(run.project, await fresh());
 
   step("a cluster on the previous Talos and Kubernetes minors comes up, with data and a Service", async () => {
-    await promisify(execFile)(LAB, ["releases"]);
+    await buildLabPart("releases");
     const { general } = run.file.workers;
     old = {
       ...run.file,

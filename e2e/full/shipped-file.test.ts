@@ -1,9 +1,10 @@
 import { buildShippedFile, CLUSTER, TALOS_IMAGE } from "../lab/cluster";
+import { buildLabPart } from "../lab/directory";
 import { OPERATOR } from "../lab/project";
 import { useRunWith } from "../lab/run";
 import { type Inventory, takeInventory } from "../support/inventory";
 import { createScenario } from "../support/scenario";
-import { buildSuite, registerConformanceTests } from "./parts/conformance";
+import { registerConformanceTests } from "./parts/conformance";
 import { expectApply } from "./support/apply";
 import { createExistingNetwork } from "./support/existing-network";
 import { findClusterSubnet, makeService } from "./support/made-by-kubernetes";
@@ -18,7 +19,8 @@ describe("the shipped file gives a conformant cluster, and leaves another instal
   let before: Inventory;
   let timeline: Table;
 
-  step("the lab has built Kubernetes' end-to-end suite", buildSuite);
+  // It takes the processors for minutes, so it comes before the cluster.
+  step("the lab has built Kubernetes' end-to-end suite", () => buildLabPart("conformance"));
 
   step("the lab is set up with a load balancer of an unrelated cluster that has the same name", async () => {
     const { cloud } = run.project;

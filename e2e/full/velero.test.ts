@@ -1,8 +1,7 @@
-import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import type { ClusterFile } from "../../constructs/config/cluster";
+import { buildLabPart } from "../lab/directory";
 import { useRun } from "../lab/run";
 import { Bucket, ensureEc2Credential, renderCredentialsFile } from "../lab/s3";
 import { type Inventory, takeInventory } from "../support/inventory";
@@ -15,7 +14,6 @@ import { report, secondsSince } from "./support/report";
 import { openTlsStore, type TlsStore } from "./support/tls-store";
 import { listVolumes } from "./support/volumes";
 
-const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 const CHAPTERS = ["Install Velero", "Back up a namespace", "Restore a namespace"];
 const [MAKE_KEY = "", INSTALL = "", BACK_UP = "", RESTORE = ""] = CHAPTERS.flatMap((chapter) =>
   readCommandBlocks("docs/velero.md", chapter),
@@ -62,7 +60,7 @@ describe("volumes come back from a bucket, by the commands of the manual", () =>
   });
 
   step("a cluster comes up with two PersistentVolumes that contain data", async () => {
-    for (const part of ["cloud-provider", "velero"]) await promisify(execFile)(LAB, [part]);
+    for (const part of ["cloud-provider", "velero"] as const) await buildLabPart(part);
     file = {
       ...run.file,
       controlPlane: { ...run.file.controlPlane, count: 1 },

@@ -1,11 +1,9 @@
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { promisify } from "node:util";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { type Inventory, takeInventory } from "../support/inventory";
 import type { Scenario } from "../support/scenario";
 import { Checkout } from "./checkout";
 import { buildClusterFile } from "./cluster";
+import { buildLabPart } from "./directory";
 import { type ImageServer, startImageServer } from "./image-server";
 import { createProject, type LabProject } from "./project";
 
@@ -20,8 +18,6 @@ export interface Run<File = ReturnType<typeof buildClusterFile>> {
   /** The operator's first checkout, where everything is made. */
   readonly first: Checkout;
 }
-
-const LAB = join(__dirname, "..", "..", "lab", "lab.sh");
 
 /** The lab builds last what belongs to Cilium, which is the default. */
 const hasCilium = ({ cni }: Partial<ClusterFile>): boolean => (cni?.kind ?? "cilium") === "cilium";
@@ -47,8 +43,7 @@ export function useRunWith<File extends Partial<ClusterFile>>(
     const project = (run.project = await createProject());
     run.images = await startImageServer();
     run.file = makeFile(project, run.images.url);
-    // Not among the operator's commands, which know the names of the lab alone.
-    if (hasCilium(run.file)) await promisify(execFile)(LAB, ["cilium"]);
+    if (hasCilium(run.file)) await buildLabPart("cilium");
     run.before = await takeInventory(project.cloud);
     run.first = new Checkout(project, "first");
   });

@@ -1,12 +1,11 @@
-import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { stringify } from "yaml";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { schematicId } from "../../../constructs/machine/schematic";
 import type { Checkout } from "../../lab/checkout";
 import { buildImageConfig, CLUSTER } from "../../lab/cluster";
+import { buildLabPart } from "../../lab/directory";
 import { offerInstaller } from "../../lab/installers";
 import { type LabProject, OPERATOR } from "../../lab/project";
 import { recordVersions } from "../../lab/ran";
@@ -27,7 +26,6 @@ import { SteadyRequests } from "../support/steady-requests";
 import { listVolumes as inCinder } from "../support/volumes";
 import { makeZones, removeZones, ZONES } from "../support/zones";
 
-const LAB = join(__dirname, "..", "..", "..", "lab", "lab.sh");
 const IMAGE = "docker.io/library/busybox:1";
 const REPLICAS = [0, 1, 2];
 const PROGRAMS = ["cloud-controller", "cinder-csi"] as const;
@@ -113,7 +111,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
   };
 
   step("the lab is set up with the cloud provider's images and three availability zones", async () => {
-    await promisify(execFile)(LAB, ["cloud-provider"]);
+    await buildLabPart("cloud-provider");
     await makeZones(run.project.admin);
   });
 

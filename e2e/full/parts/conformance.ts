@@ -1,14 +1,10 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { getLabDirectory } from "../../lab/directory";
 import type { Run } from "../../lab/run";
 import type { Scenario } from "../../support/scenario";
 import { report, secondsSince } from "../support/report";
-
-const LAB = join(__dirname, "..", "..", "..", "lab", "lab.sh");
 
 /** The special interest groups whose conformance tests run. */
 const GROUPS = ["network", "storage", "api-machinery"] as const;
@@ -23,11 +19,6 @@ interface SuiteReport {
     readonly State: string;
     readonly Failure?: { readonly Message: string };
   }[];
-}
-
-/** Takes the processors for minutes at first, so it comes before the cluster. */
-export async function buildSuite(): Promise<void> {
-  await promisify(execFile)(LAB, ["conformance"]);
 }
 
 /** Runs Kubernetes' own conformance tests of networking, storage and the API against the cluster. */

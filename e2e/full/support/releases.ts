@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { DEFAULT_VERSIONS } from "../../../constructs/config/releases";
+import { buildLabPart } from "../../lab/directory";
 import { addImage, type LabProject } from "../../lab/project";
 
 /** Commits that count as released, by the format of the state that they write. */
@@ -25,7 +26,7 @@ export const RELEASE_DEFAULTS = {
 
 /** Builds the versions of the releases, and adds their image. */
 export async function prepareReleases({ cloud }: LabProject): Promise<void> {
-  execFileSync(join(ROOT, "lab", "lab.sh"), ["releases"], { stdio: "ignore" });
+  await buildLabPart("releases");
   await addImage(cloud, { name: IMAGE, lab_machine: "talos", os_distro: "talos", os_version: DEFAULT_VERSIONS.talos });
 }
 
