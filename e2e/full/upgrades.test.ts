@@ -1,133 +1,206 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { NEW_CLUSTERS } from "../../constructs/config/releases";
+import { DEFAULT_VERSIONS, listUpgradeNotes, NEW_CLUSTERS } from "../../constructs/config/releases";
 import { buildImageConfig, CONTROL_PLANES, NODES } from "../lab/cluster";
+import { buildLabPart } from "../lab/directory";
 import { offerInstaller } from "../lab/installers";
+import { OPERATOR } from "../lab/project";
 import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { bumpVersion } from "../lab/versions";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
-import { type Applied, apply, expectApply, listErrors, parseRolloutRows } from "./support/apply";
+import { waitUntil } from "../support/wait";
+import { type Applied, apply, expectApply, listErrors } from "./support/apply";
 import { BootWatch } from "./support/boots";
+import { describeCrashes } from "./support/crashes";
 import { createFreshRunner } from "./support/fresh-runner";
 import { killApply, unlock, type Victim } from "./support/kill";
+import { listObjects, makeObjects } from "./support/objects";
+import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
+import { SteadyRequests } from "./support/steady-requests";
+import { listVolumes } from "./support/volumes";
 import * as neutron from "../support/neutron";
 
+const { talos: OLD, kubernetes: OLD_KUBERNETES } = DEFAULT_VERSIONS;
+const { talos: NEW, kubernetes: NEW_KUBERNETES } = NEW_CLUSTERS;
 /** The lab runs every patch version with the programs of its minor version. */
-const [NEXT, BAD, MISSING] = [1, 2, 3].map((count) => bumpVersion(NEW_CLUSTERS.talos, "patch", count)) as [
-  string,
-  string,
-  string,
-];
-const TOO_NEW = bumpVersion(NEW_CLUSTERS.talos, "minor", 2);
-const NEXT_KUBERNETES = bumpVersion(NEW_CLUSTERS.kubernetes, "patch");
+const [BAD, MISSING] = [bumpVersion(NEW, "patch", 2), bumpVersion(NEW, "patch", 3)];
+const TOO_NEW = bumpVersion(OLD, "minor", 2);
 const SCHEMATIC = { extensions: ["siderolabs/qemu-guest-agent", "siderolabs/gvisor"], kernelArgs: [] };
-const STEP_OUTPUT = " \\(local-exec\\): ";
-const VICTIMS: readonly Victim[] = ["all", "tofu"];
 
-/** In an order in which one rollout, killed again and again, comes to all of them. */
-const TALOS_MOMENTS: readonly (readonly [name: string, line: string])[] = [
-  ["the installer is pulled", `${STEP_OUTPUT}\\S+ pulls `],
-  ["the first node is changed", `${STEP_OUTPUT}\\S+ is changed now`],
-  ["its pods leave", `${STEP_OUTPUT}\\S+ is cordoned`],
-  ["it installs", `${STEP_OUTPUT}\\S+ installs Talos`],
-  ["it reboots", `${STEP_OUTPUT}\\S+ reboots: at most`],
-  ["another one has rebooted", `${STEP_OUTPUT}\\S+ to reboot: done`],
-  ["another one is healthy", `${STEP_OUTPUT}\\S+ runs Talos ${NEXT}`],
-  ["a worker installs", `${STEP_OUTPUT}\\S+-general-\\d installs Talos`],
-];
-const KUBERNETES_MOMENTS: readonly (readonly [name: string, line: string])[] = [
-  ["it begins", `${STEP_OUTPUT}Kubernetes is upgraded from`],
-  ["one API server is new", `${STEP_OUTPUT}kube-apiserver of \\S+ runs`],
-  ["one scheduler is new", `${STEP_OUTPUT}kube-scheduler of \\S+ runs`],
-  ["one kubelet is new", `${STEP_OUTPUT}kubelet of \\S+ runs`],
+/** Lines of a rollout, in an order in which an upgrade that is killed again and again comes to all of them. */
+const MOMENTS: readonly (readonly [name: string, line: string])[] = [
+  ["the installer is pulled", "\\S+ pulls "],
+  ["the first node is changed", "\\S+ is changed now"],
+  ["its pods leave", "\\S+ is cordoned"],
+  ["it installs", "\\S+ installs Talos"],
+  ["it reboots", "\\S+ reboots: at most"],
+  ["another one has rebooted", "\\S+ to reboot: done"],
+  ["another one is healthy", `\\S+ runs Talos ${NEW}`],
+  ["a worker installs", "\\S+-general-\\d installs Talos"],
+  ["the upgrade of Kubernetes begins", "Kubernetes is upgraded from"],
+  ["one API server is new", "kube-apiserver of \\S+ runs"],
+  ["one scheduler is new", "kube-scheduler of \\S+ runs"],
+  ["one kubelet is new", "kubelet of \\S+ runs"],
 ];
 
-describe("Talos and Kubernetes are upgraded by a line of the cluster file", () => {
+describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW_KUBERNETES} by two lines`, () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);
-  const talos: (string | number)[][] = [];
-  const kubernetes: (string | number)[][] = [];
-  const plans: string[] = [];
+  const rows: (string | number)[][] = [];
+  const failures: string[] = [];
+  let old: ClusterFile;
   let file: ClusterFile;
   let client: ClusterClient;
+  let address: string;
+  let kept: { readonly objects: readonly string[]; readonly volumes: readonly string[] };
   let runners = 0;
 
-  const applyFresh = async (): Promise<Applied> =>
-    apply(run.project, await createFreshRunner(run, `runner-${runners++}`, file));
-  /** What each node runs, as Kubernetes knows it: Talos and kubelet. */
-  const releases = async () =>
-    Array.from(await client.nodes(), ([, { status }]) => [
-      /\((v[^)]+)\)/.exec(status.nodeInfo.osImage)?.[1],
-      status.nodeInfo.kubeletVersion,
-    ]);
-  const expectHealthy = async (version: string, kubelet: string) => {
-    expect(await releases()).toEqual(NODES.map(() => [version, kubelet]));
+  const data = async () => ({
+    objects: await listObjects(client),
+    volumes: (await listVolumes(run.project.cloud))
+      .map(({ id, attachments }) => `${id} ${attachments[0]?.server_id}`)
+      .sort(),
+  });
+  const expectAll = async (talos: string, kubernetes: string) => {
     const nodes = [...(await client.nodes()).values()];
-    expect(nodes.map((node) => [isReady(node), node.spec.unschedulable ?? false])).toEqual(
-      NODES.map(() => [true, false]),
-    );
-    await run.first.synth(file);
-    await run.first.expectNoDiff();
+    expect(
+      nodes.map((node) => [
+        /\((v[^)]+)\)/.exec(node.status.nodeInfo.osImage)?.[1],
+        node.status.nodeInfo.kubeletVersion,
+        isReady(node),
+        node.spec.unschedulable ?? false,
+      ]),
+    ).toEqual(NODES.map(() => [talos, kubernetes, true, false]));
+    expect(await data()).toEqual(kept);
   };
-  /** Kills an apply at each moment, each by a fresh runner, then lets one end. */
-  const killAtEach = async (moments: typeof TALOS_MOMENTS, rows: (string | number)[][]) => {
-    for (const [i, [name, line]] of moments.entries()) {
-      const victim = VICTIMS[i % VICTIMS.length] ?? "all";
-      const runner = await createFreshRunner(run, `runner-${runners++}`, file);
-      const { moment, seconds, text } = await killApply(run.project, runner, new RegExp(line), victim);
-      if (i === 0) plans.push(...parseRolloutRows(text), "");
-      if (moment === undefined) throw new Error(`this apply ended before its moment, ${name}:\n${text}`);
-      await unlock(run.project, runner);
-      rows.push([
-        name,
-        victim === "tofu" ? "tofu" : "tofu and all it started",
-        `${seconds}s`,
-        /([\w-]+) \(local-exec\): (.*)/.exec(moment)?.[2] ?? "",
-      ]);
-      process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n`);
-    }
-    const last = await applyFresh();
-    if (last.code !== 0) throw new Error(`the last apply ended with ${String(last.code)}:\n${last.text}`);
-    rows.push(["not killed", "-", `${last.seconds}s`, "complete"]);
+  /** What happens while the Service is asked, as a row. */
+  const during = async (what: string, victim: string, happens: () => Promise<Pick<Applied, "seconds">>) => {
+    const requests = new SteadyRequests(address);
+    const { seconds } = await happens();
+    const { calls, failed } = await requests.end();
+    rows.push([what, victim, `${seconds}s`, `${failed.length} of ${calls}`]);
+    process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
+    if (failed.length > 0) process.stderr.write(await describeCrashes(client));
+    failures.push(...failed);
+  };
+  const fresh = () => createFreshRunner(run, `runner-${runners++}`, file);
+  const killAt = async (line: string, victim: Victim) => {
+    const runner = await fresh();
+    const ended = await killApply(run.project, runner, new RegExp(` \\(local-exec\\): ${line}`), victim);
+    if (ended.moment === undefined) throw new Error(`this apply ended before its moment:\n${ended.text}`);
+    await unlock(run.project, runner);
+    return ended;
+  };
+  const finish = async () => expectApply(run.project, await fresh());
+  const expectFailure = async (what: string) => {
+    const applied = await apply(run.project, await fresh());
+    expect(applied.code).toBe(1);
+    rows.push([what, "-", `${applied.seconds}s`, "-"]);
+    return listErrors(applied);
   };
 
-  step("a cluster of three control planes and two workers comes up healthy", async () => {
-    file = { ...run.file, timeouts: { ...run.file.timeouts, drain: 120 } };
+  step("a cluster on the previous Talos and Kubernetes minors comes up, with data and a Service", async () => {
+    await buildLabPart("releases");
+    const { general } = run.file.workers;
+    old = {
+      ...run.file,
+      talos: { version: OLD },
+      kubernetes: { version: OLD_KUBERNETES },
+      workers: { general: { ...general, volumes: [{ name: "data", sizeGiB: 1, keep: false }] } },
+      loadBalancer: { ...run.file.loadBalancer, ingress: { pool: "general" } },
+      access: { ...run.file.access, ingress: [`${OPERATOR}/32`] },
+      timeouts: { ...run.file.timeouts, nodesReady: 600, drain: 120 },
+    };
+    file = old;
     await run.first.prepare(file);
     await expectApply(run.project, run.first);
     client = run.first.client();
-    await expectHealthy(NEW_CLUSTERS.talos, NEW_CLUSTERS.kubernetes);
+    await makeObjects(client, 5);
+    await new ProbedService(client, run.project.directory).serve();
+    address = await neutron.getFloatingIp(run.project.cloud);
+    await waitUntil("the load balancer to reach the Service", 60, async () => {
+      const requests = new SteadyRequests(address);
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+      return (await requests.end()).failed.length === 0 || undefined;
+    });
+    kept = await data();
+    await expectAll(OLD, OLD_KUBERNETES);
+  });
+
+  step("npm run review prints the upgrade notes for the new Talos and Kubernetes minors", async () => {
+    // Nodes that went back install the old version again, if the new one waits for their next boot.
+    for (const version of [OLD, NEW]) offerInstaller(run.file.image.schematic, version);
+    file = { ...old, talos: { version: NEW }, kubernetes: { version: NEW_KUBERNETES } };
+    await run.first.synth(file);
+    await run.first.tofu("plan", "-input=false", "-out=reviewed");
+    writeFileSync(join(run.first.directory, "plan.json"), await run.first.tofu("show", "-json", "reviewed"));
+    const args = ["--import", "tsx", "bin/review.ts", "plan.json"];
+    const { text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
+    for (const note of [
+      ...listUpgradeNotes("Talos", OLD, NEW),
+      ...listUpgradeNotes("Kubernetes", OLD_KUBERNETES, NEW_KUBERNETES),
+    ]) {
+      expect(text.replace(/\s+/g, " ")).toContain(note);
+    }
   });
 
   step("a Talos upgrade whose installer image is missing fails without changing any node", async () => {
-    file = { ...file, talos: { version: MISSING } };
-    const applied = await applyFresh();
-    expect(listErrors(applied)).toContainEqual(
+    file = { ...old, talos: { version: MISSING } };
+    expect(await expectFailure("an installer that is not there")).toContainEqual(
       expect.stringMatching(new RegExp(` cannot pull \\S+${MISSING}: .*The node is not touched`)),
     );
-    await expectVersions([NEW_CLUSTERS.talos]);
-    talos.push(["an installer that is not there", "-", `${applied.seconds}s`, "no node touched"]);
+    await expectAll(OLD, OLD_KUBERNETES);
   });
 
   step("a Talos upgrade that skips a minor version is refused without changing any node", async () => {
-    file = { ...file, talos: { version: TOO_NEW } };
-    const applied = await applyFresh();
-    expect(listErrors(applied)).toContainEqual(expect.stringMatching(/Write the newest v1\.\d+ first/));
-    await expectVersions([NEW_CLUSTERS.talos]);
-    talos.push(["a version that skips a minor", "-", `${applied.seconds}s`, "no node touched"]);
+    file = { ...old, talos: { version: TOO_NEW } };
+    expect(await expectFailure("a version that skips a minor")).toContainEqual(
+      expect.stringMatching(/Write the newest v1\.\d+ first/),
+    );
+    await expectAll(OLD, OLD_KUBERNETES);
   });
 
-  step("a Talos upgrade that is killed at eight points completes with one reboot per node", async () => {
-    offerInstaller(SCHEMATIC, NEXT);
-    file = { ...file, talos: { version: NEXT }, image: { ...file.image, ...buildImageConfig(SCHEMATIC) } };
-    const watch = await BootWatch.start(run.project);
-    await killAtEach(TALOS_MOMENTS, talos);
-    const { boots, away } = watch.end();
-    expect([boots, away]).toEqual([Object.fromEntries(NODES.map((name) => [name, 1])), 1]);
-    await expectHealthy(NEXT, NEW_CLUSTERS.kubernetes);
-    talos.push(["all of it", "-", "-", "each node has booted once; never two control planes away"]);
+  step("a minor upgrade is undone after the first node by talosctl rollback and the old cluster file", async () => {
+    file = { ...old, talos: { version: NEW }, kubernetes: { version: NEW_KUBERNETES } };
+    let name = "";
+    await during("the first node is upgraded", "all", async () => {
+      const ended = await killAt(`\\S+ runs Talos ${NEW}`, "all");
+      name = /: (\S+) runs Talos/.exec(ended.moment ?? "")?.[1] ?? "";
+      return ended;
+    });
+    const { [name]: node = "" } = await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES);
+    await client.talosctl("-n", node, "rollback");
+    file = old;
+    await during("talosctl rollback, and the old file", "-", finish);
+    await expectAll(OLD, OLD_KUBERNETES);
+  });
+
+  step(
+    "a minor upgrade of Talos and Kubernetes that is killed twelve times completes with one reboot per node",
+    async () => {
+      offerInstaller(SCHEMATIC, NEW);
+      const image = { ...run.file.image, ...buildImageConfig(SCHEMATIC) };
+      file = { ...old, talos: { version: NEW }, kubernetes: { version: NEW_KUBERNETES }, image };
+      const watch = await BootWatch.start(run.project);
+      for (const [i, [name, line]] of MOMENTS.entries()) {
+        const victim = i % 2 === 0 ? "all" : "tofu";
+        await during(name, victim, () => killAt(line, victim));
+      }
+      await during("the rest", "-", finish);
+      const { boots, away } = watch.end();
+      expect([boots, away]).toEqual([Object.fromEntries(NODES.map((one) => [one, 1])), 1]);
+      await expectAll(NEW, NEW_KUBERNETES);
+      await run.first.synth(file);
+      await run.first.expectNoDiff();
+    },
+  );
+
+  scenario.check("no request through the load balancer fails during the minor upgrades and the rollback", () => {
+    expect(failures).toEqual([]);
   });
 
   step("an upgrade to a broken Talos stops at the first node, and talosctl rollback recovers it", async () => {
@@ -138,44 +211,23 @@ describe("Talos and Kubernetes are upgraded by a line of the cluster file", () =
       talos: { version: BAD, installer: "factory.talos.dev/broken-installer" },
       timeouts: { ...good.timeouts, nodesReady: 90 },
     };
-    const applied = await applyFresh();
-    expect(applied.code).toBe(1);
-    const [output = ""] = listErrors(applied).filter((message) => message.includes("is not healthy after"));
-    const [, name = "", address = ""] = /^(\S+) is not healthy .*talosctl -n (\S+) rollback/.exec(output) ?? [];
-    expect([CONTROL_PLANES, await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES)]).toEqual([
-      expect.arrayContaining([name]),
-      expect.objectContaining({ [name]: address }),
-    ]);
-    talos.push(["a Talos that runs no pods", "-", `${applied.seconds}s`, `stops: ${output}`]);
-    await client.talosctl("-n", address, "rollback");
+    const errors = (await expectFailure("a Talos that runs no pods")).join("\n");
+    const [, name = "", node = ""] = /^(\S+) is not healthy after .*talosctl -n (\S+) rollback/m.exec(errors) ?? [];
+    expect(await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES)).toMatchObject({ [name]: node });
+    await client.talosctl("-n", node, "rollback");
     file = good;
-    const back = await applyFresh();
-    if (back.code !== 0) throw new Error(`the apply after the rollback ended with ${String(back.code)}:\n${back.text}`);
-    await expectHealthy(NEXT, NEW_CLUSTERS.kubernetes);
-    talos.push(["rolled back, and the change taken back", "-", `${back.seconds}s`, "all healthy"]);
-  });
-
-  step("a Kubernetes upgrade that is killed at four points still completes", async () => {
-    file = { ...file, kubernetes: { version: NEXT_KUBERNETES } };
-    await killAtEach(KUBERNETES_MOMENTS, kubernetes);
-    await expectHealthy(NEXT, NEXT_KUBERNETES);
+    rows.push(["talosctl rollback, and the file before", "-", `${(await finish()).seconds}s`, "-"]);
+    await expectAll(NEW, NEW_KUBERNETES);
+    await run.first.expectNoDiff();
   });
 
   step("a destroy leaves nothing behind", async () => {
     await destroyAndExpectEmpty(run);
-    const head = ["moment", "killed", "apply took", "what happened"];
     report(
       "upgrades",
       file,
-      "Three control planes and two workers. Each apply is of a new checkout that has nothing of the ones before but secrets.yaml; it is killed by SIGKILL at its moment, and the next one goes on. First `talos.version` and `image.schematic`, then `kubernetes.version`.",
-      { head, rows: talos },
-      { head, rows: kubernetes },
-      "The last lines of the first plan of each.",
-      ["```", ...plans.slice(0, -1), "```"].join("\n"),
+      `Three control planes and two workers with volumes go from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to the versions above. Old nodes run the old programs, upgraded ones the new. Each apply is of a new checkout that has nothing of the ones before but secrets.yaml. SIGKILL ends \`tofu\` alone, or \`all\` that it has started. A Service is asked five times a second through the load balancer.`,
+      { head: ["apply", "killed", "took", "failed requests"], rows },
     );
   });
-
-  const expectVersions = async (versions: readonly string[]) => {
-    expect([...new Set((await releases()).map(([version]) => version))]).toEqual(versions);
-  };
 });

@@ -21,7 +21,6 @@ const CHAPTERS = {
   "machine-loss": "The loss of a machine",
   rollout: "Rollout",
   upgrades: "Upgrades",
-  minors: "From one minor version to the next",
   "many-workers": "Many workers",
   departures: "Nodes that leave, and that get new servers",
   "shipped-file": "The shipped file, beside a cluster of the same name",
