@@ -11,6 +11,7 @@ import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { findAddress } from "./support/addresses";
 import { expectApply } from "./support/apply";
+import { expectNodes } from "./support/expect-nodes";
 import { interruptApply, type Interruption } from "./support/interrupt";
 import { unlock } from "./support/kill";
 import { report } from "./support/report";
@@ -116,6 +117,14 @@ describe("no key leaks into files, logs or pods", () => {
     expect(readText("talosconfig")).not.toBe(old.talosconfig);
     const nodes = await run.first.client().nodes();
     expect([...nodes.values()].map(isReady)).toEqual([true, true]);
+  });
+
+  scenario.check("after npm run rotate, etcd takes a write and CoreDNS trusts the new CA", async () => {
+    const client = run.first.client();
+    await expectNodes(client, [CONTROL_PLANES[0] ?? "", WORKERS[0] ?? ""]);
+    const log = await client.kubectl("-n", "kube-system", "logs", "-l", "k8s-app=kube-dns", "--tail=-1");
+    expect(log).toContain("CoreDNS-");
+    expect(log).not.toContain("failed to verify certificate");
   });
 
   step("a rollout after a CA rotation does not push the old CAs to the nodes", async () => {

@@ -1,12 +1,16 @@
+import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, CONTROL_PLANES } from "../lab/cluster";
+import { CLUSTER, CONTROL_PLANES, WORKERS } from "../lab/cluster";
 import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
 import { ApiCalls } from "./support/api-calls";
 import { type Applied, apply, expectApply, listErrors } from "./support/apply";
-import { report } from "./support/report";
+import { expectNodes } from "./support/expect-nodes";
+import { killAfterChanges } from "./support/intercept";
+import { unlock } from "./support/kill";
+import { report, secondsSince } from "./support/report";
 import * as neutron from "../support/neutron";
 
 const SYSCTL = { machine: { sysctls: { "vm.max_map_count": "262144" } } };
@@ -16,7 +20,7 @@ const BROKEN = { cluster: { apiServer: { extraArgs: { "no-such-flag": "true" } }
 /** Longer without the Kubernetes API, and the quorum was lost. */
 const MAX_OUTAGE_SECONDS = 30;
 
-describe("changed machine configs reach a control plane of three, one node at a time", () => {
+describe("control planes are added, changed and removed one at a time", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRun(scenario);
@@ -28,6 +32,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
   /** The cluster file with these patches of control planes. */
   const patched = (controlPlane: readonly object[], more: Partial<ClusterFile> = {}): ClusterFile =>
     ({ ...file, ...more, patches: { ...file.patches, controlPlane } }) as ClusterFile;
+  const rebooting = () => patched([SYSCTL, REBOOT], { talos: { ...file.talos, allowReboots: true } });
   const serverIds = async () => Array.from((await listServers(run.project.cloud)).values(), ({ id }) => id).sort();
   /** Which control planes have a text in their machine config. */
   const findNodesWith = async (text: string) => {
@@ -110,7 +115,7 @@ describe("changed machine configs reach a control plane of three, one node at a 
     const calls = new ApiCalls(await neutron.getFloatingIp(run.project.cloud), client.kubeconfig);
     let over = false;
     const watching = calls.measureOutage(() => over);
-    const applied = await rollOut(patched([SYSCTL, REBOOT], { talos: { ...file.talos, allowReboots: true } }));
+    const applied = await rollOut(rebooting());
     over = true;
     const seconds = await watching;
     expect(parseChangedNodes(applied)).toHaveLength(3);
@@ -123,14 +128,40 @@ describe("changed machine configs reach a control plane of three, one node at a 
     ]);
   });
 
+  step(
+    "scaling from three control planes to one completes, although the apply is killed after every change",
+    async () => {
+      await run.first.synth({ ...rebooting(), controlPlane: { ...file.controlPlane, count: 1 } });
+      const start = Date.now();
+      const kills = killAfterChanges(join(run.project.directory, "kills"));
+      for (let count = 0; ; count++) {
+        const aim = (_: unknown, { pid = 0 }: { readonly pid?: number | undefined }) => {
+          kills.aimAt(pid);
+        };
+        const { code, text } = await apply(run.project, run.first, [], aim, kills.env);
+        if (code === 0) break;
+        if (kills.calls().length <= count) throw new Error(`this apply has failed without a kill:\n${text}`);
+        count = kills.calls().length - 1;
+        process.stderr.write(`killed after: ${kills.calls().at(-1) ?? ""}\n`);
+        await unlock(run.project, run.first);
+      }
+      expect(kills.calls().filter((call) => /etcd leave|shutdown|delete node/.test(call))).toHaveLength(6);
+      await expectNodes(client, [CONTROL_PLANES[0] ?? "", WORKERS[0] ?? ""]);
+      await run.first.expectNoDiff();
+      rows.push([
+        "three control planes to one, killed after each change",
+        `${secondsSince(start)}s`,
+        `${kills.calls().length} kills`,
+      ]);
+    },
+  );
+
   step("a destroy leaves nothing behind", async () => {
     await destroyAndExpectEmpty(run);
-    report(
-      "rollout",
-      file,
-      "The number of control planes and their patches change, one apply each; servers stay the same.",
-      { head: ["change", "apply took", "what happened"], rows },
-    );
+    report("rollout", file, "The number of control planes and their patches change, one apply each.", {
+      head: ["change", "apply took", "what happened"],
+      rows,
+    });
   });
 
   const rollOut = async (desired: ClusterFile): Promise<Applied> => {

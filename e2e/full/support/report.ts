@@ -26,7 +26,6 @@ const CHAPTERS = {
   "shipped-file": "The shipped file, beside a cluster of the same name",
   conformance: "Kubernetes' conformance tests",
   quorum: "A majority through late calls",
-  "kills-and-rotation": "A majority through kills, and a rotation",
   backup: "Backup and restore",
   disasters: "Disasters",
   etcd: "A full etcd",
