@@ -43,6 +43,8 @@ interface ScenarioOptions {
 export function registerCloudProviderTests({ chapter, intro, before: begin }: ScenarioOptions): void {
   const scenario = createScenario();
   const { step, check } = scenario;
+  // Once it is installed, credentials, upgrades and the hand-over do not depend on the age of the cluster.
+  const inNewCluster = begin === undefined ? scenario : { step: () => undefined, check: () => undefined };
   const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
@@ -269,7 +271,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     expect(await client.kubectl("logs", "reader")).toBe("data-0\n");
   });
 
-  step("cloudProvider.renewal replaces the application credentials without a failed request", async () => {
+  inNewCluster.step("cloudProvider.renewal replaces the application credentials without a failed request", async () => {
     const old = await listCredentials();
     file = { ...file, cloudProvider: { ...file.cloudProvider, renewal: 1 } };
     await run.first.synth(file);
@@ -294,7 +296,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     expect(kept.sort()).toEqual([`${CLUSTER}-control-plane-0`, `${CLUSTER}-lb`]);
   });
 
-  step("credentials from credentialsFile replace the generated ones, which are deleted", async () => {
+  inNewCluster.step("credentials from credentialsFile replace the generated ones, which are deleted", async () => {
     const balancers = await createCredential("balancers", "member", "reader", "load-balancer_member");
     const volumes = await createCredential("volumes", "member", "reader");
     const cloudProvider = {
@@ -309,34 +311,40 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     seen = [...seen, ...used];
   });
 
-  check("an upgrade of Talos fails no request: each worker leaves the load balancer before it reboots", async () => {
-    // Another schematic is another Talos to install, and the only control plane stays as it is.
-    const schematic = { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] };
-    offerInstaller(schematic, run.file.talos.version);
-    file = withPools({ image: buildImageConfig(schematic) });
-    await run.first.synth(file);
-    const { text, failed } = await applied("three workers are upgraded");
-    expect(text).not.toContain("may still send connections");
-    const upgraded = text.match(new RegExp(` runs Talos .*${schematicId(schematic)}`, "g"));
-    expect(upgraded).toHaveLength(REPLICAS.length);
-    await expectData();
-    const excluded = await client.kubectl("get", "nodes", "-l", EXCLUDED, "-o", "name");
-    expect(excluded.trim()).toBe(`node/${CLUSTER}-control-plane-0`);
-    expect(failed).toEqual([]);
-  });
+  inNewCluster.check(
+    "an upgrade of Talos fails no request: each worker leaves the load balancer before it reboots",
+    async () => {
+      // Another schematic is another Talos to install, and the only control plane stays as it is.
+      const schematic = { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] };
+      offerInstaller(schematic, run.file.talos.version);
+      file = withPools({ image: buildImageConfig(schematic) });
+      await run.first.synth(file);
+      const { text, failed } = await applied("three workers are upgraded");
+      expect(text).not.toContain("may still send connections");
+      const upgraded = text.match(new RegExp(` runs Talos .*${schematicId(schematic)}`, "g"));
+      expect(upgraded).toHaveLength(REPLICAS.length);
+      await expectData();
+      const excluded = await client.kubectl("get", "nodes", "-l", EXCLUDED, "-o", "name");
+      expect(excluded.trim()).toBe(`node/${CLUSTER}-control-plane-0`);
+      expect(failed).toEqual([]);
+    },
+  );
 
-  check("an upgrade of Kubernetes fails no request, although kube-proxy starts again on every node", async () => {
-    const version = bumpVersion(run.file.kubernetes.version, "patch");
-    file = { ...file, kubernetes: { version } };
-    await run.first.synth(file);
-    const { failed } = await applied("Kubernetes is upgraded");
-    const path = "jsonpath={.items[*].spec.containers[0].image}";
-    const images = await client.kubectl("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-proxy", "-o", path);
-    expect(images.split(" ").filter((image) => image.endsWith(`:${version}`))).toHaveLength(REPLICAS.length + 1);
-    expect(failed).toEqual([]);
-  });
+  inNewCluster.check(
+    "an upgrade of Kubernetes fails no request, although kube-proxy starts again on every node",
+    async () => {
+      const version = bumpVersion(run.file.kubernetes.version, "patch");
+      file = { ...file, kubernetes: { version } };
+      await run.first.synth(file);
+      const { failed } = await applied("Kubernetes is upgraded");
+      const path = "jsonpath={.items[*].spec.containers[0].image}";
+      const images = await client.kubectl("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-proxy", "-o", path);
+      expect(images.split(" ").filter((image) => image.endsWith(`:${version}`))).toHaveLength(REPLICAS.length + 1);
+      expect(failed).toEqual([]);
+    },
+  );
 
-  step("after credentialsFile is removed, the apply generates application credentials again", async () => {
+  inNewCluster.step("after credentialsFile is removed, the apply generates application credentials again", async () => {
     file = { ...file, cloudProvider: { loadBalancers: {}, volumes: {} } };
     await run.first.synth(file);
     await expectApply(run.project, run.first);
@@ -352,7 +360,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     expect(search([plan, ...readPublicOutputs(run.project, run.first)], seen)).toEqual([]);
   });
 
-  step("after cloudProvider is emptied, existing volumes and load balancers keep working", async () => {
+  inNewCluster.step("after cloudProvider is emptied, existing volumes and load balancers keep working", async () => {
     const nodePorts = [...(file.access.nodePorts ?? []), run.file.network.create.cidr];
     await run.first.synth({ ...file, cloudProvider: {}, access: { ...file.access, nodePorts } });
     await applied("the section leaves the file");
