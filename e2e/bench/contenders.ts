@@ -16,8 +16,6 @@ export interface Contender {
   readonly directory: string;
   /** Arguments of an apply that ends with the servers. */
   readonly upToTheServers: readonly string[];
-  /** How many resources such an apply leaves out. */
-  readonly leftOut: number;
   /** Path of secrets.yaml. */
   readonly secrets: string;
   /** Removes what an apply leaves on this machine, besides the state. */
@@ -32,8 +30,6 @@ interface Synthesized {
 
 /** Null resources that come after the servers: they wait for machines, or for the state to be stored; all others that wait depend on them. */
 const WAITING = [/^a_records$/, /^apply_haproxy_config$/, /^cluster_checkpoint_/] as const;
-/** Null resources that do not wait for the servers; the hand-written module has as many, but no check of patches. */
-const BEFORE_THE_SERVERS = /^(talos_secrets|cluster_(image_schematic|patches)_.*|cluster_configs_.*_\d+_[0-9A-F]{8})$/;
 
 /** This program, synthesized and initialized. */
 export async function prepareThisProgram(project: LabProject, file: LargeCluster): Promise<Contender> {
@@ -49,7 +45,6 @@ export async function prepareThisProgram(project: LabProject, file: LargeCluster
     name: "this program",
     directory: checkout.stack,
     upToTheServers: excluded,
-    leftOut: nulls.filter((id) => !BEFORE_THE_SERVERS.test(id)).length,
     secrets: join(checkout.talosconfigDir, "secrets.yaml"),
     forget: () => {
       rmSync(checkout.talosconfigDir, { recursive: true, force: true });
@@ -76,8 +71,6 @@ export async function prepareHandWritten(
     name: "hand-written",
     directory,
     upToTheServers: ["a_records", "apply_haproxy_config"].map(exclude),
-    // The checkpoint of the state has no counterpart.
-    leftOut: rival.leftOut - 1,
     secrets: join(directory, "talos", "secrets.yaml"),
     forget: () => {
       rmSync(join(directory, "talos"), { recursive: true, force: true });

@@ -38,7 +38,7 @@ function report([ours, theirs]: readonly [Result, Result], file: LargeCluster, r
     process.exitCode = 1;
     return;
   }
-  write(text, ours, theirs, file, rounds);
+  write(text, ours, file, rounds);
   console.log("bench:lab: within all bounds; e2e/bench/lab.md is written");
 }
 

@@ -57,7 +57,7 @@ export const formatCounts = ({ footprint, resources }: Result): string =>
   );
 
 /** Writes e2e/bench/lab.md. */
-export function write(times: string, ours: Result, theirs: Result, file: LargeCluster, rounds: number): void {
+export function write(times: string, ours: Result, file: LargeCluster, rounds: number): void {
   const { controlPlane, workers } = file;
   const text = [
     "# Plan and apply of a large cluster",
@@ -76,8 +76,7 @@ After every apply the run reads from the APIs what there is, and fails unless it
 rules, members of groups, metadata, and the servers' user data, text for text but for keys and assigned addresses.`,
     formatCounts(ours),
     "## What is measured",
-    `- **First plan**: nothing exists. Everything is planned, also the null resources after the servers: \
-${ours.contender.leftOut} of this program, ${theirs.contender.leftOut} of the module, which has no checkpoint of the state. \
+    `- **First plan**: nothing exists. Everything is planned, also the steps after the servers. \
 Its bound is a wider one: OpenTofu parses each string of JSON as a template whenever it walks the graph, HCL only once. \
 That is the price of JSON, once in a cluster's life; later plans wait for OpenStack.
 - **Apply up to the servers**: \`tofu apply\` with its own plan, until all servers are ACTIVE. Both leave out, by \

@@ -7,6 +7,14 @@ locals {
   } if node.role == "controlplane"]
 
   haproxy = templatefile("${path.module}/haproxy.cfg.tftpl", { control_planes = local.control_planes })
+
+  security_updates = <<-EOT
+    APT::Periodic::Update-Package-Lists "1";
+    APT::Periodic::Unattended-Upgrade "1";
+    Unattended-Upgrade::Automatic-Reboot "false";
+    #clear Unattended-Upgrade::Origins-Pattern;
+    Unattended-Upgrade::Origins-Pattern { "origin=Debian,label=Debian-Security"; };
+  EOT
 }
 
 resource "openstack_networking_port_v2" "load_balancer" {
@@ -40,13 +48,15 @@ resource "openstack_compute_instance_v2" "load_balancer" {
 
   user_data = "#cloud-config\n${yamlencode({
     package_update = true
-    packages       = ["haproxy"]
+    packages       = ["haproxy", "unattended-upgrades"]
     write_files = [
       { path = "/etc/haproxy/haproxy.cfg", encoding = "b64", content = base64encode(local.haproxy), defer = true },
+      { path = "/etc/apt/apt.conf.d/99security-updates", content = local.security_updates },
     ]
     runcmd = [
       ["systemctl", "enable", "haproxy"],
       ["systemctl", "restart", "haproxy"],
+      ["cp", "/etc/haproxy/haproxy.cfg", "/etc/haproxy/haproxy.cfg.loaded"],
     ]
   })}"
 

@@ -26,7 +26,7 @@ resource "openstack_images_image_v2" "talos" {
   name             = "${var.name}-talos-${var.talos_version}-amd64"
   container_format = "bare"
   disk_format      = "raw"
-  image_source_url = "${var.image.factory_url}/image/${sha256(var.image.schematic)}/${var.talos_version}/openstack-amd64.raw.gz"
+  image_source_url = "${var.image.factory_url}/image/${sha256(var.image.schematic)}/${var.talos_version}/openstack-amd64.raw.xz"
   decompress       = true
   properties       = merge({ os_distro = "talos", os_version = var.talos_version }, var.image.properties)
   tags             = local.tags

@@ -24,12 +24,6 @@ locals {
     { for cidr in var.access.ssh : "ssh-${cidr}" => { name = "ssh", port = 22, cidr = cidr } },
     { for cidr in var.access.kubernetes_api : "kubernetes-api-${cidr}" => { name = "kubernetes-api", port = 6443, cidr = cidr } },
     { for cidr in var.access.talos_api : "talos-api-${cidr}" => { name = "talos-api", port = 50000, cidr = cidr } },
-    # Nodes that call the load balancer by its floating IP come from the router's address.
-    { kubernetes-api-router = {
-      name = "kubernetes-api"
-      port = 6443
-      cidr = "${openstack_networking_router_v2.nodes.external_fixed_ip[0].ip_address}/32"
-    } },
   )
 
   egress = { for pair in setproduct(keys(local.groups), ["IPv4", "IPv6"]) : join("-", pair) => { group = pair[0], ethertype = pair[1] } }
