@@ -6,8 +6,7 @@
  */
 import { strict as assert } from "node:assert";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
-import { cpus } from "node:os";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { stubWaitingSteps } from "../edits/stub-waits";
@@ -18,7 +17,6 @@ import { addLoadBalancerImage, buildLargeCluster } from "./large-cluster";
 import { formatTable, formatTime } from "./report";
 
 const ROOT = join(__dirname, "..", "..");
-const FILE = join(__dirname, "unchanged.md");
 const MAX_RATIO = 1.1;
 const WORKERS = [20, 100];
 const ROUNDS = 3;
@@ -132,17 +130,7 @@ function report([before, now]: readonly [Contender, Contender], commit: string):
   if (WORKERS.some((workers) => !(ratio(workers) <= MAX_RATIO))) {
     console.log("bench:apply missed its bound");
     process.exitCode = 1;
-    return;
   }
-  const text = [
-    "# An apply without a change",
-    `Measured by \`npm run bench:apply -- ${commit}\`, which writes this file when the bound is kept.`,
-    "`tofu apply` of a cluster that is as its file says, by this program and by an earlier commit of it. The servers have no machines behind them: an apply without a change asks none.",
-    times,
-    `The sum of ${ROUNDS} runs decides, which took turns: most of the time is that of the OpenStack, which shares ${cpus().length} cores with OpenTofu.`,
-  ].join("\n\n");
-  writeFileSync(FILE, `${text}\n`);
-  execFileSync(join(ROOT, "node_modules", ".bin", "prettier"), ["--write", FILE], { cwd: ROOT, stdio: "ignore" });
 }
 
 async function main(commit: string | undefined): Promise<void> {

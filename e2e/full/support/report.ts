@@ -109,7 +109,7 @@ function read(): Map<string, string> {
 
 const PREFACE = [
   "# What the long end-to-end tests measured",
-  "Written by `npm run e2e:full`, which applies clusters to the lab, an OpenStack on one machine with two cores; [What is tested where](../../docs/tested.md) says what is real in it. Times depend on the machine; what happens does not. A chapter names the code that it ran with, as the [results](../results.md) do; one that names none is of an earlier program.",
+  "Written by `npm run e2e:full`, which applies clusters to the lab, an OpenStack on one machine with two cores; [What is tested where](../../docs/tested.md) says what is real in it. Times depend on the machine; what happens does not. A chapter names the code that it ran with, as the [results](../results.md) do.",
 ].join("\n\n");
 
 /** A table in Markdown; prettier aligns it. */
