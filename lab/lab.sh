@@ -78,7 +78,7 @@ up() {
   step machines machines/up.sh
   sum_of_sources >"$RUN/sources"
   # When nobody else has anything to do; its record goes when it is done.
-  start talos-cilium nice -n 19 "$LAB_DIR/sources/talos/cilium.sh"
+  [ "$LAB_CILIUM" = on-demand ] || start talos-cilium nice -n 19 "$LAB_DIR/sources/talos/cilium.sh"
   describe
 }
 

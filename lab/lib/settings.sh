@@ -16,6 +16,9 @@ export REGION=${REGION:-RegionOne}
 export PASSWORD=${LAB_PASSWORD:-labsecret} # of every user; nothing listens beyond loopback
 export COMPUTES=${COMPUTES:-4}             # hypervisors that Nova knows, compute1 to computeN
 
+# "on-demand" builds Cilium only for "lab.sh cilium": even an idle priority slows a cluster on the other thread of a core.
+export LAB_CILIUM=${LAB_CILIUM:-background}
+
 # APIs
 export P_KEYSTONE=${P_KEYSTONE:-15000} P_GLANCE=${P_GLANCE:-19292} P_PLACEMENT=${P_PLACEMENT:-18778}
 export P_NOVA=${P_NOVA:-18774} P_METADATA=${P_METADATA:-18775} P_NEUTRON=${P_NEUTRON:-19696}
