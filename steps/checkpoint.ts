@@ -13,11 +13,12 @@ export interface CheckpointInput {
  * all resources before it, so an apply that is killed in the long waits afterwards loses no server.
  */
 export async function checkpoint({ seconds, removed }: CheckpointInput): Promise<void> {
+  const end = clock.now() + seconds;
   if (removed !== undefined) {
     const stored = await isInState(removed);
     if (stored.ok && !stored.value) return;
   }
   log.info(`waiting ${seconds}s until the state is saved; everything else goes on`);
-  await clock.sleep(seconds);
+  await clock.sleep(Math.max(0, end - clock.now()));
   log.info("all resources made so far are in the state");
 }

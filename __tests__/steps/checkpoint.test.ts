@@ -23,3 +23,13 @@ test.each([
   await checkpoint({ seconds: 21, removed });
   expect(sleep.mock.calls).toEqual(waits);
 });
+
+test("the time that a checkpoint takes to read the stored state is part of its wait", async () => {
+  const start = clock.now();
+  operator.install("tofu", async () => {
+    await clock.sleep(5);
+    return `${ROLLOUT}\n`;
+  });
+  await checkpoint({ seconds: 21, removed: ROLLOUT });
+  expect(clock.now() - start).toBe(21);
+});
