@@ -16,6 +16,8 @@ export interface Contender {
   readonly directory: string;
   /** Arguments of an apply that ends with the servers. */
   readonly upToTheServers: readonly string[];
+  /** How many null resources such an apply leaves out. */
+  readonly leftOut: number;
   /** Path of secrets.yaml. */
   readonly secrets: string;
   /** Removes what an apply leaves on this machine, besides the state. */
@@ -30,6 +32,8 @@ interface Synthesized {
 
 /** Null resources that come after the servers: they wait for machines, or for the state to be stored; all others that wait depend on them. */
 const WAITING = [/^a_records$/, /^apply_haproxy_config$/, /^cluster_checkpoint_/] as const;
+/** Null resources that do not wait for the servers; the hand-written module has as many, but no check of patches. */
+const BEFORE_THE_SERVERS = /^(talos_secrets|cluster_(image_schematic|patches)_.*|cluster_configs_.*_\d+_[0-9A-F]{8})$/;
 
 /** This program, synthesized and initialized. */
 export async function prepareThisProgram(project: LabProject, file: LargeCluster): Promise<Contender> {
@@ -45,6 +49,7 @@ export async function prepareThisProgram(project: LabProject, file: LargeCluster
     name: "this program",
     directory: checkout.stack,
     upToTheServers: excluded,
+    leftOut: nulls.filter((id) => !BEFORE_THE_SERVERS.test(id)).length,
     secrets: join(checkout.talosconfigDir, "secrets.yaml"),
     forget: () => {
       rmSync(checkout.talosconfigDir, { recursive: true, force: true });
@@ -71,6 +76,8 @@ export async function prepareHandWritten(
     name: "hand-written",
     directory,
     upToTheServers: ["a_records", "apply_haproxy_config"].map(exclude),
+    // These two, the bootstrap, the wait for the nodes, and the machine config of each node.
+    leftOut: 4 + file.controlPlane.count + file.workers.general.count,
     secrets: join(directory, "talos", "secrets.yaml"),
     forget: () => {
       rmSync(join(directory, "talos"), { recursive: true, force: true });

@@ -66,7 +66,10 @@ function countAddedResources({ name }: Contender, applied: string): number {
 }
 
 /** Nothing but what the apply left out is still to be made. */
-function expectNothingNew({ name }: Contender, plan: string): void {
-  const isDone = plan.includes(" to add, 0 to change, 0 to destroy.") && !/^ {2}# openstack_/m.test(plan);
-  assert(isDone, `${name}: the plan of the cluster has more than the steps that were left out:\n${plan}`);
+function expectNothingNew({ name, leftOut }: Contender, plan: string): void {
+  const count = (type: string) => plan.match(new RegExp(`^  # ${type}\\.\\S+ will be created$`, "gm"))?.length ?? 0;
+  // What this program remembers of steps waits with them.
+  const expected = `Plan: ${leftOut + count("terraform_data")} to add, 0 to change, 0 to destroy.`;
+  assert(plan.includes(expected), `${name}: the plan of the cluster does not say "${expected}":\n${plan}`);
+  assert.equal(count("null_resource"), leftOut, `${name}: the plan of the cluster has other steps:\n${plan}`);
 }

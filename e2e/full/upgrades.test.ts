@@ -129,6 +129,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     });
     kept = await data();
     await expectAll(OLD, OLD_KUBERNETES);
+    await run.first.expectNoDiff();
   });
 
   step("npm run review prints the upgrade notes for the new Talos and Kubernetes minors", async () => {
