@@ -16,7 +16,7 @@ export REGION=${REGION:-RegionOne}
 export PASSWORD=${LAB_PASSWORD:-labsecret} # of every user; nothing listens beyond loopback
 export COMPUTES=${COMPUTES:-4}             # hypervisors that Nova knows, compute1 to computeN
 
-# "on-demand" builds Cilium only for "lab.sh cilium": even an idle priority slows a cluster on the other thread of a core.
+# "on-demand" builds Cilium only for "lab.sh cilium", so that no build runs beside a cluster.
 export LAB_CILIUM=${LAB_CILIUM:-background}
 
 # APIs
