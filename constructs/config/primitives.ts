@@ -32,6 +32,9 @@ const NETWORK_6 = "must be an IPv6 network in CIDR notation, for example 2001:db
 const ADDRESS_4 = "must be an IPv4 address, for example 192.0.2.10";
 const ADDRESS_6 = "must be an IPv6 address, for example 2001:db8::10";
 
+/** Kubernetes' default range of node ports: https://kubernetes.io/docs/concepts/services-networking/service/#type-nodeport */
+export const NODE_PORT_RANGE = [30000, 32767] as const;
+
 /** An IPv4 network in CIDR notation; its host bits are checked by a rule. */
 export const cidr = z.cidrv4(NETWORK_4);
 

@@ -1,10 +1,8 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { getFamily } from "../../../constructs/config/ip";
+import { NODE_PORT_RANGE } from "../../../constructs/config/primitives";
 import { buildFirewallInputs } from "../../../constructs/openstack/firewall/inputs";
 import { buildFirewallRules } from "../../../constructs/openstack/firewall/rules";
-
-/** Range of node ports: https://kubernetes.io/docs/concepts/services-networking/service/#type-nodeport */
-const NODE_PORTS = [30000, 32767] as const;
 
 /**
  * IPv4 networks that the firewall admits to a port of the nodes that serve Services: the workers, or control planes where there are none.
@@ -16,7 +14,7 @@ export function listAllowedNetworks(
   port: number | undefined,
   protocol: "tcp" | "udp" = "tcp",
 ): readonly string[] {
-  const [first, last] = port === undefined ? NODE_PORTS : [port, port];
+  const [first, last] = port === undefined ? NODE_PORT_RANGE : [port, port];
   const groups = [
     "nodes",
     "workers",

@@ -4,7 +4,7 @@ import type { Immutable } from "../../../runtime/common/json";
 import { canonicalize, getPrefixLength, isIpv4, toNetworkCidr } from "../ip";
 import { combineKinds, createDefaultKindSchema, defineKind } from "../kinds";
 import { formatLoadBalancerName } from "../names";
-import { cidr, dnsLabel, ipAddress, ipv4 } from "../primitives";
+import { cidr, dnsLabel, ipAddress, ipv4, NODE_PORT_RANGE } from "../primitives";
 import { type Context, section, type SectionRule } from "../section";
 import { host, openStackName, path as pathText, user, UUID } from "../texts";
 import type { ResolvedNetwork } from "./network";
@@ -15,7 +15,7 @@ export interface LoadBalancerContext extends Context {
   readonly network: ResolvedNetwork;
 }
 
-const nodePort = z.int().min(30000).max(32767);
+const nodePort = z.int().min(NODE_PORT_RANGE[0]).max(NODE_PORT_RANGE[1]);
 
 /** Defaults for the connections on ports 80 and 443. */
 export const INGRESS_LIMITS = { maxConnections: 4000, idleSeconds: 300 };

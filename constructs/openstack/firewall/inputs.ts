@@ -2,6 +2,7 @@ import { getValueAt } from "../../../runtime/common/json";
 import type { ResolvedClusterConfig } from "../../config/cluster";
 import { isIpv6 } from "../../config/ip";
 import { listPools } from "../../config/nodes";
+import { NODE_PORT_RANGE } from "../../config/primitives";
 import { listNodeServices, type Protocol } from "../../machine/node-services";
 import { getLoadBalancerSource } from "../load-balancer";
 import type { FirewallInputs, OwnRule } from "./rules";
@@ -30,12 +31,12 @@ export const buildFirewallInputs = (
   ingress: config.loadBalancer.ingress,
 });
 
-/** Node ports, from the nodes. https://kubernetes.io/docs/concepts/services-networking/service/#type-nodeport */
+/** Node ports, from the nodes. */
 export const NODE_PORTS: readonly OwnRule[] = (["tcp", "udp"] as const).map((protocol) => ({
   group: "nodes",
   name: `node-ports-${protocol}`,
   protocol,
-  ports: [30000, 32767],
+  ports: NODE_PORT_RANGE,
 }));
 
 /**
