@@ -28,7 +28,14 @@ const WAITS: readonly (readonly [until: string, whose: string, line: RegExp])[] 
   ],
   ["their API servers start", "Kubernetes", /: the API server on every control plane: done after /],
   ["every node is Ready", "pod network", /: every node to be Ready: done after /],
-  ["the installer's rights end, each node is looked at", "this program", /: Creation complete after /],
+  ["Cilium's installer ends", "pod network", /: Cilium to be installed: done after /],
+  ["the pod network's agent is ready on every node", "pod network", /: the pod network: done after /],
+  [
+    "CoreDNS, the approver and metrics-server are ready",
+    "Kubernetes",
+    /: (coredns|kubelet-serving-cert-approver|metrics-server): done after /,
+  ],
+  ["the remaining steps end", "this program", /: Creation complete after /],
 ];
 
 /** An apply, cut into what everything waited for. */
