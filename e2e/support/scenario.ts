@@ -27,7 +27,7 @@ export function createScenario(): Scenario {
       // Set first: jest ends what takes too long without coming back here.
       passed = false;
       if (isStep) failedStep = name;
-      await body();
+      await runAndLog(name, body);
       passed = passedBefore;
       failedStep = undefined;
     });
@@ -46,6 +46,20 @@ export function createScenario(): Scenario {
     },
     passed: () => passed,
   };
+}
+
+/** Jest prints its verdicts at the end of a file, which may be an hour later, and not at all if the run is stopped. */
+async function runAndLog(name: string, body: () => void | Promise<void>): Promise<void> {
+  const start = Date.now();
+  const log = (outcome: string, details = "") =>
+    process.stderr.write(`${outcome} after ${Math.round((Date.now() - start) / 1000)}s: ${name}\n${details}`);
+  try {
+    await body();
+  } catch (error) {
+    log("failed", `${String(error)}\n`);
+    throw error;
+  }
+  log("passed");
 }
 
 /** Without a stack trace: fifty of them would hide the one of the step. */
