@@ -1,9 +1,13 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { NEW_CLUSTERS } from "../constructs/config/releases";
+import { ProbedService } from "./full/support/probed-service";
+import { sendRequestsDuring, waitForAnswers } from "./full/support/steady-requests";
 import { CLUSTER, OTHER_NETWORK } from "./lab/cluster";
+import { OPERATOR } from "./lab/project";
 import { addUnlistedAddress, reaches, routerReaches, serverReaches, UNLISTED_ADDRESS } from "./lab/reach";
-import { useRun } from "./lab/run";
+import { destroyAndExpectEmpty, useRun } from "./lab/run";
 import { LOCK_KEY } from "./lab/state";
 import { bumpVersion } from "./lab/versions";
 import { waitForExit, waitForOutput } from "./support/commands";
@@ -41,6 +45,7 @@ describe("a cluster survives interruptions and changes, and refuses other source
   let client: ClusterClient;
   let file: ReturnType<typeof smallCluster>;
   let ids: Record<string, string>;
+  let upgradeFailures: readonly string[];
 
   const smallCluster = () => ({
     ...run.file,
@@ -61,6 +66,15 @@ describe("a cluster survives interruptions and changes, and refuses other source
     return plan;
   };
   const nodeAddress = async (name: string) => (await neutron.getNodeAddresses(run.project.cloud, [name]))[name] ?? "";
+  const listFailedRequests = async (action: () => Promise<unknown>) => {
+    const { calls, failed } = await sendRequestsDuring(await neutron.getFloatingIp(run.project.cloud), async () => {
+      await action();
+      // kube-proxy and Flannel count as Ready before they have set up their node.
+      await sleep(20_000);
+    });
+    process.stderr.write(`${failed.length} of ${calls} requests have failed\n`);
+    return failed;
+  };
 
   step("the first apply is killed while it waits for the bootstrap", async () => {
     file = smallCluster();
@@ -183,25 +197,6 @@ describe("a cluster survives interruptions and changes, and refuses other source
     await run.first.expectNoDiff();
   });
 
-  step("data in a Namespace survives the removal of its manifest and a Kubernetes upgrade", async () => {
-    const storage = (...args: string[]) => client.kubectl("--namespace=storage-system", ...args);
-    file.patches.controlPlane = [STORAGE];
-    await apply();
-    await waitUntil("the Namespace", 60, async () =>
-      (await client.kubectl("get", "namespaces", "-o", "name")).includes("/storage-system") ? true : undefined,
-    );
-    await storage("create", "configmap", "data", "--from-literal=volume=500GiB");
-    file.patches.controlPlane = [];
-    await apply();
-    file.kubernetes = { version: NEXT_KUBERNETES };
-    await apply();
-    expect((await client.nodes()).get(CONTROL_PLANE)?.status.nodeInfo.kubeletVersion).toBe(NEXT_KUBERNETES);
-    expect(await storage("get", "configmap", "data", "-o", "jsonpath={.data.volume}")).toBe("500GiB");
-    // Nor does anybody else's upgrade delete it.
-    await client.talosctl("-n", await nodeAddress(CONTROL_PLANE), "upgrade-k8s", "--to", NEXT_KUBERNETES);
-    expect(await storage("get", "configmap", "data", "-o", "jsonpath={.data.volume}")).toBe("500GiB");
-  });
-
   step("a new admin network and a new DNS TTL are applied without replacing a server", async () => {
     file.access = { ...file.access, kubernetesApi: [...file.access.kubernetesApi, OTHER_NETWORK] };
     file.dns = { ...file.dns, ttl: 60 };
@@ -217,11 +212,57 @@ describe("a cluster survives interruptions and changes, and refuses other source
     expect(await serverIds()).toEqual(ids);
   });
 
-  step("a destroy removes all servers, even if the control plane was already deleted", async () => {
+  step("with loadBalancer.ingress, a Service answers on port 80 of the load balancer", async () => {
+    const loadBalancer = { ...file.loadBalancer, ingress: { pool: "general" } };
+    const access = { ...file.access, ingress: [`${OPERATOR}/32`] };
+    file = { ...file, loadBalancer, access };
+    await apply();
+    await new ProbedService(client, run.project.directory).serve();
+    await waitForAnswers(await neutron.getFloatingIp(run.project.cloud), 60);
+  });
+
+  step("data in a Namespace survives the removal of its manifest and a Kubernetes upgrade", async () => {
+    const storage = (...args: string[]) => client.kubectl("--namespace=storage-system", ...args);
+    file.patches.controlPlane = [STORAGE];
+    await apply();
+    await waitUntil("the Namespace", 60, async () =>
+      (await client.kubectl("get", "namespaces", "-o", "name")).includes("/storage-system") ? true : undefined,
+    );
+    await storage("create", "configmap", "data", "--from-literal=volume=500GiB");
+    file.patches.controlPlane = [];
+    await apply();
+    file.kubernetes = { version: NEXT_KUBERNETES };
+    upgradeFailures = await listFailedRequests(apply);
+    expect((await client.nodes()).get(CONTROL_PLANE)?.status.nodeInfo.kubeletVersion).toBe(NEXT_KUBERNETES);
+    expect(await storage("get", "configmap", "data", "-o", "jsonpath={.data.volume}")).toBe("500GiB");
+    // Nor does anybody else's upgrade delete it.
+    await client.talosctl("-n", await nodeAddress(CONTROL_PLANE), "upgrade-k8s", "--to", NEXT_KUBERNETES);
+    expect(await storage("get", "configmap", "data", "-o", "jsonpath={.data.volume}")).toBe("500GiB");
+  });
+
+  check(
+    "no request through the load balancer fails during an upgrade of Kubernetes, which restarts kube-proxy",
+    async () => {
+      const path = "jsonpath={.items[*].spec.containers[0].image}";
+      const images = await client.kubectl("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-proxy", "-o", path);
+      expect(images.split(" ").filter((image) => image.endsWith(`:${NEXT_KUBERNETES}`))).toHaveLength(3);
+      expect(upgradeFailures).toEqual([]);
+    },
+  );
+
+  // As after an upgrade of Talos that brings a new Flannel.
+  check("no request through the load balancer fails while Flannel restarts on every node", async () => {
+    const failed = await listFailedRequests(async () => {
+      await client.kubectl("-n", "kube-system", "rollout", "restart", "daemonset/kube-flannel");
+      await client.kubectl("-n", "kube-system", "rollout", "status", "daemonset/kube-flannel", "--timeout=180s");
+    });
+    expect(failed).toEqual([]);
+  });
+
+  step("a destroy leaves nothing behind, even if the control plane was already deleted", async () => {
     const control = (await serverIds())[CONTROL_PLANE] ?? "";
     await run.project.cloud.send("DELETE", "compute", `/servers/${control}`);
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
-    expect(await listServers(run.project.cloud)).toEqual(new Map());
+    await destroyAndExpectEmpty(run);
     expect(readFileSync(run.project.commands.log, "utf8")).not.toContain("PRIVATE KEY");
   });
 });

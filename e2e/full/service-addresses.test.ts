@@ -11,7 +11,7 @@ import { waitUntil } from "../support/wait";
 import { expectApply } from "./support/apply";
 import { deleteServer, switchOff, switchOn } from "./support/machines";
 import { report, secondsSince } from "./support/report";
-import { SteadyRequests } from "./support/steady-requests";
+import { sendRequestsDuring, waitForAnswers } from "./support/steady-requests";
 
 const IMAGE = "docker.io/library/busybox:1";
 const ADDRESSES = 2;
@@ -54,25 +54,20 @@ describe("Services get addresses on a cloud without Octavia", () => {
     );
     return /^cilium-l2announce-default\S*web (\S+)$/m.exec(leases)?.[1];
   };
-  const answers = () =>
-    waitUntil("the Service to answer from outside", 120, async () => {
-      const requests = new SteadyRequests(outside);
-      await new Promise((resolve) => setTimeout(resolve, 1000));
-      return (await requests.end()).failed.length === 0 || undefined;
-    });
+  const answers = () => waitForAnswers(outside, 120);
   /** Asks the Service while the worker that answers for it goes, until another one does. */
   const takeOver = async (what: string, go: (worker: string) => Promise<void>) => {
     const before = (await holder()) ?? "";
     expect(WORKERS).toContain(before);
-    const requests = new SteadyRequests(outside);
-    await go(before);
-    const now = await waitUntil("another worker to answer", 120, async () => {
-      const found = await holder();
-      return found !== undefined && found !== "" && found !== before ? found : undefined;
+    const { calls, failed } = await sendRequestsDuring(outside, async () => {
+      await go(before);
+      const now = await waitUntil("another worker to answer", 120, async () => {
+        const found = await holder();
+        return found !== undefined && found !== "" && found !== before ? found : undefined;
+      });
+      expect(WORKERS).toContain(now);
+      await answers();
     });
-    expect(WORKERS).toContain(now);
-    await answers();
-    const { calls, failed } = await requests.end();
     rows.push([what, "-", `${failed.length} of ${calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
     return before;

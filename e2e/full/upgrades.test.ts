@@ -10,7 +10,6 @@ import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { bumpVersion } from "../lab/versions";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
-import { waitUntil } from "../support/wait";
 import { type Applied, apply, expectApply, listErrors } from "./support/apply";
 import { BootWatch } from "./support/boots";
 import { describeCrashes } from "./support/crashes";
@@ -19,7 +18,7 @@ import { killApply, unlock, type Victim } from "./support/kill";
 import { listObjects, makeObjects } from "./support/objects";
 import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
-import { SteadyRequests } from "./support/steady-requests";
+import { sendRequestsDuring, waitForAnswers } from "./support/steady-requests";
 import { listVolumes } from "./support/volumes";
 import * as neutron from "../support/neutron";
 
@@ -79,10 +78,8 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
   };
   /** What happens while the Service is asked, as a row. */
   const during = async (what: string, victim: string, happens: () => Promise<Pick<Applied, "seconds">>) => {
-    const requests = new SteadyRequests(address);
-    const { seconds } = await happens();
-    const { calls, failed } = await requests.end();
-    rows.push([what, victim, `${seconds}s`, `${failed.length} of ${calls}`]);
+    const { result, calls, failed } = await sendRequestsDuring(address, happens);
+    rows.push([what, victim, `${result.seconds}s`, `${failed.length} of ${calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
     if (failed.length > 0) process.stderr.write(await describeCrashes(client));
     failures.push(...failed);
@@ -122,11 +119,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     await makeObjects(client, 5);
     await new ProbedService(client, run.project.directory).serve();
     address = await neutron.getFloatingIp(run.project.cloud);
-    await waitUntil("the load balancer to reach the Service", 60, async () => {
-      const requests = new SteadyRequests(address);
-      await new Promise((resolve) => setTimeout(resolve, 1000));
-      return (await requests.end()).failed.length === 0 || undefined;
-    });
+    await waitForAnswers(address, 60);
     kept = await data();
     await expectAll(OLD, OLD_KUBERNETES);
     await run.first.expectNoDiff();

@@ -22,7 +22,7 @@ import { expectApply } from "../support/apply";
 import { describeCrashes } from "../support/crashes";
 import { applyObjects } from "../support/objects";
 import { report, secondsSince } from "../support/report";
-import { SteadyRequests } from "../support/steady-requests";
+import { sendRequestsDuring, waitForAnswers } from "../support/steady-requests";
 import { listVolumes as inCinder } from "../support/volumes";
 import { makeZones, removeZones, ZONES } from "../support/zones";
 
@@ -57,9 +57,8 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
 
   /** Applies the cluster file while the Service is asked from outside. */
   const applied = async (what: string) => {
-    const requests = new SteadyRequests(address);
-    const { seconds, text } = await expectApply(run.project, run.first);
-    const { calls, failed } = await requests.end();
+    const { result, calls, failed } = await sendRequestsDuring(address, () => expectApply(run.project, run.first));
+    const { seconds, text } = result;
     rows.push([what, seconds, `${failed.length} of ${calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
     if (failed.length > 0) process.stderr.write(await describeCrashes(client));
@@ -204,11 +203,7 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
       const ip = await client.kubectl("get", "service", "web", "-o", path);
       return ip === "" ? undefined : ip;
     });
-    await waitUntil("the Service to answer from outside", 120, async () => {
-      const requests = new SteadyRequests(address);
-      await new Promise((resolve) => setTimeout(resolve, 1000));
-      return (await requests.end()).failed.length === 0 || undefined;
-    });
+    await waitForAnswers(address, 120);
   });
 
   check("each PersistentVolume is in its node's zone, and has a node affinity for that zone", async () => {
@@ -364,10 +359,9 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     const nodePorts = [...(file.access.nodePorts ?? []), run.file.network.create.cidr];
     await run.first.synth({ ...file, cloudProvider: {}, access: { ...file.access, nodePorts } });
     await applied("the section leaves the file");
-    const requests = new SteadyRequests(address);
     // Longer than the load balancer takes to give a worker up.
-    await new Promise((resolve) => setTimeout(resolve, 60_000));
-    expect((await requests.end()).failed).toEqual([]);
+    const { failed } = await sendRequestsDuring(address, () => new Promise((resolve) => setTimeout(resolve, 60_000)));
+    expect(failed).toEqual([]);
     await expectData();
     expect((await listCredentials()).size).toBe(PROGRAMS.length);
     await run.first.expectNoDiff();

@@ -1,23 +1,35 @@
 import { get } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import { waitUntil } from "../../support/wait";
 
 /** Requests that fail do so within this time. */
 const SECONDS = 5;
 
-/** Requests to port 80 of an address, five a second, each over a new connection, while something else happens. */
-export class SteadyRequests {
-  private readonly answers: Promise<string | undefined>[] = [];
-  private readonly timer: NodeJS.Timeout;
+/** What became of the requests, and of the action beside them. */
+export interface RequestStats<T> {
+  readonly result: T;
+  readonly calls: number;
+  /** A line for each request that failed. */
+  readonly failed: readonly string[];
+}
 
-  public constructor(address: string) {
-    this.timer = setInterval(() => this.answers.push(request(address)), 200);
-  }
+/** Sends five requests a second to port 80 of an address, each over a new connection, until the action ends. */
+export async function sendRequestsDuring<T>(address: string, action: () => Promise<T>): Promise<RequestStats<T>> {
+  const sent: Promise<string | undefined>[] = [];
+  const timer = setInterval(() => sent.push(request(address)), 200);
+  const result = await action().finally(() => {
+    clearInterval(timer);
+  });
+  const answers = await Promise.all(sent);
+  return { result, calls: answers.length, failed: answers.filter((failure) => failure !== undefined) };
+}
 
-  /** Ends them; returns their number, and a line for each that failed. */
-  public async end(): Promise<{ readonly calls: number; readonly failed: readonly string[] }> {
-    clearInterval(this.timer);
-    const answers = await Promise.all(this.answers);
-    return { calls: answers.length, failed: answers.filter((failure) => failure !== undefined) };
-  }
+/** Waits until port 80 of an address answers every request for a second. */
+export async function waitForAnswers(address: string, timeoutSeconds: number): Promise<void> {
+  await waitUntil("the Service to answer from outside", timeoutSeconds, async () => {
+    const { calls, failed } = await sendRequestsDuring(address, () => sleep(1000));
+    return (calls > 0 && failed.length === 0) || undefined;
+  });
 }
 
 /** The reason of a failure, with its time. */
