@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync, realpathSync } from "node:fs";
 import type { Checkout } from "../../lab/checkout";
 import type { LabProject } from "../../lab/project";
 import { apply } from "./apply";
@@ -23,6 +23,19 @@ const isProvider = (pid: number): boolean => {
     return false; // it has just ended
   }
 };
+
+/** A step runs in a session of its own, so it and its programs are found by their working directory. */
+function listApplyProcesses(session: number, { stack }: Checkout): number[] {
+  const directory = realpathSync(stack);
+  const inStack = readdirSync("/proc").filter((name) => {
+    try {
+      return /^\d+$/.test(name) && readlinkSync(`/proc/${name}/cwd`) === directory;
+    } catch {
+      return false; // it has just ended
+    }
+  });
+  return [...new Set([...listSessionProcesses(session), ...inStack.map(Number)])];
+}
 
 const split = <T>(all: readonly T[], isFirst: (one: T) => boolean): [T[], T[]] => [
   all.filter(isFirst),
@@ -60,7 +73,7 @@ export async function interruptApply(
   clearTimeout(timer);
   if (line === undefined) throw new Error(`this apply ended before its moment:\n${text}`);
   for (;;) {
-    const [providers, left] = split(listSessionProcesses(session), isProvider);
+    const [providers, left] = split(listApplyProcesses(session, checkout), isProvider);
     const gone = (Date.now() - at) / 1000;
     if (left.length === 0) {
       for (const pid of providers) process.kill(pid, "SIGKILL");
