@@ -174,7 +174,7 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
   [
     "schedulable control planes with an open metadata service",
     { talos: { metadataService: "open" }, controlPlane: { ...controlPlane, schedulable: true } },
-    /^talos.metadataService: every pod can read the machine config of a control plane, which contains all keys.*; remove /,
+    /^talos.metadataService: every pod can read the machine config of a control plane, which contains all keys.*; set talos.metadataService: blocked, or/,
   ],
 ])("synth warns about %s", (_name, change, text) => {
   expect(listWarnings({ ...pools, ...change })).toEqual(

@@ -61,7 +61,8 @@ function listMetadataWarnings({ talos, controlPlane }: ResolvedClusterConfig): r
     ? ["a control plane", ", which contains all keys of the cluster"]
     : ["their node", ", which lets any machine join the cluster"];
   const remedy = talos.configDrive ? "use Talos 1.13 or newer" : "set talos.configDrive: true";
-  const open = talos.metadataService === "open" ? "remove talos.metadataService: open" : remedy;
+  // Without the key, running nodes would stay open until their machine config changes.
+  const open = talos.metadataService === "open" ? "set talos.metadataService: blocked" : remedy;
   return [
     `talos.metadataService: every pod can read the machine config of ${owner}${what}; ${open}, or block 169.254.169.254 for pods with a network policy`,
   ];

@@ -97,8 +97,9 @@ describe("no key leaks into files, logs or pods", () => {
     }
   });
 
-  step("by default, pods cannot reach the metadata service, even after a reboot", async () => {
-    file = { ...file, talos: run.file.talos };
+  step("by default, the next machine config blocks the metadata service, even after a reboot", async () => {
+    const global = [...run.file.patches.global, { machine: { sysctls: { "vm.max_map_count": "262144" } } }];
+    file = { ...file, talos: run.file.talos, patches: { global } };
     await run.first.prepare(file);
     await expectApply(run.project, run.first);
     await expectNoAnswer();
