@@ -128,3 +128,9 @@ describe("a node that is too old for an upgrade", () => {
     expect(failure).toContain("give the nodes with v1.33.4 new servers with replace");
   });
 });
+
+test("metadataService: blocked changes a running node at once, and the default does not", async () => {
+  cluster.rendered = `${CONFIG}---\napiVersion: v1alpha1\nkind: BlackholeRouteConfig\nname: 169.254.169.254/32\nmetric: 1\n`;
+  expect((await compare("w-0", { blocksMetadata: true, metadataService: "" })).missing).toEqual({});
+  expect((await compare("w-0", { blocksMetadata: true, metadataService: "blocked" })).missing).toHaveProperty("config");
+});
