@@ -26,12 +26,8 @@ const MOMENTS: readonly (readonly [what: string, resource: RegExp, ...after: num
   ["a rollout looks at the nodes", /\.rollout$/, 500, 1500],
 ];
 
-/**
- * What private keys begin with, as PEM and in the base64 of talosconfig, kubeconfig and machine configs. A header that a
- * parenthesis follows is the pattern by which the program reads a key.
- */
-const PRIVATE_KEY =
-  /-----BEGIN [A-Z0-9 ]*PRIVATE KEY(?!-----\()|LS0tLS1CRUdJTiB(FQyBQ|FRDI1NTE5IFBSSV|SU0EgUFJJV|QUklWQVRF)/;
+/** What private keys begin with, as PEM and in the base64 of talosconfig, kubeconfig and machine configs. */
+const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY|LS0tLS1CRUdJTiB(FQyBQ|FRDI1NTE5IFBSSV|SU0EgUFJJV|QUklWQVRF)/;
 
 const holdsKey = (path: string) => statSync(path).size < 10_000_000 && PRIVATE_KEY.test(readFileSync(path, "latin1"));
 

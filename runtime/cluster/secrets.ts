@@ -100,7 +100,8 @@ const TRAILER = 7 + 3 + SIGNATURE;
  * signature keep their lengths; a certificate of any other CA stays as it is.
  */
 export function backdate(pem: string, caKey: string): string {
-  const [, key] = /-----BEGIN ED25519 PRIVATE KEY-----([^-]+)/.exec(caKey) ?? [];
+  // The dashes are counted, so that a search for keys does not find this line.
+  const [, key] = /-{5}BEGIN ED25519 PRIVATE KEY-{5}([^-]+)/.exec(caKey) ?? [];
   if (key === undefined) return pem;
   const certificate = new X509Certificate(pem);
   const der = Buffer.from(certificate.raw);
