@@ -163,13 +163,22 @@ test.each<[string, Partial<ClusterFile>, RegExp | readonly RegExp[]]>([
     { talos: { configDrive: false } },
     [
       /^talos.configDrive: the metadata service of Neutron 26\.0\.0 .*; ask the cloud for its version, or use the config drive$/,
-      /^talos.metadataService: every pod can read the machine config of their node, .*; set talos.configDrive: true, or/,
+      /^talos.metadataService: every pod can read the machine config of their node, .*; set talos.configDrive: true and set talos.metadataService: blocked, or/,
     ],
   ],
   [
     "an older Talos that cannot block the metadata service",
     { talos: { version: "v1.12.4" }, kubernetes: { version: "v1.35.0" } },
-    /^talos.metadataService: .*; use Talos 1.13 or newer, or block/,
+    /^talos.metadataService: .*; use Talos 1.13 or newer and set talos.metadataService: blocked, or block/,
+  ],
+  [
+    "an open metadata service on a Talos that would refuse to block it",
+    {
+      talos: { version: "v1.12.4", metadataService: "open" },
+      kubernetes: { version: "v1.35.0" },
+      controlPlane: { ...controlPlane, schedulable: true },
+    },
+    /^talos.metadataService: .*; use Talos 1.13 or newer and set talos.metadataService: blocked, or block/,
   ],
   [
     "schedulable control planes with an open metadata service",

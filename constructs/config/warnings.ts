@@ -2,6 +2,7 @@ import { formatPath } from "../../runtime/common/json";
 import { ALL_SECTIONS, type ResolvedClusterConfig, type StackSettings } from "./cluster";
 import { isWithin } from "./ip";
 import { prefixPaths } from "./reader/errors";
+import { canBlockRoutes } from "./releases";
 import { listEtcdDiskWarnings, listReplacedSettingWarnings } from "./rules/conflicts";
 import { listConsoleWarnings } from "./rules/extensions";
 import { listIpv6Warnings } from "./rules/ipv6";
@@ -60,11 +61,14 @@ function listMetadataWarnings({ talos, controlPlane }: ResolvedClusterConfig): r
   const [owner, what] = controlPlane.schedulable
     ? ["a control plane", ", which contains all keys of the cluster"]
     : ["their node", ", which lets any machine join the cluster"];
-  const remedy = talos.configDrive ? "use Talos 1.13 or newer" : "set talos.configDrive: true";
-  // Without the key, running nodes would stay open until their machine config changes.
-  const open = talos.metadataService === "open" ? "set talos.metadataService: blocked" : remedy;
+  const remedy = [
+    ...(canBlockRoutes(talos.version) ? [] : ["use Talos 1.13 or newer"]),
+    ...(talos.configDrive ? [] : ["set talos.configDrive: true"]),
+    // Without the key, running nodes would stay open until their machine config changes.
+    "set talos.metadataService: blocked",
+  ].join(" and ");
   return [
-    `talos.metadataService: every pod can read the machine config of ${owner}${what}; ${open}, or block 169.254.169.254 for pods with a network policy`,
+    `talos.metadataService: every pod can read the machine config of ${owner}${what}; ${remedy}, or block 169.254.169.254 for pods with a network policy`,
   ];
 }
 

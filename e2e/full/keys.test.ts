@@ -93,9 +93,22 @@ describe("no key leaks into files, logs or pods", () => {
     }
   });
 
-  step("by default, the next machine config blocks the metadata service, even after a reboot", async () => {
-    const global = [...run.file.patches.global, { machine: { sysctls: { "vm.max_map_count": "262144" } } }];
-    file = { ...file, talos: run.file.talos, patches: { global } };
+  step("without the key, the apply warns of each node that is still open", async () => {
+    await run.first.prepare({ ...file, talos: run.file.talos });
+    const { text } = await expectApply(run.project, run.first);
+    expect(text.match(/warning: \S+ its pods can still read its machine config/g)).toHaveLength(2);
+  });
+
+  step("by default, the next machine config of a node blocks the metadata service", async () => {
+    const worker = [{ machine: { sysctls: { "vm.max_map_count": "262144" } } }];
+    await run.first.prepare({ ...file, talos: run.file.talos, patches: { ...run.file.patches, worker } });
+    await expectApply(run.project, run.first);
+    const statuses = (await askFromPods()).map((answers) => [...new Set(answers.map(({ status }) => status))]);
+    expect(statuses).toEqual([[200], [0]]);
+  });
+
+  step("metadataService: blocked closes a running node at once, and it stays closed after a reboot", async () => {
+    file = { ...file, talos: { ...run.file.talos, metadataService: "blocked" } };
     await run.first.prepare(file);
     await expectApply(run.project, run.first);
     await expectNoAnswer();

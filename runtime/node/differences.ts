@@ -61,12 +61,20 @@ function stripPinnedContents(document: Mapping): Mapping {
   return { ...document, cluster: { ...cluster, inlineManifests: manifests } };
 }
 
+const METADATA_DOCUMENT = `BlackholeRouteConfig ${METADATA_ROUTE}`;
+
+/** What to tell the operator of a node whose config leaves the metadata service open, unlike the desired one. */
+export const describeOpenMetadata = (running: string, desired: string): string | undefined =>
+  METADATA_DOCUMENT in parseConfigDocuments(desired) && !(METADATA_DOCUMENT in parseConfigDocuments(running))
+    ? "its pods can still read its machine config from the metadata service; set talos.metadataService: blocked and apply"
+    : undefined;
+
 /**
  * Keys that only new nodes have by default, so that a running node gets them with the next change of its config: see
  * `talos.metadataService` and `ownAddress`.
  */
 export const listNewNodeKeys = (running: string, setsMetadataService: boolean): readonly string[] => [
-  ...(setsMetadataService ? [] : [`BlackholeRouteConfig ${METADATA_ROUTE}`]),
+  ...(setsMetadataService ? [] : [METADATA_DOCUMENT]),
   ...(/^ +nodeIP:/m.test(running) ? [] : ["machine.kubelet.nodeIP"]),
   ...(/^ +advertisedSubnets:/m.test(running) ? [] : ["cluster.etcd.advertisedSubnets"]),
 ];

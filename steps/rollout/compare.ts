@@ -15,7 +15,7 @@ import {
   renderForNode,
   stripDigest,
 } from "../../runtime/node/desired-config";
-import { diffConfigs, listNewNodeKeys } from "../../runtime/node/differences";
+import { describeOpenMetadata, diffConfigs, listNewNodeKeys } from "../../runtime/node/differences";
 import { checkDisks, listDisks } from "../../runtime/node/disks";
 import { stubPinnedManifest } from "../../runtime/node/pinned-manifest";
 import {
@@ -104,8 +104,12 @@ export async function diffNode(rollout: Rollout, node: ClusterNode, desired: Nod
     log.info(`${name} keeps the disks of its first boot: it gets ${key} when you replace it`);
   for (const note of notes) log.info(note);
   const ignored = listNewNodeKeys(current.config, desired.metadataService !== "");
-  if (diffConfigs(current.config, config, ignored).length === 0) return {};
-  return { config: await planConfigChange(rollout, node, current, config, atBoot) };
+  if (diffConfigs(current.config, config, ignored).length > 0) {
+    return { config: await planConfigChange(rollout, node, current, config, atBoot) };
+  }
+  const open = describeOpenMetadata(current.config, config);
+  if (open !== undefined) log.info(`warning: ${name}: ${open}`);
+  return {};
 }
 
 /** Installer of the desired Talos. Fails if the node cannot be upgraded to it. */

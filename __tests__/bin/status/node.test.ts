@@ -119,6 +119,14 @@ test("status only adds a note for disk encryption that applies to new nodes", ()
   ]);
 });
 
+test("status notes a node whose pods can still read its machine config, until the node blocks that", () => {
+  const desired = "a: 1\n---\nkind: BlackholeRouteConfig\nname: 169.254.169.254/32\n";
+  expect(listFindings({ ...HEALTHY, desired })).toEqual([
+    "note: its pods can still read its machine config from the metadata service; set talos.metadataService: blocked and apply",
+  ]);
+  expect(listFindings({ ...HEALTHY, running: desired, desired })).toEqual([]);
+});
+
 describe("a node that differs from the cluster file", () => {
   const file = { talos: { version: "v1.14.1" }, kubernetes: { version: "v1.37.3" } };
   const ROLL_OUT = "to restore the file's: tofu -chdir=stacks/demo apply -replace=null_resource.rollout";

@@ -129,8 +129,19 @@ describe("a node that is too old for an upgrade", () => {
   });
 });
 
-test("metadataService: blocked changes a running node at once, and the default does not", async () => {
+test("metadataService: blocked changes a running node at once, and the default warns that it is still open", async () => {
   cluster.rendered = `${CONFIG}---\napiVersion: v1alpha1\nkind: BlackholeRouteConfig\nname: 169.254.169.254/32\nmetric: 1\n`;
-  expect((await compare("w-0", { blocksMetadata: true, metadataService: "" })).missing).toEqual({});
-  expect((await compare("w-0", { blocksMetadata: true, metadataService: "blocked" })).missing).toHaveProperty("config");
+  const byDefault = await compare("w-0", { blocksMetadata: true, metadataService: "" });
+  expect(byDefault.missing).toEqual({});
+  expect(byDefault.output).toMatch(/^warning: w-0: its pods can still read .*; set talos.metadataService: blocked/m);
+  const blocked = await compare("w-0", { blocksMetadata: true, metadataService: "blocked" });
+  expect(blocked.missing).toHaveProperty("config");
+  expect(blocked.output).not.toContain("can still read");
+});
+
+test("a node whose metadata service is meant to be open causes no warning", async () => {
+  cluster.rendered = CONFIG;
+  const { missing, output } = await compare("w-0", { blocksMetadata: false, metadataService: "open" });
+  expect(missing).toEqual({});
+  expect(output).not.toContain("can still read");
 });

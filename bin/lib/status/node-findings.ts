@@ -9,6 +9,7 @@ import {
   describeSettingDifferences,
 } from "../../../constructs/review/server-settings";
 import { adviseReplace, getMinor } from "../../../runtime/cluster/versions";
+import { describeOpenMetadata } from "../../../runtime/node/differences";
 import { formatList } from "../cli/format";
 import { formatQuotaWarning } from "./etcd-quota";
 import { createFindings, describeExpiry, expiresSoon, type Finding, type Remark } from "./finding";
@@ -100,9 +101,9 @@ function suggestUpgradePath(
     : `write the newest v1.${next} first and apply`;
 }
 
-/** Settings that differ from the file, and change only with a new server. */
+/** Settings that differ from the file, and that an apply leaves as they are. */
 function* findRetainedSettings(
-  { talos, kubernetes, schematic, server }: NodeStatus,
+  { talos, kubernetes, schematic, server, configDiffers }: NodeStatus,
   pool: ResolvedPool,
   node: ResolvedNode,
   { config, answers }: Sources,
@@ -117,7 +118,9 @@ function* findRetainedSettings(
     ...(server ? compareSettings(server, pool, node) : []),
   ];
   for (const text of describeSettingDifferences(rows)) yield ["note", text];
-  for (const key of answers.nodes.get(node.name)?.retained ?? []) {
-    yield ["note", `keeps the disks of its first boot; the file says ${key} for new nodes`];
-  }
+  const { retained = [], running = "", desired = "" } = answers.nodes.get(node.name) ?? {};
+  for (const key of retained) yield ["note", `keeps the disks of its first boot; the file says ${key} for new nodes`];
+  // A node that differs gets the block with its next config.
+  const open = configDiffers?.length === 0 ? describeOpenMetadata(running, desired) : undefined;
+  if (open !== undefined) yield ["note", open];
 }
