@@ -24,12 +24,13 @@ interface Rule {
 
 const noop = () => Promise.resolve();
 
-/** Breaks a control plane and a worker in one way at a time for `npm run check`. It leaves them without kube-proxy. */
+/** Breaks a control plane and a worker in one way at a time for `npm run check`. It ends with an intact cluster. */
 export function registerCheckFaults(scenario: Scenario, run: Run): void {
   const { step, check } = scenario;
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
+  let unreachable: Awaited<ReturnType<typeof addFloatingIp>>;
 
   /** Runs the command; the checks that need attention, by name with their first reason. */
   const runCheck = async (...options: readonly string[]) => {
@@ -64,6 +65,11 @@ export function registerCheckFaults(scenario: Scenario, run: Run): void {
     });
   };
   const kubectl = (...args: string[]) => client.kubectl("-n", "kube-system", ...args);
+  /** Selects nodes by a label that none has; null removes the selector. */
+  const restrictKubeProxy = (nowhere: string | null) => {
+    const patch = { spec: { template: { spec: { nodeSelector: { nowhere } } } } };
+    return kubectl("patch", "daemonset/kube-proxy", "-p", JSON.stringify(patch));
+  };
   /** Deletes the rules of a port, as somebody might by hand; the next apply makes them again. */
   const close = async (protocol: string, port: number) => {
     const { cloud } = run.project;
@@ -160,24 +166,31 @@ export function registerCheckFaults(scenario: Scenario, run: Run): void {
     "load balancers",
     /does not answer this machine/,
     async () => {
-      const { address } = await addFloatingIp(run.project.cloud);
-      void giveAddress(address);
+      unreachable = await addFloatingIp(run.project.cloud);
+      void giveAddress(unreachable.address);
       return [];
+    },
+    async () => {
+      await run.project.cloud.send("DELETE", "network", `/v2.0/floatingips/${unreachable.id}`);
+    },
+  );
+  registerFault(
+    "kube-proxy runs on no node",
+    "Services",
+    /do not reach a Service by its name/,
+    async () => {
+      await restrictKubeProxy("true");
+      await kubectl("wait", "--for=delete", "pod", "-l", "k8s-app=kube-proxy", "--timeout=90s");
+      return [];
+    },
+    async () => {
+      await restrictKubeProxy(null);
+      await kubectl("rollout", "status", "daemonset/kube-proxy", "--timeout=120s");
     },
   );
 
   check("npm run check finds no problem once the faults are repaired", async () => {
     expect(await runCheck()).toEqual(new Map());
-  });
-  registerFault("kube-proxy runs on no node", "Services", /do not reach a Service by its name/, async () => {
-    await kubectl(
-      "patch",
-      "daemonset/kube-proxy",
-      "-p",
-      '{"spec":{"template":{"spec":{"nodeSelector":{"nowhere":"true"}}}}}',
-    );
-    await kubectl("wait", "--for=delete", "pod", "-l", "k8s-app=kube-proxy", "--timeout=90s");
-    return [];
   });
 
   scenario.record(() => {

@@ -32,7 +32,7 @@ export function registerDisasters(scenario: Scenario, run: Run): void {
     await run.first.expectNoDiff();
   };
 
-  step("a cluster of three control planes and one worker is created and filled with test objects", async () => {
+  step("a cluster of three control planes and one worker is applied and filled with test objects", async () => {
     file = {
       ...run.file,
       workers: { general: { ...run.file.workers.general, count: 1 } },

@@ -50,9 +50,6 @@ export function registerLoadBalancerTraffic(scenario: Scenario, run: Run): void 
     const status = '-o=jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}';
     const apiServers = ["get", "pods", "-n=kube-system", "--selector=component=kube-apiserver", status];
     expect(await client.kubectl(...apiServers)).toBe("True True True");
-    // The file leaves out what would do this by itself.
-    const requests = (await client.kubectl("get", "csr", "--output=name")).split("\n").filter((name) => name !== "");
-    await client.kubectl("certificate", "approve", ...requests);
     const loop = "i=0; while true; do echo $i; i=$((i+1)); sleep 1; done";
     const image = "--image=docker.io/library/busybox:1";
     await client.kubectl("run", "printer", image, "--restart=Never", "--command", "--", "sh", "-c", loop);

@@ -1,17 +1,17 @@
 import { join } from "node:path";
-import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, CONTROL_PLANES, WORKERS } from "../lab/cluster";
-import { destroyAndExpectEmpty, useRun } from "../lab/run";
-import { type ClusterClient, isReady } from "../support/kubernetes";
-import { listServers } from "../support/nova";
-import { createScenario } from "../support/scenario";
-import { ApiCalls } from "./support/api-calls";
-import { type Applied, apply, expectApply, listErrors } from "./support/apply";
-import { expectNodes } from "./support/expect-nodes";
-import { killAfterChanges } from "./support/intercept";
-import { unlock } from "./support/kill";
-import { report, secondsSince } from "./support/report";
-import * as neutron from "../support/neutron";
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { CLUSTER, CONTROL_PLANES, WORKERS } from "../../lab/cluster";
+import type { Run } from "../../lab/run";
+import { type ClusterClient, isReady } from "../../support/kubernetes";
+import { listServers } from "../../support/nova";
+import type { Scenario } from "../../support/scenario";
+import { ApiCalls } from "../support/api-calls";
+import { type Applied, apply, expectApply, listErrors } from "../support/apply";
+import { expectNodes } from "../support/expect-nodes";
+import { killAfterChanges } from "../support/intercept";
+import { unlock } from "../support/kill";
+import { report, secondsSince } from "../support/report";
+import * as neutron from "../../support/neutron";
 
 const SYSCTL = { machine: { sysctls: { "vm.max_map_count": "262144" } } };
 /** Talos takes it over by a reboot only. */
@@ -20,10 +20,9 @@ const BROKEN = { cluster: { apiServer: { extraArgs: { "no-such-flag": "true" } }
 /** Longer without the Kubernetes API, and the quorum was lost. */
 const MAX_OUTAGE_SECONDS = 30;
 
-describe("control planes are added, changed and removed one at a time", () => {
-  const scenario = createScenario();
+/** Adds, changes and removes control planes, one at a time. It begins and ends with a control plane and a worker. */
+export function registerRollout(scenario: Scenario, run: Run): void {
   const { step } = scenario;
-  const run = useRun(scenario);
   const rows: (string | number)[][] = [];
   let file: ClusterFile;
   let client: ClusterClient;
@@ -49,15 +48,14 @@ describe("control planes are added, changed and removed one at a time", () => {
     await run.first.expectNoDiff();
   };
 
-  step("a cluster of one control plane and one worker is created", async () => {
+  step("a cluster of one control plane and one worker is applied", async () => {
     file = {
       ...run.file,
       controlPlane: { ...run.file.controlPlane, count: 1 },
       workers: { general: { ...run.file.workers.general, count: 1 } },
     };
     await run.first.prepare(file);
-    const { seconds } = await expectApply(run.project, run.first);
-    rows.push(["one control plane, one worker", `${seconds}s`, "complete"]);
+    await expectApply(run.project, run.first);
     client = run.first.client();
     ids = await serverIds();
   });
@@ -156,8 +154,7 @@ describe("control planes are added, changed and removed one at a time", () => {
     },
   );
 
-  step("a destroy leaves nothing behind", async () => {
-    await destroyAndExpectEmpty(run);
+  scenario.record(() => {
     report("rollout", file, "The number of control planes and their patches change, one apply each.", {
       head: ["change", "apply took", "what happened"],
       rows,
@@ -168,7 +165,7 @@ describe("control planes are added, changed and removed one at a time", () => {
     await run.first.synth(desired);
     return expectApply(run.project, run.first);
   };
-});
+}
 
 /** The nodes that were changed, in order; none of them before the one before was done. */
 function parseChangedNodes({ lines }: Applied): string[] {

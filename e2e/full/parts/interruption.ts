@@ -1,28 +1,27 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterFile } from "../../constructs/config/cluster";
-import { CLUSTER, CONTROL_PLANES } from "../lab/cluster";
-import { destroyAndExpectEmpty, useRun } from "../lab/run";
-import { findDuplicates, takeInventory } from "../support/inventory";
-import { isReady } from "../support/kubernetes";
-import { createScenario } from "../support/scenario";
-import { findAddress, listStateAddresses } from "./support/addresses";
-import { adopt } from "./support/adopt";
-import { expectApply } from "./support/apply";
-import { killApply, unlock, type Victim } from "./support/kill";
-import { type Moment, MOMENTS, RUNNING_CLUSTER_MOMENTS } from "./support/moments";
-import { describeOrphans } from "./support/orphans";
-import { report } from "./support/report";
-import * as neutron from "../support/neutron";
+import type { ClusterFile } from "../../../constructs/config/cluster";
+import { CLUSTER, CONTROL_PLANES } from "../../lab/cluster";
+import type { Run } from "../../lab/run";
+import { findDuplicates, takeInventory } from "../../support/inventory";
+import { isReady } from "../../support/kubernetes";
+import type { Scenario } from "../../support/scenario";
+import { findAddress, listStateAddresses } from "../support/addresses";
+import { adopt } from "../support/adopt";
+import { expectApply } from "../support/apply";
+import { killApply, unlock, type Victim } from "../support/kill";
+import { type Moment, MOMENTS, RUNNING_CLUSTER_MOMENTS } from "../support/moments";
+import { describeOrphans } from "../support/orphans";
+import { report } from "../support/report";
+import * as neutron from "../../support/neutron";
 
 const VICTIMS: readonly Victim[] = ["tofu", "all"];
 const NOT_YET = "not yet";
 
-describe("an apply that is killed at any moment is finished by the next one", () => {
-  const scenario = createScenario();
+/** Kills a first apply at every moment, and then applies to the running cluster. It ends with three control planes and a worker. */
+export function registerInterruptions(scenario: Scenario, run: Run): void {
   const { step } = scenario;
-  const run = useRun(scenario);
   const first: string[][] = [];
   const later: string[][] = [];
   let file: ClusterFile;
@@ -83,10 +82,6 @@ describe("an apply that is killed at any moment is finished by the next one", ()
     );
   });
 
-  step("a destroy leaves nothing behind", async () => {
-    await destroyAndExpectEmpty(run);
-  });
-
   /** One killed apply, and what it left, until the next one may begin. */
   const killAt = async (moment: Moment, victim: Victim, later = 0): Promise<string[]> => {
     const address = findAddress(run.first, moment.resource);
@@ -135,4 +130,4 @@ describe("an apply that is killed at any moment is finished by the next one", ()
     expect(hash).toBe(secrets);
     return hash === undefined ? NOT_YET : "yes";
   };
-});
+}
