@@ -93,18 +93,22 @@ describe("no key leaks into files, logs or pods", () => {
     }
   });
 
-  step("without the key, the apply warns of each node that is still open", async () => {
+  step("without the key, an apply changes no node, and it and status name those that are still open", async () => {
     await run.first.prepare({ ...file, talos: run.file.talos });
     const { text } = await expectApply(run.project, run.first);
     expect(text.match(/warning: \S+ its pods can still read its machine config/g)).toHaveLength(2);
+    expect(await listStatuses()).toEqual([[200], [200]]);
+    const status = await run.project.commands.run("npm", ["run", "status", "--", "--json"], {
+      cwd: run.first.directory,
+    });
+    expect(status.match(/its pods can still read/g)).toHaveLength(2);
   });
 
   step("by default, the next machine config of a node blocks the metadata service", async () => {
     const worker = [{ machine: { sysctls: { "vm.max_map_count": "262144" } } }];
     await run.first.prepare({ ...file, talos: run.file.talos, patches: { ...run.file.patches, worker } });
     await expectApply(run.project, run.first);
-    const statuses = (await askFromPods()).map((answers) => [...new Set(answers.map(({ status }) => status))]);
-    expect(statuses).toEqual([[200], [0]]);
+    expect(await listStatuses()).toEqual([[200], [0]]);
   });
 
   step("metadataService: blocked closes a running node at once, and it stays closed after a reboot", async () => {
@@ -185,6 +189,10 @@ describe("no key leaks into files, logs or pods", () => {
     const all = await listServers(run.project.cloud);
     return [CONTROL_PLANES[0], WORKERS[0]].map((name) => probeMetadata(all.get(name ?? "")?.id ?? ""));
   };
+
+  /** The different answers that pods get, for the control plane and for the worker. */
+  const listStatuses = async () =>
+    (await askFromPods()).map((answers) => [...new Set(answers.map(({ status }) => status))]);
 
   const expectNoAnswer = async () => {
     for (const answers of await askFromPods()) {

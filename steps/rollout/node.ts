@@ -8,7 +8,6 @@ import { type ClusterNode, isControlPlane } from "../../runtime/cluster/nodes";
 import { mayStop } from "../../runtime/cluster/quorum";
 import { requireVolumes } from "../../runtime/cluster/volumes";
 import { log } from "../../runtime/log";
-import { buildDesiredConfig } from "../../runtime/node/desired-config";
 import type { NodeSpec } from "../../runtime/node/spec";
 import { isUnmounting } from "../../runtime/node/without-volumes";
 import { type Check, checkAll, OK, unwrap } from "../../runtime/result";
@@ -146,7 +145,7 @@ async function deliverConfig(
   requireLock: () => Promise<void>,
 ): Promise<void> {
   const { cluster, timeoutSeconds } = rollout;
-  const { node, desired } = change;
+  const { node } = change;
   const { name, address } = node;
   if (config?.reboots === true) {
     const bootId = await queryTalos(rollout, node, () => cluster.talos.getBootId(address));
@@ -160,22 +159,23 @@ async function deliverConfig(
     );
     return;
   }
-  await confirmConfig(rollout, node, desired, config?.config, requireLock);
+  await confirmConfig(rollout, node, config?.config, requireLock);
   // The kubelet reads its static pods every 20 seconds; until then the old, healthy ones are running.
   if (config !== undefined && isControlPlane(node)) await clock.sleep(30);
 }
 
-/** Applies a config without a reboot; also an unchanged one, since a killed apply may have staged another for the next boot. */
+/**
+ * Applies a config without a reboot. Without one, the node gets its running config again, since a killed apply may have staged
+ * another for the next boot. The desired config would be a change: it has keys that a comparison ignores.
+ */
 async function confirmConfig(
   rollout: Rollout,
   node: ClusterNode,
-  desired: NodeSpec,
   config: string | undefined,
   requireLock: () => Promise<void>,
 ): Promise<void> {
   const { cluster } = rollout;
-  const now = await queryTalos(rollout, node, () => readNodeState(cluster, node));
-  const text = config ?? (await buildDesiredConfig(cluster, node, desired, now));
+  const text = config ?? (await queryTalos(rollout, node, () => readNodeState(cluster, node))).config;
   await requireLock();
   await applyConfig(cluster, node, text, "auto");
 }
@@ -222,7 +222,7 @@ export async function checkUnchanged(rollout: Rollout, node: ClusterNode, desire
   log.info(`${node.name} has this machine config already`);
   // A killed repair, or an apply of an older release, has changed the only control plane without the lock, and may have staged a config.
   if (isControlPlane(node) && cluster.controlPlanes.length === 1) {
-    await confirmConfig(rollout, node, desired, undefined, () => requireOpentofu(node.name));
+    await confirmConfig(rollout, node, undefined, () => requireOpentofu(node.name));
   }
   const checkUp = () => isUp(cluster, node);
   if (!(await checkUp()).ok)

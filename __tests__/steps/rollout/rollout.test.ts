@@ -188,6 +188,17 @@ describe("a node that an earlier apply has left unhealthy", () => {
   });
 });
 
+test.each([
+  ["the only control plane", "cp-0", {}],
+  ["a worker whose change an earlier apply has begun", "w-0", { "talos-openstack/applied": "changing" }],
+])("%s keeps its config if the file differs only in the defaults of new nodes", async (_, name, annotations) => {
+  cluster.nodes.splice(1, 2);
+  cluster.rendered = `${CHANGED}---\napiVersion: v1alpha1\nkind: BlackholeRouteConfig\nname: 169.254.169.254/32\nmetric: 1\n`;
+  Object.assign(cluster.node(name), { config: CHANGED, staged: "of an apply that was killed", annotations });
+  expect((await apply({ only: [name] })).failure).toBeUndefined();
+  expect(cluster.node(name)).toMatchObject({ config: CHANGED, staged: undefined });
+});
+
 test("the only control plane gets its config again to clear a staged one, since no lock records it", async () => {
   cluster.nodes.splice(1, 2);
   cluster.node("cp-0").config = CHANGED;
