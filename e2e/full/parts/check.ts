@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { CheckResult } from "../../../bin/lib/cluster/checks";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { OPERATOR } from "../../lab/project";
 import type { Run } from "../../lab/run";
@@ -9,12 +10,6 @@ import { waitUntil } from "../../support/wait";
 import { expectApply } from "../support/apply";
 import { addFloatingIp } from "../support/existing-network";
 import { report, secondsSince } from "../support/report";
-
-interface Check {
-  readonly name: string;
-  readonly status: string;
-  readonly problems?: readonly { readonly text: string }[];
-}
 
 interface Rule {
   readonly id: string;
@@ -36,10 +31,10 @@ export function registerCheckFaults(scenario: Scenario, run: Run): void {
   const runCheck = async (...options: readonly string[]) => {
     const args = ["bin/run.mjs", "bin/check.ts", "--json", "--timeout=90", ...options];
     const { code, text } = await run.project.commands.attempt("node", args, { cwd: run.first.directory });
-    const { checks } = JSON.parse(text.slice(text.indexOf("{"))) as { checks: readonly Check[] };
+    const { checks } = JSON.parse(text.slice(text.indexOf("{"))) as { checks: readonly CheckResult[] };
     const found = checks.filter(({ status }) => status === "attention");
     expect([code, checks]).toEqual([found.length > 0 ? 2 : 0, checks]);
-    return new Map(found.map(({ name, problems }) => [name, problems?.[0]?.text ?? ""]));
+    return new Map(found.map(({ name, troubles }) => [name, troubles[0]?.text ?? ""]));
   };
   const registerFault = (
     what: string,
