@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../constructs/config/cluster";
-import type { Checkout } from "../lab/checkout";
+import { Checkout } from "../lab/checkout";
 import { CLUSTER } from "../lab/cluster";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
@@ -110,8 +110,9 @@ describe("a DNS command creates records, and keeps those that it did not create"
   });
 
   step("a destroy from a fresh runner also deletes the cluster's DNS record", async () => {
+    // The synth needs the script.
+    addProgram(new Checkout(run.project, "other"));
     const other = await createFreshRunner(run, "other", file);
-    addProgram(other);
     const ended = await applied(other, ["-destroy"]);
     expect(ended).toMatchObject({ code: 0 });
     expect(await readOutput()).toEqual({ own: [], more: [`60 ${FOREIGN}`], wildcard: [] });
