@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { schematicYaml } from "../constructs/machine/schematic";
+import { deleteLeftovers } from "./full/support/adopt";
 import { apply, expectApply } from "./full/support/apply";
 import { killApply, unlock } from "./full/support/kill";
 import { registerFormatSteps } from "./image/formats";
@@ -86,4 +87,25 @@ describe("the uploaded image is complete, and is the requested one", () => {
   });
 
   registerFormatSteps(scenario, run);
+
+  // Without keep, any unknown image of this name is a leftover; with it, only a copy of the one in the state is.
+  for (const keep of [false, true]) {
+    step(`with keep: ${keep}, npm run adopt lists the image that a killed apply has uploaded`, async () => {
+      const listIds = async () => (await listActiveImages(run)).map(({ id }) => id);
+      await run.first.synth({ ...run.file, image: { ...run.file.image, keep } });
+      const { option, again } = readImageTarget(run);
+      await expectApply(run.project, run.first, [option]);
+      const before = await listIds();
+      // Its check runs after the upload, and before OpenTofu stores the state.
+      const { moment } = await killApply(run.project, run.first, /has the SHA-256/, "all", again);
+      expect(moment).toBeDefined();
+      await unlock(run.project, run.first);
+      const lost = (await listIds()).filter((id) => !before.includes(id));
+      expect(lost).toHaveLength(1);
+      await expectApply(run.project, run.first, [option]);
+      expect(await deleteLeftovers(run.project, run.first)).toEqual(lost.map((id) => `image delete ${id}`));
+      expect((await listIds()).sort()).toEqual(before.sort());
+      await run.first.expectNoDiff(option);
+    });
+  }
 });

@@ -10,6 +10,7 @@ import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { bumpVersion } from "../lab/versions";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { createScenario } from "../support/scenario";
+import { deleteLeftovers } from "./support/adopt";
 import { type Applied, apply, expectApply, listErrors } from "./support/apply";
 import { BootWatch } from "./support/boots";
 import { describeCrashes } from "./support/crashes";
@@ -192,6 +193,11 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
       await run.first.expectNoDiff();
     },
   );
+
+  step("after the kills, npm run adopt finds no other leftovers than images", async () => {
+    const commands = await deleteLeftovers(run.project, run.first);
+    expect(commands.filter((command) => !command.startsWith("image delete "))).toEqual([]);
+  });
 
   scenario.check("no request through the load balancer fails during the minor upgrades and the rollback", () => {
     expect(failures).toEqual([]);

@@ -504,6 +504,18 @@ describe("resources of earlier applies", () => {
     expect(await check("earlier applies")).toEqual(matchAttention(text, remedy));
   });
 
+  test.each([
+    ["queued", "attention"],
+    ["active", "well"],
+  ])("preflight rates a second copy of the cluster's image, with the status %s, as %s", async (status, rating) => {
+    const image = { id: "i7", name: "demo-talos", status, owner: "p1", checksum: "sum", tags: ["cluster=demo"] };
+    testbed.cloud.answers.set("/image/v2/images", { images: [image] });
+    const instances = [{ attributes: { id: "i8", checksum: "sum" } }];
+    const resources = [{ mode: "managed", type: "openstack_images_image_v2", name: "n", instances }];
+    testbed.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
+    expect(await check("earlier applies")).toMatchObject({ status: rating });
+  });
+
   test("preflight does not report a port that is in the state as a leftover", async () => {
     testbed.cloud.answers.set("/network/v2.0/ports", { ports: [port] });
     const resources = [{ mode: "managed", type: "t", name: "n", instances: [{ attributes: { id: "p7" } }] }];

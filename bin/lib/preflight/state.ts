@@ -82,7 +82,9 @@ export const leftoversCheck: CloudCheck = {
     const found = await findLeftovers(stack, state, () => lists);
     const foreign = await findNameConflicts(stack, state, () => lists);
     // The owner of resources that match only by name is unknown.
-    const ours = found.filter(({ proven, id }) => proven && !foreign.some((server) => server.id === id));
+    const ours = found.filter(
+      ({ proven, harmless, id }) => proven && !harmless && !foreign.some((server) => server.id === id),
+    );
     const problems: Problem[] = [];
     if (ours.length > 0) {
       const resources = ours.map(({ what, name, id }) => `${what} ${name} (${id})`).join(", ");

@@ -21,13 +21,22 @@ export async function adopt(project: LabProject, checkout: Checkout): Promise<st
     if (!text.includes("The state is unchanged."))
       throw new Error(`npm run adopt ended with ${String(code)}:\n${text}`);
     also = also.concat(/^ {2}npm run adopt -- (.*)$/m.exec(text)?.[1]?.split(" ") ?? []);
-    for (const [, command = ""] of text.matchAll(/^ +openstack (.*)$/gm)) {
-      await project.commands.run("openstack", command.split(" "));
-      deleted.push(command);
-    }
+    deleted.push(...(await runPrintedCommands(project, text)));
     return undefined;
   });
   return deleted;
+}
+
+/** Deletes the leftovers that `npm run adopt` lists after a killed apply was repeated, and returns the commands. */
+export async function deleteLeftovers(project: LabProject, checkout: Checkout): Promise<string[]> {
+  const options = { cwd: checkout.directory, env: hideOpenStackCli(project) };
+  return runPrintedCommands(project, await project.commands.run("npm", ["run", "adopt"], options));
+}
+
+async function runPrintedCommands(project: LabProject, text: string): Promise<string[]> {
+  const commands = Array.from(text.matchAll(/^ +openstack (.*)$/gm), ([, command = ""]) => command);
+  for (const command of commands) await project.commands.run("openstack", command.split(" "));
+  return commands;
 }
 
 /** The environment of a machine that has no `openstack` command, which people have, and the program does not need. */

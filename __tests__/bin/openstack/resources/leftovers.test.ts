@@ -80,3 +80,37 @@ test("a leftover port is marked as used if a server in the state is attached to 
   expect(await searchLeftovers({ ports }, "server")).toMatchObject([{ id: "old", used: true }]);
   expect(await searchLeftovers({ ports })).toMatchObject([{ id: "old", used: false }]);
 });
+
+describe("an image of the cluster that the state lacks", () => {
+  const IMAGE = "openstack_images_image_v2";
+  const state: State = {
+    ...buildState(),
+    resources: [
+      { mode: "managed", type: IMAGE, name: "image", instances: [{ attributes: { id: "current", checksum: "new" } }] },
+      {
+        mode: "managed",
+        type: "openstack_compute_instance_v2",
+        name: "node",
+        instances: [{ attributes: { id: "server", image_id: "booted", block_device: [{ uuid: "cloned" }] } }],
+      },
+    ],
+  };
+
+  test.each([
+    ["is a leftover if the stack keeps no images", false, { checksum: "old" }, true],
+    ["is a leftover if it is a copy of the image in the state", true, { checksum: "new" }, true],
+    ["is a leftover if its upload was interrupted", true, { status: "queued", checksum: null }, true],
+    ["is no leftover if it may be an earlier image that is kept", true, { checksum: "old" }, false],
+    ["is no leftover if it is the kept image of another version", true, { name: "demo-old", tags }, false],
+    ["is no leftover if a server has booted from it", false, { id: "booted", checksum: "new" }, false],
+    ["is no leftover if a root volume was created from it", false, { id: "cloned", checksum: "new" }, false],
+    ["is no leftover if it has the tag of another cluster", false, { tags: ["cluster=blue"] }, false],
+  ])("%s", async (_, keep, differences, isLeftover) => {
+    const stack: Stack = {
+      resource: { [IMAGE]: { image: { name: "demo-talos", tags, lifecycle: keep ? { destroy: false } : {} } } },
+    };
+    const images = [{ id: "lost", name: "demo-talos", status: "active", owner: "ours", ...differences }];
+    const found = await findLeftovers(stack, state, () => Promise.resolve(stubCloud({ images })));
+    expect(found.flatMap(({ removal }) => removal)).toEqual(isLeftover ? ["openstack image delete lost"] : []);
+  });
+});

@@ -1,5 +1,5 @@
 import { findMissingResources } from "../../tofu/resources";
-import type { Json, Stack, State } from "../../tofu/stack";
+import type { Json, JsonObject, Stack, State } from "../../tofu/stack";
 import type { Cloud, Row } from "./cloud";
 import { filterByName, getId, getString, isOurs, listImages, parseTags, toObjects } from "./kind";
 import { KINDS } from "./kinds";
@@ -18,9 +18,13 @@ export interface Leftover {
   readonly proven: boolean;
   /** True if a server in the state uses it. */
   readonly used: boolean;
+  /** True for a complete image, which takes space but is in nobody's way. */
+  readonly harmless: boolean;
   /** Commands that delete it, after all earlier entries of the list. */
   readonly removal: readonly string[];
 }
+
+const IMAGE = "openstack_images_image_v2";
 
 /** Lists all resources of a type, ordered so that they can be deleted. */
 const LISTS: Readonly<Record<string, (cloud: Cloud) => Promise<readonly Row[]>>> = {
@@ -33,11 +37,7 @@ const LISTS: Readonly<Record<string, (cloud: Cloud) => Promise<readonly Row[]>>>
   openstack_networking_secgroup_v2: (cloud) => listNeutron(cloud, "security_groups"),
   openstack_compute_servergroup_v2: (cloud) => cloud.list("compute", "/os-server-groups", "server_groups"),
   openstack_blockstorage_volume_v3: (cloud) => cloud.list("volumev3", "/volumes/detail", "volumes"),
-  // Complete images may be kept on purpose; interrupted uploads are useless.
-  openstack_images_image_v2: async (cloud) =>
-    (await listImages(cloud, { owner: cloud.project }, true)).filter(
-      ({ status }) => status === "queued" || status === "saving",
-    ),
+  [IMAGE]: (cloud) => listImages(cloud, { owner: cloud.project }, true),
 };
 
 /**
@@ -67,7 +67,8 @@ export async function findLeftovers(
           bodies.map((body) => getClusterName(body["metadata"])).filter((name) => name !== null),
         );
         const client = await cloud();
-        const rows = (await list(client)).filter((row) => !known.has(getId(row)) && isOurs(row, client));
+        const unknown = (await list(client)).filter((row) => !known.has(getId(row)) && isOurs(row, client));
+        const rows = type === IMAGE ? unknown.filter((row) => !mayBeKept(row, bodies, state)) : unknown;
         const isProven = (row: Row) =>
           clusters.has(getClusterName(row["metadata"])) || parseTags(row["tags"]).some((tag) => tags.has(tag));
         const isNamed = (row: Row) => parseTags(row["tags"]).length === 0 && names.has(getName(row));
@@ -80,6 +81,23 @@ export async function findLeftovers(
   );
   return found.flat();
 }
+
+/**
+ * True for an image that may be in Glance on purpose: servers were created from it, or the stack keeps the images that it replaces.
+ * An interrupted upload is useless, and so is a second copy of an image in the state.
+ */
+function mayBeKept(image: Row, bodies: readonly JsonObject[], state: State | undefined): boolean {
+  if (isUploading(image)) return false;
+  const resources = state?.resources ?? [];
+  if (JSON.stringify(resources).includes(JSON.stringify(getId(image)))) return true;
+  const checksum = getString(image, "checksum");
+  const isCopy = resources
+    .flatMap(({ type, instances }) => (type === IMAGE ? instances : []))
+    .some(({ attributes }) => Boolean(checksum) && attributes["checksum"] === checksum);
+  return !isCopy && bodies.some(({ lifecycle }) => (lifecycle as JsonObject | undefined)?.["destroy"] === false);
+}
+
+const isUploading = ({ status }: Row): boolean => status === "queued" || status === "saving";
 
 async function toLeftover(type: string, row: Row, known: ReadonlySet<string>, cloud: Cloud) {
   const { what = type, command = "" } = KINDS[type] ?? {};
@@ -96,6 +114,7 @@ async function toLeftover(type: string, row: Row, known: ReadonlySet<string>, cl
     id,
     createdAt: getString(row, "created_at") ?? getString(row, "created"),
     used: known.has(getString(row, "device_id") ?? ""),
+    harmless: type === IMAGE && !isUploading(row),
     removal: [
       ...interfaces.map((port) => `openstack router remove port ${id} ${getId(port)}`),
       `openstack ${command} delete ${id}`,
