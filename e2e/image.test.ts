@@ -5,7 +5,7 @@ import { deleteLeftovers } from "./full/support/adopt";
 import { apply, expectApply } from "./full/support/apply";
 import { killApply, unlock } from "./full/support/kill";
 import { registerFormatSteps } from "./image/formats";
-import { hash, listActiveImages, matchCompleteImage, readImageTarget } from "./image/glance";
+import { type GlanceImage, hash, listActiveImages, matchCompleteImage, readImageTarget } from "./image/glance";
 import { TALOS_IMAGE } from "./lab/cluster";
 import { useRun } from "./lab/run";
 import { createScenario } from "./support/scenario";
@@ -57,6 +57,12 @@ describe("the uploaded image is complete, and is the requested one", () => {
     run.images.problem = "none";
     await expectApply(run.project, run.first, [option]);
     expect(await listActiveImages(run)).toContainEqual(matchCompleteImage(run));
+  });
+
+  step("npm run adopt lists the empty image that the killed download has left in Glance", async () => {
+    const { images } = await run.project.cloud.get<{ images: GlanceImage[] }>("image", "/v2/images?status=queued");
+    expect(images).toHaveLength(1);
+    expect(await deleteLeftovers(run.project, run.first)).toEqual(images.map(({ id }) => `image delete ${id}`));
   });
 
   step("an image that does not match image.sha256 fails the apply, and the correct checksum passes", async () => {
