@@ -20,7 +20,7 @@ export interface Run<File = ReturnType<typeof buildClusterFile>> {
 }
 
 /** The lab builds last what belongs to Cilium, which is the default. */
-const hasCilium = ({ cni }: Partial<ClusterFile>): boolean => (cni?.kind ?? "cilium") === "cilium";
+export const hasCilium = ({ cni }: Partial<ClusterFile>): boolean => (cni?.kind ?? "cilium") === "cilium";
 
 /** Destroys the cluster of the first checkout, and expects the cloud to have only what it had before. */
 export async function destroyAndExpectEmpty({ first, project, before }: Run<unknown>): Promise<void> {

@@ -1,7 +1,8 @@
 import type { Preflight } from "../../../bin/lib/preflight/preflight";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { Checkout } from "../../lab/checkout";
-import type { Run } from "../../lab/run";
+import { buildLabPart } from "../../lab/directory";
+import { hasCilium, type Run } from "../../lab/run";
 import { takeInventory } from "../../support/inventory";
 import { isReady } from "../../support/kubernetes";
 import { expectApply, type Watcher } from "./apply";
@@ -31,6 +32,7 @@ export async function runLifecycle(
   file: ClusterFile,
   { onLine = () => undefined, env }: LifecycleOptions = {},
 ): Promise<void> {
+  if (hasCilium(file)) await buildLabPart("cilium");
   const before = await takeInventory(project.cloud);
   const checkout = new Checkout(project, "first", file.name);
   await checkout.prepare(file);
