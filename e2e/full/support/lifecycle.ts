@@ -11,13 +11,6 @@ import { setRecord } from "./records";
 /** Message of an apply that waits for records outside this program. */
 const RECORDS = /create these DNS records yourself: (.+) must resolve to (.+)/;
 
-/** What the preflight cannot know here: an external load balancer's rules, a `.test` name, and the versions of the lab's factory. */
-const UNKNOWABLE = [
-  /^not checked: whether your load balancer admits this machine$/,
-  /^not checked: whether this machine resolves \S+, a name for examples and tests$/,
-  /^not checked: whether \S+ has Talos \S+: it has no list of versions$/,
-];
-
 /** Whom a cluster has around it. */
 interface LifecycleOptions {
   /** Does what a line of the apply asks for; records are made without it. */
@@ -37,8 +30,7 @@ export async function runLifecycle(
   const checkout = new Checkout(project, "first", file.name);
   await checkout.prepare(file);
   const { checks } = JSON.parse((await checkout.preflight("--json")).text) as Preflight;
-  const isUnknowable = (text: string) => UNKNOWABLE.some((pattern) => pattern.test(text));
-  expect(checks.filter(({ status, text }) => status !== (isUnknowable(text) ? "note" : "well"))).toEqual([]);
+  expect(checks.filter(({ status }) => status !== "well")).toEqual([]);
 
   const records = new Set<string>();
   let recording = Promise.resolve();
