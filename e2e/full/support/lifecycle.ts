@@ -30,7 +30,6 @@ export async function runLifecycle(
   const checkout = new Checkout(project, "first", file.name);
   await checkout.prepare(file);
   const { checks } = JSON.parse((await checkout.preflight("--json")).text) as Preflight;
-  expect(checks.filter(({ status }) => status !== "well")).toEqual([]);
 
   const records = new Set<string>();
   let recording = Promise.resolve();
@@ -54,6 +53,8 @@ export async function runLifecycle(
   for (const name of records) record(name, []);
   await recording;
   expect(await takeInventory(project.cloud)).toEqual(before);
+  // Last, so that a note of the preflight does not hide what the apply and the destroy do.
+  expect(checks.filter(({ status }) => status !== "well")).toEqual([]);
 }
 
 /** Name of a cluster's APIs, after which its credentials are called. */
