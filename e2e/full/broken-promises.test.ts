@@ -68,7 +68,11 @@ describe("each workload check fails if the feature that it tests is missing", ()
     },
     "pods resolve cluster names, and external names through the node's resolver": {
       cause: "CoreDNS",
-      sabotage: () => client.kubectl("scale", "deployment", "coredns", "-n", "kube-system", "--replicas=0"),
+      sabotage: async () => {
+        await client.kubectl("scale", "deployment", "coredns", "-n", "kube-system", "--replicas=0");
+        // CoreDNS keeps answering while it shuts down.
+        await client.wait(90, "--for=delete", "pod", "-n", "kube-system", "-l", "k8s-app=kube-dns");
+      },
       expectedError: /no servers could be reached|timed out|refused|can't resolve/,
     },
     "root in a pod with hostUsers: false is an unprivileged user on the node": {
