@@ -50,8 +50,11 @@ uplink=$LAB_PREFIX-up
   for port in ${EXPOSED_PORTS:-$P_REGISTRY}; do
     [[ " $API_PORTS " == *" $port "* ]] || listen "$port" lo "$uplink"
   done
-  printf 'listen names\n bind %s:443 interface %s ssl crt %s\n server s 127.0.0.1:%s\n' \
-    "$OPERATOR_ADDRESS" "$uplink" "$AUTHORITY/names.pem" "$P_REGISTRY"
+  printf 'listen names\n server s 127.0.0.1:%s\n' "$P_REGISTRY"
+  # Loopback is for a proxy on this machine, which connects in the place of a server.
+  for interface in lo "$uplink"; do
+    printf ' bind %s:443 interface %s ssl crt %s\n' "$OPERATOR_ADDRESS" "$interface" "$AUTHORITY/names.pem"
+  done
 } >"$MACHINES/expose.new"
 if ! cmp -s "$MACHINES/expose.new" "$MACHINES/expose.cfg"; then
   stop hv-expose
