@@ -99,6 +99,8 @@ export const leftoversCheck: CloudCheck = {
       const text = `servers have the name of one of cluster ${config.name}, but not its port: ${servers}`;
       problems.push({ text, remedy: NAME_CONFLICT_ADVICE });
     }
-    return toOutcome(problems, "all resources of the cluster in OpenStack are in its state");
+    const spare = found.flatMap(({ proven, harmless, name, id }) => (proven && harmless ? `${name} (${id})` : []));
+    const exception = spare.length === 0 ? "" : `, except for spare images: ${spare.join(", ")}`;
+    return toOutcome(problems, `all resources of the cluster in OpenStack are in its state${exception}`);
   },
 };
