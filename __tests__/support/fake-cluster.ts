@@ -110,6 +110,8 @@ export class FakeCluster<Machine extends Host = Operator> {
   public readonly elsewhere: FakeNode[] = [];
   /** Objects of Kubernetes that are neither nodes nor pods of the control plane. */
   public readonly objects: FakeObject[] = [];
+  /** Pods of DaemonSets that the scheduler has not placed. */
+  public readonly pendingPods: object[] = [];
   public readonly workloads: Workloads = new Workloads(this);
   public delays: Delays | undefined;
   /** Whether an etcd that runs votes although Talos, which looks every 20 seconds, does not report it as healthy yet. */

@@ -147,7 +147,10 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
   }
   if (args.some((word) => word.startsWith("k8s-app in (flannel,"))) {
     const hosts = cluster.nodes.filter(({ agent, ready }) => agent !== undefined && ready !== undefined);
-    return toJsonLine({ items: hosts.map(buildAgentPod) });
+    return toJsonLine({ items: [...hosts.map(buildAgentPod), ...cluster.pendingPods] });
+  }
+  if (value("spec.nodeName=") === "" || (desired === "pod" && args.includes("k8s-app=kube-proxy,tier=node"))) {
+    return toJsonLine({ items: cluster.pendingPods });
   }
   if (desired === "pod" && args[args.indexOf("--namespace") + 1] === "kube-system") {
     const hosts = cluster.nodes.filter(({ machineType }) => machineType === "controlplane");
@@ -213,6 +216,36 @@ const buildAgentPod = ({ name, agent, ready }: FakeNode) => ({
   },
   spec: { nodeName: name, hostNetwork: true, priorityClassName: "system-node-critical", containers: [] },
   status: { conditions: [{ type: "Ready", status: agent === "runs" && ready?.[0] === "True" ? "True" : "False" }] },
+});
+
+/** A pod of kube-proxy for which its node has no room, as Kubernetes 1.37 has reported it on the lab. */
+export const buildPendingPod = (node: string) => ({
+  metadata: {
+    name: "kube-proxy-fcxbq",
+    namespace: "kube-system",
+    ownerReferences: [{ kind: "DaemonSet", name: "kube-proxy" }],
+  },
+  spec: {
+    affinity: {
+      nodeAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: {
+          nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }],
+        },
+      },
+    },
+    hostNetwork: true,
+    priorityClassName: "system-cluster-critical",
+  },
+  status: {
+    conditions: [
+      {
+        type: "PodScheduled",
+        status: "False",
+        reason: "Unschedulable",
+        message: "0/4 nodes are available: 1 Insufficient cpu, 3 node(s) didn't satisfy plugin(s) [NodeAffinity].",
+      },
+    ],
+  },
 });
 
 /** An API server needs the member of etcd on its own node. */

@@ -88,8 +88,7 @@ const CRITICAL = ["system-node-critical", "system-cluster-critical"];
 
 /** Critical DaemonSets whose pod on a node is not Ready. The node is Ready without them, since the CNI's config stays on its disk. */
 async function listUnreadyDaemonSets(cluster: Cluster, { name }: ClusterNode): Promise<Result<readonly string[]>> {
-  const args = ["pods", "--all-namespaces", "--field-selector", `spec.nodeName=${name}`];
-  const pods = await cluster.kubernetes.list<Pod>(args);
+  const pods = await cluster.kubernetes.listDaemonPods(name);
   if (!pods.ok) return pods;
   return ok(
     pods.value.flatMap((pod) => {

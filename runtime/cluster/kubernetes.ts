@@ -69,6 +69,15 @@ interface Container {
 export interface Pod extends KubernetesObject {
   readonly spec: {
     readonly nodeName?: string;
+    readonly affinity?: {
+      readonly nodeAffinity?: {
+        readonly requiredDuringSchedulingIgnoredDuringExecution?: {
+          readonly nodeSelectorTerms: readonly {
+            readonly matchFields?: readonly { readonly values: readonly string[] }[];
+          }[];
+        };
+      };
+    };
     readonly hostNetwork?: boolean;
     readonly priorityClassName?: string;
     readonly containers: readonly Container[];
@@ -109,6 +118,16 @@ export const findCondition = (
 /** True if a node or a pod reports that it is Ready. */
 export const reportsReady = ({ status }: { readonly status: Parameters<typeof findCondition>[0] }): boolean =>
   findCondition(status, "Ready")?.status === "True";
+
+/**
+ * Node of a DaemonSet's pod. Until the scheduler finds room for the pod there, only its affinity names the node.
+ *
+ * https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/#how-daemon-pods-are-scheduled
+ */
+export function getDaemonNode({ spec }: Pod): string | undefined {
+  const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  return spec.nodeName ?? required?.nodeSelectorTerms[0]?.matchFields?.[0]?.values[0];
+}
 
 /** True if a Job has ended in one of these ways; by default in any. */
 export const hasEnded = (job: Job | undefined, ways = ["Complete", "Failed"]): boolean =>
@@ -189,6 +208,23 @@ export class Kubernetes {
   /** Pods of kube-system, by a selector of labels. */
   public listSystemPods(selector: string): Promise<Result<readonly Pod[]>> {
     return this.list<Pod>(["pods", "--namespace", "kube-system", "--selector", selector]);
+  }
+
+  /** Pods that DaemonSets have for a node, with those that still wait for room on it. */
+  public async listDaemonPods(node: string): Promise<Result<readonly Pod[]>> {
+    // The label keeps the list short where many pods are pending.
+    const listOn = (name: string) =>
+      this.list<Pod>([
+        ...["pods", "--all-namespaces", "--field-selector", `spec.nodeName=${name}`],
+        ...["--selector", "controller-revision-hash"],
+      ]);
+    // First, so that a pod that is scheduled in between is not missed.
+    const pending = await listOn("");
+    if (!pending.ok) return pending;
+    const scheduled = await listOn(node);
+    if (!scheduled.ok) return scheduled;
+    const pods = [...pending.value.filter((pod) => getDaemonNode(pod) === node), ...scheduled.value];
+    return ok(pods.filter(({ metadata }) => metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet")));
   }
 
   public async getNode(name: string): Promise<Result<KubernetesNode>> {

@@ -9,7 +9,6 @@ import {
   type KubernetesEvent,
   type KubernetesNode,
   type KubernetesObject,
-  type Pod,
   reportsReady,
 } from "./kubernetes";
 
@@ -62,11 +61,9 @@ export async function rejoinBalancers(kubernetes: Kubernetes, { metadata }: Kube
 
 /** Check that a node's pods in the host's network are Ready: those of DaemonSets, as kube-proxy and every CNI have them. */
 async function isNetworkReady(kubernetes: Kubernetes, node: string): Promise<Status> {
-  const pods = await kubernetes.list<Pod>(["pods", "--all-namespaces", "--field-selector", `spec.nodeName=${node}`]);
+  const pods = await kubernetes.listDaemonPods(node);
   if (!pods.ok) return err(`its pods cannot be listed: ${pods.reason}`);
-  const unready = pods.value
-    .filter(({ metadata, spec }) => spec.hostNetwork === true && metadata.ownerReferences?.[0]?.kind === "DaemonSet")
-    .find((pod) => !reportsReady(pod));
+  const unready = pods.value.find((pod) => pod.spec.hostNetwork === true && !reportsReady(pod));
   return unready === undefined ? OK : err(`${getObjectId(unready)} is not Ready`);
 }
 

@@ -22,16 +22,20 @@ export async function listWorkloadsByImage(
 /**
  * Check that every pod of a namespace's Deployments and DaemonSets is the newest one, and available. Nodes that are down get theirs
  * when they return.
+ *
+ * @param selector - labels that the workloads and their pods have
  */
-export async function areRolledOut(kubernetes: Kubernetes, namespace: string): Promise<Status> {
-  const all = await kubernetes.list<Workload>(["deployments,daemonsets", "--namespace", namespace]);
+export async function areRolledOut(kubernetes: Kubernetes, namespace: string, selector?: string): Promise<Status> {
+  const scope = ["--namespace", namespace, ...(selector === undefined ? [] : ["--selector", selector])];
+  const all = await kubernetes.list<Workload>(["deployments,daemonsets", ...scope]);
   if (!all.ok) return all;
+  if (all.value.every((one) => isRolledOut(one).ok)) return OK;
   const nodes = await kubernetes.list<KubernetesNode>(["nodes"]);
   if (!nodes.ok) return nodes;
   const down = nodes.value.filter((node) => !isReady(node, true)).length;
   const pending = all.value.find((one) => !isRolledOut(one, down).ok);
   if (pending === undefined) return OK;
-  const pods = await kubernetes.list<Pod>(["pods", "--namespace", namespace]);
+  const pods = await kubernetes.list<Pod>(["pods", ...scope]);
   const detail = pods.ok ? pods.value.flatMap(findPodProblems).at(0) : pods.reason;
   return err(`${pending.metadata.name} is not ready${detail === undefined ? "" : `: ${detail}`}`);
 }
@@ -39,7 +43,7 @@ export async function areRolledOut(kubernetes: Kubernetes, namespace: string): P
 /** Reason why a pod does not run: the end of its log, or what it waits for. */
 export const findPodProblems = ({ metadata, status }: Pod): readonly string[] => [
   ...(status.conditions ?? []).flatMap(({ reason, message }) =>
-    reason === "Unschedulable" && message !== undefined ? [message] : [],
+    reason === "Unschedulable" && message !== undefined ? [`${metadata.name}: ${message}`] : [],
   ),
   ...(status.containerStatuses ?? []).flatMap(({ state, lastState }) => {
     const detail = state.terminated?.message ?? lastState?.terminated?.message;

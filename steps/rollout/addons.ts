@@ -1,6 +1,12 @@
 import type { Cluster } from "../../runtime/cluster/cluster";
 import { listNotReady } from "../../runtime/cluster/health";
-import { type KubernetesNode, type Pod, reportsReady, type Taint } from "../../runtime/cluster/kubernetes";
+import {
+  getDaemonNode,
+  type KubernetesNode,
+  type Pod,
+  reportsReady,
+  type Taint,
+} from "../../runtime/cluster/kubernetes";
 import { CONTROL_PLANE } from "../../runtime/cluster/node-labels";
 import { formatSelector, type RollingWorkload } from "../../runtime/cluster/rolled-out";
 import { findPodProblems } from "../../runtime/cluster/workloads";
@@ -47,14 +53,15 @@ export async function requireAddons({ cluster, timeoutSeconds }: Rollout, manife
 async function runsAgents(cluster: Cluster): Promise<Check> {
   const pods = await cluster.kubernetes.listSystemPods(AGENTS);
   if (!pods.ok) return pods;
-  const unready = new Map(pods.value.filter((pod) => !reportsReady(pod)).map((pod) => [pod.spec.nodeName, pod]));
+  const unready = new Map(pods.value.filter((pod) => !reportsReady(pod)).map((pod) => [getDaemonNode(pod), pod]));
   const names = cluster.nodes.flatMap(({ name }) => (unready.has(name) ? name : []));
   if (names.length === 0) return OK;
   const down = await listNotReady(cluster, names);
   if (!down.ok) return down;
-  const pod = unready.get(names.find((name) => !down.value.includes(name)) ?? "");
+  const node = names.find((name) => !down.value.includes(name)) ?? "";
+  const pod = unready.get(node);
   if (pod === undefined) return OK;
-  return no(`on ${pod.spec.nodeName ?? ""}, ${findPodProblems(pod).at(0) ?? `${pod.metadata.name} is not Ready`}`);
+  return no(`on ${node}, ${findPodProblems(pod).at(0) ?? `${pod.metadata.name} is not Ready`}`);
 }
 
 /** Taints that go by themselves. A cordon does not. */

@@ -4,6 +4,7 @@ import { forgetManifests, getForcedManifests, listEditedManifests } from "../../
 import type { ClusterNode } from "../../runtime/cluster/nodes";
 import { backUpBefore } from "../../runtime/cluster/snapshot";
 import { checkUpgradeStep, getMinor } from "../../runtime/cluster/versions";
+import { areRolledOut } from "../../runtime/cluster/workloads";
 import { exec, programs } from "../../runtime/exec";
 import { log } from "../../runtime/log";
 import { getRelease, getTalosctlVersion } from "../../runtime/node/release";
@@ -16,6 +17,9 @@ import { NO_VERSION, queryTalos, type Rollout } from "./context";
  * manifests.
  */
 const MARK = "talos-openstack/kubernetes-upgrade";
+
+/** Selector of the kube-proxy that Talos installs. */
+const KUBE_PROXY = "k8s-app=kube-proxy,tier=node";
 
 /** Versions of Kubernetes in use, the lowest first. */
 async function listRunningVersions({ cluster }: Rollout): Promise<Result<readonly string[]>> {
@@ -160,6 +164,12 @@ export async function upgradeKubernetes(rollout: Rollout, version: string, image
       }),
       (reason) =>
         `the upgrade to Kubernetes ${version} is not complete after ${timeoutSeconds}s: ${reason}. See 'kubectl get nodes', repair that, then apply again`,
+    );
+    // talosctl waits only for objects that it has just changed, which a resumed upgrade may not have.
+    unwrap(
+      await waitFor(limit, `kube-proxy to run ${version}`, () => areRolledOut(kubernetes, "kube-system", KUBE_PROXY)),
+      (reason) =>
+        `the upgrade to Kubernetes ${version} is not complete after ${limit}s: ${reason}. See 'kubectl -n kube-system describe pods -l ${KUBE_PROXY}', repair that, then apply again`,
     );
     unwrap(
       await kubernetes.annotate(node.name, { [MARK]: undefined }),

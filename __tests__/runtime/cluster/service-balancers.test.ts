@@ -1,6 +1,7 @@
 import { Cluster } from "../../../runtime/cluster/cluster";
 import { drain, uncordon } from "../../../runtime/cluster/drain";
 import { FakeCluster, type FakeObject } from "../../support/fake-cluster";
+import { buildPendingPod } from "../../support/fake-kubectl";
 import { refusal } from "../../support/operator";
 
 const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -87,6 +88,19 @@ test("a node rejoins Service load balancers once kube-proxy and the pod network 
   };
   await run(uncordon);
   expect([fake.operator.seconds, fake.node("w-0").labels]).toEqual([8, {}]);
+});
+
+test.each([
+  ["w-0", 8],
+  ["w-1", 0],
+])("a kube-proxy that is pending for %s keeps w-0 out of Service load balancers for %is", async (node, seconds) => {
+  fake.node("w-0").labels[EXCLUDED] = "talos-openstack";
+  fake.pendingPods.push(buildPendingPod(node));
+  fake.operator.before = () => {
+    if (fake.operator.seconds >= 8) fake.pendingPods.pop();
+  };
+  await run(uncordon);
+  expect([fake.operator.seconds, fake.node("w-0").labels]).toEqual([seconds, {}]);
 });
 
 test("a pod that never becomes Ready keeps its node out of Service load balancers for only a minute", async () => {

@@ -1,4 +1,5 @@
 import { FakeCluster } from "../../support/fake-cluster";
+import { buildPendingPod } from "../../support/fake-kubectl";
 import { runRollout } from "../../support/rollout";
 
 const [APPROVER, METRICS] = ["kubelet-serving-cert-approver", "metrics-server"];
@@ -45,6 +46,19 @@ describe("a rollout on Ready nodes that need no change", () => {
       cluster.later(1, () => (cluster.node("w-1").agent = "crashes"));
     });
     expect((await runRollout(cluster)).failure).toMatch(/^the pod network does not run/);
+  });
+
+  test("a rollout fails and names the node if kube-proxy finds no room on it", async () => {
+    cluster.pendingPods.push(buildPendingPod("w-1"));
+    expect((await runRollout(cluster, { only: ["w-0"] })).failure).toMatch(
+      /^the pod network does not run .*: on w-1, kube-proxy-fcxbq: .* 1 Insufficient cpu/,
+    );
+  });
+
+  test("a rollout does not wait for a pending kube-proxy of another node that is down", async () => {
+    cluster.pendingPods.push(buildPendingPod("w-1"));
+    cluster.node("w-1").ready = ["Unknown"];
+    expect((await runRollout(cluster, { only: ["w-0"] })).failure).toBeUndefined();
   });
 
   test("a rollout does not wait for the pod network of another node that is down", async () => {

@@ -1,4 +1,5 @@
 import { FakeCluster, type FakeObject, UNHEALTHY_SERVICE } from "../../support/fake-cluster";
+import { buildPendingPod } from "../../support/fake-kubectl";
 import { refusal } from "../../support/operator";
 import { readChangedNodes, recordFailedNodes, runRollout, enableBackup } from "../../support/rollout";
 
@@ -98,6 +99,24 @@ test.each([
     [],
     undefined,
   ]);
+});
+
+test("a resumed Kubernetes upgrade fails until kube-proxy is replaced on every node", async () => {
+  for (const node of cluster.nodes) node.kubelet = node.apiServer = "v1.36.4";
+  cluster.node("cp-0").annotations[MARK] = "v1.36.4";
+  cluster.pendingPods.push(buildPendingPod("w-1"));
+  // As on the lab, where talosctl then ended with 0.
+  const status = { observedGeneration: 2, desiredNumberScheduled: 4, updatedNumberScheduled: 1, numberAvailable: 3 };
+  const proxy = { metadata: { name: "kube-proxy", generation: 2 }, status };
+  cluster.answers.push(["get deployments,daemonsets", () => JSON.stringify({ items: [proxy] })]);
+  expect((await upgrade()).failure).toMatch(
+    /v1\.36\.4 is not complete .*: kube-proxy is not ready: .* Insufficient cpu/,
+  );
+  expect(getUpgradeMark()).toBe("v1.36.4");
+
+  cluster.pendingPods.pop();
+  Object.assign(status, { updatedNumberScheduled: 4, numberAvailable: 4 });
+  expect([(await upgrade()).failure, getUpgradeMark()]).toEqual([undefined, undefined]);
 });
 
 test.each([

@@ -1,5 +1,6 @@
 import { clock } from "../../../runtime/wait";
 import { CONFIG, FakeCluster, createFakeNode, UNHEALTHY_SERVICE } from "../../support/fake-cluster";
+import { buildPendingPod } from "../../support/fake-kubectl";
 import { refusal } from "../../support/operator";
 import {
   readChangedNodes,
@@ -180,6 +181,19 @@ describe("a change that breaks nodes", () => {
       expect(failure).toContain("the pod of the DaemonSet kube-system/kube-flannel on w-0 is not Ready");
     }
     expect(listRebootedNodes()).toEqual(["w-0"]);
+  });
+
+  test("a rollout stops at the first worker that has no room for kube-proxy after its change", async () => {
+    cluster.after = ({ name }) => cluster.pendingPods.push(buildPendingPod(name));
+    const { failure } = await upgrade(...WORKERS);
+    expect(failure).toContain("the pod of the DaemonSet kube-system/kube-proxy on w-0 is not Ready");
+    expect(listRebootedNodes()).toEqual(["w-0"]);
+  });
+
+  test("if kube-proxy had no room on a worker before, a rollout changes all nodes and fails only at the end", async () => {
+    cluster.pendingPods.push(buildPendingPod("w-1"));
+    const { failure } = await upgrade(...WORKERS);
+    expect([failure, listRebootedNodes()]).toEqual([expect.stringMatching(/^the pod network does not run/), WORKERS]);
   });
 
   test("if the pod network was already crashing, a rollout changes all nodes and fails only at the end", async () => {
