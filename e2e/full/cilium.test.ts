@@ -21,8 +21,9 @@ type Cilium = NonNullable<NonNullable<ClusterFile["cni"]>["cilium"]>;
 const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const WORKER = `${CLUSTER}-general-0`;
 const NODES = [CONTROL_PLANE, WORKER];
-const OLDER = "1.20.1";
-const SHIPPED = "1.20.2";
+/** The two charts that the lab has: see lab/lib/settings.sh. */
+const OLDER = "1.20.2";
+const SHIPPED = "1.20.5";
 const UPGRADED = { kubernetes: { version: bumpVersion(NEW_CLUSTERS.kubernetes, "patch") } };
 /** Lets agents serve metrics, on a port of their nodes. */
 const METRICS = { prometheus: { enabled: true, port: 9962 } };
