@@ -513,9 +513,8 @@ describe("resources of earlier applies", () => {
     const instances = [{ attributes: { id: "i8", checksum: "sum" } }];
     const resources = [{ mode: "managed", type: "openstack_images_image_v2", name: "n", instances }];
     testbed.cloud.objects.set("/s3/states/demo/terraform.tfstate", JSON.stringify({ version: 4, resources }));
-    const result = await check("earlier applies");
-    expect(result).toMatchObject({ status: rating });
-    expect(JSON.stringify(result)).toContain("demo-talos (i7)");
+    expect(await check("earlier applies")).toMatchObject({ status: rating });
+    expect(JSON.stringify(await check("earlier applies"))).toContain("demo-talos (i7)");
   });
 
   test("preflight does not report a port that is in the state as a leftover", async () => {
