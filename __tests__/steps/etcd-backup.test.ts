@@ -52,6 +52,15 @@ test("the etcd backup CronJob is applied, and a first backup runs from its job t
   });
 });
 
+test("two backups that start in the same second each get a Job", async () => {
+  finishJob("Complete", "stored");
+  const now = jest.spyOn(Date, "now").mockReturnValue(1_798_000_000_100);
+  const first = await run();
+  now.mockReturnValue(1_798_000_000_900);
+  expect([first.failure, (await run()).failure]).toEqual([undefined, undefined]);
+  expect(cluster.objects.filter(({ kind }) => kind === "Job")).toHaveLength(2);
+});
+
 test("the backup's keys go from files into a Secret, and appear in no command line and no output", async () => {
   finishJob("Complete", "stored");
   cluster.operator.write("backup.key", "correct horse");

@@ -120,7 +120,8 @@ export const findBackup = ({ kubernetes }: Cluster): Promise<Result<CronJob | un
 
 /** Starts a backup in the cluster, and waits until it is stored and read back. */
 export async function backUp(cluster: Cluster, timeoutSeconds: number): Promise<void> {
-  const name = `now-${Math.floor(Date.now() / 1000)}`;
+  // In milliseconds, since an apply and `backup` may each start one in the same second.
+  const name = `now-${Date.now()}`;
   unwrap(await startBackup(cluster, name), (reason) => `no backup can be started: ${reason}`);
   const { hasFailed, lastMessage } = unwrap(
     await waitFor(timeoutSeconds, "the backup of etcd", () => getBackupResult(cluster, name)),
