@@ -93,11 +93,8 @@ async function listUnreadyDaemonSets(cluster: Cluster, { name }: ClusterNode): P
   return ok(
     pods.value.flatMap((pod) => {
       const { hostNetwork = false, priorityClassName = "" } = pod.spec;
-      const owner = pod.metadata.ownerReferences?.find(({ kind }) => kind === "DaemonSet");
       const counts = CRITICAL.includes(priorityClassName) && (hostNetwork || cluster.podNetwork);
-      return owner === undefined || !counts || reportsReady(pod)
-        ? []
-        : [`${pod.metadata.namespace ?? ""}/${owner.name ?? ""}`];
+      return !counts || reportsReady(pod) ? [] : [`${pod.metadata.namespace ?? ""}/${pod.daemonSet}`];
     }),
   );
 }

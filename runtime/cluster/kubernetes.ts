@@ -124,7 +124,7 @@ export const reportsReady = ({ status }: { readonly status: Parameters<typeof fi
  *
  * https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/#how-daemon-pods-are-scheduled
  */
-export function getDaemonNode({ spec }: Pod): string | undefined {
+export function getDaemonNode({ spec }: Pick<Pod, "spec">): string | undefined {
   const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return spec.nodeName ?? required?.nodeSelectorTerms[0]?.matchFields?.[0]?.values[0];
 }
@@ -210,8 +210,8 @@ export class Kubernetes {
     return this.list<Pod>(["pods", "--namespace", "kube-system", "--selector", selector]);
   }
 
-  /** Pods that DaemonSets have for a node, with those that still wait for room on it. */
-  public async listDaemonPods(node: string): Promise<Result<readonly Pod[]>> {
+  /** Pods that DaemonSets have for a node, with those that still wait for room on it, each with the name of its DaemonSet. */
+  public async listDaemonPods(node: string): Promise<Result<readonly (Pod & { readonly daemonSet: string })[]>> {
     // The label keeps the list short where many pods are pending.
     const listOn = (name: string) =>
       this.list<Pod>([
@@ -224,7 +224,12 @@ export class Kubernetes {
     const scheduled = await listOn(node);
     if (!scheduled.ok) return scheduled;
     const pods = [...pending.value.filter((pod) => getDaemonNode(pod) === node), ...scheduled.value];
-    return ok(pods.filter(({ metadata }) => metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet")));
+    return ok(
+      pods.flatMap((pod) => {
+        const owner = pod.metadata.ownerReferences?.find(({ kind }) => kind === "DaemonSet");
+        return owner === undefined ? [] : { ...pod, daemonSet: owner.name ?? "" };
+      }),
+    );
   }
 
   public async getNode(name: string): Promise<Result<KubernetesNode>> {

@@ -1,7 +1,9 @@
 import {
   findCondition,
+  getDaemonNode,
   type KubernetesNode,
   type KubernetesObject,
+  type Pod,
   reportsReady,
 } from "../../../runtime/cluster/kubernetes";
 import { err, ok } from "../../../runtime/result";
@@ -11,7 +13,7 @@ import { pollUntil, type TestNamespace } from "./namespace";
 
 /** Fields of a Pod that a check reads. */
 export interface TestPod extends KubernetesObject {
-  readonly spec: { readonly nodeName?: string; readonly affinity?: object };
+  readonly spec: Pod["spec"];
   readonly status: Parameters<typeof findCondition>[0] & {
     readonly phase?: string;
     readonly podIP?: string;
@@ -77,9 +79,7 @@ export async function waitForNodePods(
   end: number,
 ): Promise<{ readonly running: readonly TestPod[]; readonly result: CheckResult }> {
   let pods: readonly TestPod[] = [];
-  // Before a pod is scheduled, only its affinity names the node.
-  const findPod = ({ metadata: { name } }: KubernetesNode) =>
-    pods.find(({ spec }) => JSON.stringify([spec.nodeName ?? spec.affinity]).includes(`"${name}"`));
+  const findPod = ({ metadata }: KubernetesNode) => pods.find((pod) => getDaemonNode(pod) === metadata.name);
   const waited = await pollUntil(end, async () => {
     const found = await namespace.list<TestPod>("pods");
     if (!found.ok) return found;

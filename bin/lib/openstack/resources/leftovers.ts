@@ -68,7 +68,7 @@ export async function findLeftovers(
         );
         const client = await cloud();
         const unknown = (await list(client)).filter((row) => !known.has(getId(row)) && isOurs(row, client));
-        const rows = type === IMAGE ? unknown.filter((row) => !mayBeKept(row, bodies, state)) : unknown;
+        const rows = type === IMAGE ? omitKeptImages(unknown, bodies, state) : unknown;
         const isProven = (row: Row) =>
           clusters.has(getClusterName(row["metadata"])) || parseTags(row["tags"]).some((tag) => tags.has(tag));
         const isNamed = (row: Row) => parseTags(row["tags"]).length === 0 && names.has(getName(row));
@@ -83,18 +83,20 @@ export async function findLeftovers(
 }
 
 /**
- * True for an image that may be in Glance on purpose: servers were created from it, or the stack keeps the images that it replaces.
+ * Omits images that may be in Glance on purpose: servers were created from them, or the stack keeps the images that it replaces.
  * An interrupted upload is useless, and so is a second copy of an image in the state.
  */
-function mayBeKept(image: Row, bodies: readonly JsonObject[], state: State | undefined): boolean {
-  if (isUploading(image)) return false;
+function omitKeptImages(images: readonly Row[], bodies: readonly JsonObject[], state: State | undefined): Row[] {
   const resources = state?.resources ?? [];
-  if (JSON.stringify(resources).includes(JSON.stringify(getId(image)))) return true;
-  const checksum = getString(image, "checksum");
-  const isCopy = resources
+  const stored = JSON.stringify(resources);
+  const checksums = resources
     .flatMap(({ type, instances }) => (type === IMAGE ? instances : []))
-    .some(({ attributes }) => Boolean(checksum) && attributes["checksum"] === checksum);
-  return !isCopy && bodies.some(({ lifecycle }) => (lifecycle as JsonObject | undefined)?.["destroy"] === false);
+    .map(({ attributes }) => attributes["checksum"])
+    .filter(Boolean);
+  const keepsImages = bodies.some(({ lifecycle }) => (lifecycle as JsonObject | undefined)?.["destroy"] === false);
+  const mayBeKept = (image: Row) =>
+    stored.includes(JSON.stringify(getId(image))) || (keepsImages && !checksums.includes(getString(image, "checksum")));
+  return images.filter((image) => isUploading(image) || !mayBeKept(image));
 }
 
 const isUploading = ({ status }: Row): boolean => status === "queued" || status === "saving";
