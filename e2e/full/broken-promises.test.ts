@@ -138,6 +138,9 @@ describe("each workload check fails if the feature that it tests is missing", ()
   step("a destroy leaves nothing behind, and the report covers every broken check", async () => {
     await destroyAndExpectEmpty(run);
     expect(rows.map(([name]) => name).sort()).toEqual(Object.keys(causes).sort());
+  });
+
+  scenario.record(() => {
     report(
       "broken-promises",
       run.file,

@@ -78,6 +78,9 @@ describe("no key leaks into files, logs or pods", () => {
       `kubeconfig-${getFqdn(run.project)}`,
     ];
     expect(held.map((path) => basename(path))).toEqual(expect.arrayContaining(names));
+  });
+
+  scenario.record(() => {
     report(
       "keys",
       file,

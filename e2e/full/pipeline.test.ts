@@ -168,6 +168,9 @@ describe("a pipeline works with a fresh clone for each job", () => {
     expect([SOPS_AGE_KEY, SSH_PRIVATE_KEY, ...keys].filter((key) => log.includes(key))).toHaveLength(0);
     await tofu("destroy", "-no-color", "-input=false", "-auto-approve");
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
+  });
+
+  scenario.record(() => {
     report(
       "pipeline",
       file,

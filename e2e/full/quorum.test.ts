@@ -125,6 +125,9 @@ describe("a cluster of c3bdb107 keeps its majority and its servers through hard 
 
   step("a destroy leaves nothing behind", async () => {
     await destroyAndExpectEmpty(run);
+  });
+
+  scenario.record(() => {
     report("quorum", file, "A cluster of three control planes and two workers that commit c3bdb107 has applied.", {
       head: ["change", "s", "result"],
       rows,

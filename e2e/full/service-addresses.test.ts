@@ -190,6 +190,9 @@ describe("Services get addresses on a cloud without Octavia", () => {
     await run.first.synth(file);
     await expectApply(run.project, run.first);
     await destroyAndExpectEmpty(run);
+  });
+
+  scenario.record(() => {
     report(
       "service-addresses",
       file,

@@ -223,6 +223,9 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
 
   step("a destroy leaves nothing behind", async () => {
     await destroyAndExpectEmpty(run);
+  });
+
+  scenario.record(() => {
     report(
       "upgrades",
       file,

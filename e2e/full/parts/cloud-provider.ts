@@ -373,6 +373,9 @@ export function registerCloudProviderTests({ chapter, intro, before: begin }: Sc
     rows.push(["the cluster is destroyed", secondsSince(start), "-"]);
     expect(await takeInventory(run.project.cloud)).toEqual(before);
     expect([...(await listCredentials()).values()]).toEqual([]);
+  });
+
+  scenario.record(() => {
     report(
       chapter,
       file,
