@@ -1,5 +1,5 @@
 import { requireBooted } from "../runtime/cluster/boot";
-import { revokeCiliumRights } from "../runtime/cluster/cilium";
+import { findHelmError, revokeCiliumRights } from "../runtime/cluster/cilium";
 import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
 import { areAllHealthyVoters, getEtcdAlarm } from "../runtime/cluster/etcd";
 import { areReady, servesApi } from "../runtime/cluster/health";
@@ -59,11 +59,14 @@ export async function awaitNodesReady(input: NodesReadyInput): Promise<void> {
     log.info("cni.kind is none: nodes become Ready when you install a pod network; not waiting for it");
   else if (!podNetwork) log.info("cni.waitForReady is false: not waiting until the nodes are Ready");
   else {
-    unwrap(
-      await waitWithAlarm("every node to be Ready", () => areReady(cluster, nodes)),
-      (reason) =>
-        `not every node is Ready after ${timeoutSeconds}s: ${reason}. See 'kubectl describe node' and the pods of kube-system, then apply again; timeouts.nodesReady sets the timeout`,
-    );
+    const ready = await waitWithAlarm("every node to be Ready", () => areReady(cluster, nodes));
+    const helmError = !ready.ok && cni === "cilium" ? await findHelmError(cluster) : undefined;
+    // A corrected file reaches the nodes in the rollout, which comes after this wait.
+    const advice =
+      helmError === undefined
+        ? "See 'kubectl describe node' and the pods of kube-system, then apply again; timeouts.nodesReady sets the timeout"
+        : `Helm cannot install Cilium: ${helmError}. Resolve that, then apply again. If that needs a change of the cluster file, make that apply with cni.waitForReady: false`;
+    unwrap(ready, (reason) => `not every node is Ready after ${timeoutSeconds}s: ${reason}. ${advice}`);
     if (cni === "cilium") await revokeCiliumRights(cluster, timeoutSeconds);
   }
   if (input.rolloutFollows !== true) for (const node of nodes) await requireBooted(cluster, node, timeoutSeconds);

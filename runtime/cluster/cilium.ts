@@ -103,6 +103,22 @@ async function readLastLogLine({ kubernetes }: Cluster, job: string): Promise<st
   return (output.ok && output.value.trim()) || `see kubectl describe job/${job} --namespace kube-system`;
 }
 
+/**
+ * Error of Helm in a Job that has not installed Cilium, if there is one. It is read through Talos: without a pod network nothing
+ * approves the certificates of the kubelets, which `kubectl logs` needs.
+ */
+export async function findHelmError({ kubernetes, talos, controlPlanes }: Cluster): Promise<string | undefined> {
+  const pods = await kubernetes.listSystemPods("app.kubernetes.io/instance");
+  for (const { metadata, spec } of pods.ok ? pods.value : []) {
+    const node = controlPlanes.find(({ name }) => name === spec.nodeName);
+    if (node === undefined || !metadata.name.startsWith(INSTALL)) continue;
+    const output = await talos.call(node.address, ["logs", "--kubernetes", `kube-system/${metadata.name}:helm`]);
+    const error = output.ok ? / stderr F Error: (.+)/.exec(output.value)?.[1] : undefined;
+    if (error !== undefined) return error;
+  }
+  return undefined;
+}
+
 /** Check that the DaemonSet has replaced its agents by ready ones. A node that is down gets its agent later. */
 async function areReplaced({ kubernetes }: Cluster): Promise<Status> {
   const found = await kubernetes.find<DaemonSet>(["daemonset", "cilium", ...IN_SYSTEM]);
@@ -170,7 +186,9 @@ export async function preserveCiliumVersion(
           (reason) =>
             `the installed version of Cilium is unknown: ${reason}. Apply again; to repair Kubernetes, first apply without the change of cni.cilium`,
         );
-  const runs = installed?.agents ?? configured;
+  // The repair of a first installation that has failed: the version in the old config has never run.
+  const isAbsent = installed !== undefined && !cluster.podNetwork;
+  const runs = installed?.agents ?? (isAbsent ? undefined : configured);
   if (version === "") {
     // An existing Job is immutable, so a changed one would fail an upgrade of Kubernetes.
     const kept = installed?.job ?? runs;

@@ -68,9 +68,9 @@ describe("the installed Cilium version", () => {
     `${CONFIG}---\nmanifest: |\n    kind: Job\n    metadata:\n      name: ${NAME}\n    env:\n      - name: CILIUM_VERSION\n        value: ${version}\n`;
   const getInstalledVersion = () => /CILIUM_VERSION\n +value: (.*)/.exec(cluster.node("cp-1").config)?.[1];
   /** Applies with a Cilium version in the cluster file, and the version that new nodes would get. */
-  const applyVersion = (ciliumVersion: string, version = ciliumVersion) => {
+  const applyVersion = (ciliumVersion: string, version = ciliumVersion, podNetwork = true) => {
     cluster.rendered = buildInstallConfig(version);
-    return apply("cp-1", { desired: { ciliumVersion } });
+    return apply("cp-1", { desired: { ciliumVersion }, podNetwork });
   };
 
   beforeEach(() => {
@@ -98,6 +98,20 @@ describe("the installed Cilium version", () => {
     cluster.node("cp-1").config = buildInstallConfig("1.19.4");
     expect((await applyVersion("", "1.23.1")).failure).toBeUndefined();
     expect(getInstalledVersion()).toBe("1.19.4");
+  });
+
+  test.each(["1.20.5", ""])(
+    "a Cilium version that was never installed can be corrected to '%s' with waitForReady: false",
+    async (version) => {
+      cluster.objects.splice(0, 1);
+      cluster.node("cp-1").config = buildInstallConfig("1.200.5");
+      const { failure } = await applyVersion(version, "1.20.5", false);
+      expect([failure, getInstalledVersion()]).toEqual([undefined, "1.20.5"]);
+    },
+  );
+
+  test("a running Cilium cannot skip a minor version with waitForReady: false either", async () => {
+    expect((await applyVersion("1.22.0", "1.22.0", false)).failure).toContain("Cilium is upgraded one minor at a time");
   });
 
   test("a new Cilium install Job fails the apply if the installed version cannot be read", async () => {
