@@ -150,6 +150,20 @@ test("the nodes-ready step fails if a node does not become Ready", async () => {
   expect((await run()).failure).toMatch(/^not every node is Ready after 60s: 1 of 6 not Ready, among them w-0/);
 });
 
+test("the nodes-ready step fails with Helm's error if Cilium cannot be installed", async () => {
+  // As Helm 4 said it on the lab.
+  const error = 'failed to perform "FetchReference" on source: quay.io/cilium/charts/cilium:1.200.5: not found';
+  const pod = { metadata: { name: "cilium-install-d944bf8c-x7k2p" }, spec: { nodeName: "cp-1" } };
+  cluster.node("w-0").ready = ["False"];
+  cluster.answers.push(
+    ["--selector app.kubernetes.io/instance", JSON.stringify({ items: [pod] })],
+    [`logs --kubernetes kube-system/${pod.metadata.name}:helm`, `2026-12-29T20:15:00Z stderr F Error: ${error}\n`],
+  );
+  expect((await run({ cni: "cilium" })).failure).toContain(
+    `among them w-0. Helm cannot install Cilium: ${error}. Resolve that`,
+  );
+});
+
 test.each([
   ["the pod network is not managed by this cluster", { cni: "none", podNetwork: false }],
   ["the cluster file turns the wait off", { podNetwork: false }],

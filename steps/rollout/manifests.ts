@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { waitForCilium } from "../../runtime/cluster/cilium";
+import { revokeCiliumRights, waitForCilium } from "../../runtime/cluster/cilium";
 import type { Cluster } from "../../runtime/cluster/cluster";
 import {
   explainMissingManifest,
@@ -156,9 +156,11 @@ async function applyChanges(
   );
   for (const [name, reason] of await applyManifests(cluster, due, before)) failures.set(name, reason);
   const installer = due.find(({ kind, metadata }) => kind === "Job" && metadata.name.startsWith("cilium-install-"));
-  if (installer !== undefined && cluster.podNetwork && !failures.has(getManifestName(installer))) {
-    const runs = await waitForCilium(cluster, installer.metadata.name, timeoutSeconds);
-    if (!runs.ok) failures.set(getManifestName(installer), runs.reason);
+  if (installer !== undefined && !failures.has(getManifestName(installer))) {
+    if (cluster.podNetwork) {
+      const runs = await waitForCilium(cluster, installer.metadata.name, timeoutSeconds);
+      if (!runs.ok) failures.set(getManifestName(installer), runs.reason);
+    } else await revokeCiliumRights(cluster, timeoutSeconds);
   }
   unwrap(
     await waitFor(MANIFEST_TIMEOUT, "Talos to release objects without a manifest", () => forgetManifests(cluster)),

@@ -424,6 +424,14 @@ describe("a change of Cilium's values or version", () => {
   };
   const countRestarts = () => cluster.operator.calls.filter((call) => call.includes("rollout restart")).length;
 
+  test("a new Cilium install Job loses its rights when it has ended, also with waitForReady: false", async () => {
+    await rollOutManifests();
+    cluster.objects.push(buildObject("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "cilium-install"));
+    cluster.manifests["99-cilium-install"] = [buildJob("Complete")];
+    const { failure } = await rollOutManifests({ podNetwork: false });
+    expect([failure, cluster.object("clusterrolebinding", "cilium-install")]).toEqual([undefined, undefined]);
+  });
+
   test.each([
     ["restart if they are older than their config", "2026-12-22T09:00:00Z", 1],
     ["do not restart if they started after their config changed", "2026-12-22T10:00:09Z", 0],
