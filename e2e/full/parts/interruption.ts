@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterFile } from "../../../constructs/config/cluster";
 import { CLUSTER, CONTROL_PLANES } from "../../lab/cluster";
+import { OPERATOR } from "../../lab/project";
 import type { Run } from "../../lab/run";
 import { findDuplicates, takeInventory } from "../../support/inventory";
 import { isReady } from "../../support/kubernetes";
@@ -18,6 +19,7 @@ import * as neutron from "../../support/neutron";
 
 const VICTIMS: readonly Victim[] = ["tofu", "all"];
 const NOT_YET = "not yet";
+const ELSEWHERE = "192.0.2.0/24";
 
 /** Kills a first apply at every moment, and then applies to the running cluster. It ends with three control planes and a worker. */
 export function registerInterruptions(scenario: Scenario, run: Run): void {
@@ -34,7 +36,16 @@ export function registerInterruptions(scenario: Scenario, run: Run): void {
 
   for (const [i, moment] of MOMENTS.entries()) {
     step(`a first apply that is killed (${moment.name}) leaves no orphans after npm run adopt`, async () => {
+      const { needsNewServers = false, closed } = moment;
+      if (needsNewServers) await destroy();
+      if (closed !== undefined) {
+        await run.first.synth({
+          ...file,
+          access: { ...run.file.access, ssh: [`${OPERATOR}/32`], [closed]: [ELSEWHERE] },
+        });
+      }
       first.push(await killAt(moment, VICTIMS[i % VICTIMS.length] ?? "all"));
+      if (closed !== undefined) await run.first.synth(file);
     });
   }
 
@@ -61,7 +72,7 @@ export function registerInterruptions(scenario: Scenario, run: Run): void {
     report(
       "interruption",
       file,
-      "Every apply is killed by SIGKILL: tofu alone, with its children left to themselves, or all that it has started. A lock that is left is removed by `tofu force-unlock`; what was made and is not in the stored state is put there by `npm run adopt`; then the next apply goes on, to the next moment of the table, or, where that has been, begins anew after a destroy.",
+      "Every apply is killed by SIGKILL: tofu alone, with its children left to themselves, or all that it has started. A lock that is left is removed by `tofu force-unlock`; what was made and is not in the stored state is put there by `npm run adopt`; then the next apply goes on, to the next moment of the table, or, where that has been, begins anew after a destroy. For the waits for SSH and the Talos API, `access` excludes the operator.",
       {
         head: ["moment", "killed", "came", "lock left", "lost, and adopted", "etcd members", "same secrets"],
         rows: first,
@@ -106,9 +117,11 @@ export function registerInterruptions(scenario: Scenario, run: Run): void {
   /** What the apply before has made is made again: scripts by themselves, the rest from nothing. */
   const makeRoomFor = async (address: string): Promise<string[]> => {
     if (address.startsWith("null_resource.")) return [`-replace=${address}`];
-    await run.first.tofu("destroy", "-input=false", "-auto-approve");
+    await destroy();
     return [];
   };
+
+  const destroy = () => run.first.tofu("destroy", "-input=false", "-auto-approve");
 
   /** What there is now: the cluster is complete. */
   const state = async (): Promise<string[]> => {

@@ -4,6 +4,10 @@ export interface Moment {
   readonly resource: RegExp;
   /** Whether the resource has been made, or a step of it says something. */
   readonly line: string;
+  /** True if the step only waits while its servers are new, so that the apply must begin from nothing. */
+  readonly needsNewServers?: boolean;
+  /** Access that is closed to the operator, since even a new server of the lab may answer before it is asked. */
+  readonly closed?: "ssh" | "talosApi";
 }
 
 const CREATED = ": Creation complete";
@@ -21,21 +25,35 @@ export const MOMENTS: readonly Moment[] = [
   { name: "after the DNS record", resource: /^openstack_dns_recordset_v2\./, line: CREATED },
   { name: "while servers are made", resource: /^openstack_compute_instance_v2\..*control-plane_0/, line: ": Creating" },
   { name: "after a server", resource: /^openstack_compute_instance_v2\..*control-plane_0/, line: CREATED },
-  { name: "waiting for SSH", resource: /\.apply_haproxy_config$/, line: `${STEP_OUTPUT}(waiting for )?SSH` },
+  {
+    name: "waiting for SSH",
+    resource: /\.apply_haproxy_config$/,
+    line: `${STEP_OUTPUT}(waiting for )?SSH`,
+    needsNewServers: true,
+    closed: "ssh",
+  },
   { name: "waiting for the name", resource: /\.a_records$/, line: STEP_OUTPUT },
   { name: "after HAProxy's configuration", resource: /\.apply_haproxy_config$/, line: CREATED },
   {
     name: "waiting for the Talos API",
     resource: /\.talos_bootstrap$/,
     line: `${STEP_OUTPUT}(waiting for )?the Talos API`,
+    needsNewServers: true,
+    closed: "talosApi",
   },
   { name: "at the bootstrap of etcd", resource: /\.talos_bootstrap$/, line: `${STEP_OUTPUT}etcd begins` },
   {
     name: "waiting for the Kubernetes API",
     resource: /\.talos_bootstrap$/,
     line: `${STEP_OUTPUT}(waiting for )?the Kubernetes`,
+    needsNewServers: true,
   },
-  { name: "waiting for Ready nodes", resource: /\.nodes_ready$/, line: `${STEP_OUTPUT}(waiting for )?the workers` },
+  {
+    name: "waiting for Ready nodes",
+    resource: /\.nodes_ready$/,
+    line: `${STEP_OUTPUT}(waiting for )?the workers`,
+    needsNewServers: true,
+  },
   { name: "while configs are rolled out", resource: /\.rollout$/, line: STEP_OUTPUT },
 ];
 
