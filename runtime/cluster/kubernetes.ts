@@ -180,7 +180,9 @@ export class Kubernetes {
   #buildCall(args: readonly string[], timeoutSeconds: number, input?: string): Command {
     const requestTimeout = Math.max(MIN_REQUEST_TIMEOUT, timeoutSeconds - 10);
     const options = ["--kubeconfig", this.#kubeconfig, `--request-timeout=${requestTimeout}s`];
-    return { program: "kubectl", args: [...options, ...args], timeoutSeconds, input };
+    // kubectl remembers the kinds of a host for six hours, also those of a cluster that had this name before.
+    const environment = { KUBECACHEDIR: `${this.#kubeconfig}.cache` };
+    return { program: "kubectl", args: [...options, ...args], timeoutSeconds, input, environment };
   }
 
   async #fetchOnce(): Promise<Status> {
