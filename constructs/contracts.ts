@@ -182,6 +182,12 @@ export interface ServedEndpoint {
    * Done when the load balancer is configured for this apply, as far as this can be checked before its backends serve.
    */
   readonly done: ITerraformDependable;
+  /**
+   * References for `replace_triggered_by` that change when the load balancer gets a new server.
+   *
+   * @default - none
+   */
+  readonly newServers?: readonly string[];
   readonly known: KnownResources;
 }
 

@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import type { ResolvedClusterConfig } from "./config/cluster";
 import { resolveFamilies } from "./config/families";
 import { listFixedAddresses, listPools } from "./config/nodes";
+import { getMergedValue, listDocumentsByNode } from "./config/rules/patch-order";
 import type { MachineType } from "./config/sections/pool";
 import type { INode, INodeNetwork } from "./contracts";
 import { ClusterDns } from "./dns";
@@ -198,11 +199,18 @@ export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes
     cni: config.cni.kind,
     timeoutSeconds: config.timeouts.nodesReady,
     rolloutFollows: true,
+    replacedBy: hasWorkerWithoutDiscovery(config) ? served.newServers : [],
     dependsOn: [access, checkpoint.done],
   });
   const known = { talos_secrets: secrets.done, talos_bootstrap: bootstrap, access, nodes_ready: ready };
   return { api, bootstrap, ready, known };
 }
+
+/** Such a worker reaches Kubernetes only through the load balancer, and is not Ready while that is gone. */
+const hasWorkerWithoutDiscovery = (config: ResolvedClusterConfig): boolean =>
+  listDocumentsByNode(config, "worker").some(
+    (documents) => !config.talos.discovery || getMergedValue(documents, ["cluster", "discovery", "enabled"]) === false,
+  );
 
 /** Changes of running nodes, and what is installed in Kubernetes. */
 export function addRollout({ scope, config }: Context, parts: Network & Configs & Nodes & Bootstrap) {

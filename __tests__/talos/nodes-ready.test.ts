@@ -69,3 +69,26 @@ test("zones that are given as a list token reach the step", () => {
   const zones = Token.asList(ref("var.zones"));
   expect(getStepInput(synthNodesReady({ zones }), "nodes-ready").zones).toMatch(/regexall\(.*join\(.*var\.zones/s);
 });
+
+describe("a new server of the load balancer", () => {
+  const getLifecycle = (changes: Parameters<typeof buildFile>[0]) =>
+    findOnly(
+      synthCluster(buildFile({ workers: { general: { count: 1, flavor: "small" } }, ...changes })),
+      "null_resource",
+      "nodes_ready",
+    )["lifecycle"];
+  const { version } = buildFile().config.talos;
+
+  test.each([
+    ["talos.discovery", { talos: { version, discovery: false } }],
+    ["a patch", { patches: { worker: [{ cluster: { discovery: { enabled: false } } }] } }],
+  ])("a new load balancer server repeats the wait for Ready nodes if %s turns discovery off", (_, changes) => {
+    expect(getLifecycle(changes)).toEqual({
+      replace_triggered_by: ['null_resource.apply_haproxy_config.triggers["server"]'],
+    });
+  });
+
+  test("a new load balancer server does not repeat the wait for Ready nodes that have discovery", () => {
+    expect(getLifecycle({})).toBeUndefined();
+  });
+});

@@ -37,6 +37,12 @@ export interface NodesReadyProps {
    * @default false
    */
   readonly rolloutFollows?: boolean;
+  /**
+   * References for `replace_triggered_by`: other changes after which nodes must become Ready again.
+   *
+   * @default - none
+   */
+  readonly replacedBy?: readonly string[];
   /** The bootstrap and the servers. */
   readonly dependsOn: readonly ITerraformDependable[];
 }
@@ -51,7 +57,7 @@ export class NodesReady extends Construct {
 
   public constructor(scope: Construct, id: string, props: NodesReadyProps) {
     super(scope, id);
-    const { zones = [], nodeZones = [] } = props;
+    const { zones = [], nodeZones = [], replacedBy = [] } = props;
     const hasZones = zones.length + nodeZones.length > 0;
     const table = Token.isUnresolved(zones) ? Fn.join("\n", [...zones]) : zones.join("\n");
     this.done = new Resource(this, "Resource", {
@@ -71,6 +77,7 @@ export class NodesReady extends Construct {
           rolloutFollows: props.rolloutFollows ?? false,
         }),
       ],
+      ...(replacedBy.length === 0 ? {} : { lifecycle: { replaceTriggeredBy: [...replacedBy] } }),
       dependsOn: [...props.dependsOn],
     });
   }

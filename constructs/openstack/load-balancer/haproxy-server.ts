@@ -115,6 +115,7 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
   public readonly resources: readonly ITerraformDependable[];
   /** The null_resource that pushes the configuration. */
   public readonly done: Resource;
+  public readonly newServers: readonly string[];
   public readonly known: KnownResources;
 
   public constructor(scope: Construct, id: string, props: HaproxyServerProps) {
@@ -130,6 +131,8 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
     const server = this.addServer(props, renderCloudInit(props, config, keepalived));
     this.resources = [server];
     this.done = push(this, props, server, config, keepalived);
+    // Not the server itself: one that was deleted in OpenStack is created, which triggers nothing.
+    this.newServers = [`${getStateAddress("null_resource", this.done)}.triggers["server"]`];
     this.known = { apply_haproxy_config: this.done };
   }
 

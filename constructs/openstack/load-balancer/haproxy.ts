@@ -117,6 +117,7 @@ function serve(
   return {
     resources: servers.flatMap(({ resources }) => resources),
     done: last.done,
+    newServers: servers.flatMap(({ newServers }) => newServers),
     known: Object.fromEntries(named),
   };
 }
