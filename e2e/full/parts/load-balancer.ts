@@ -145,7 +145,7 @@ export function registerLoadBalancerTraffic(scenario: Scenario, run: Run): void 
     await killApply(run.project, run.first, /null_resource\.talos_bootstrap \(local-exec\): waiting/, "all");
     await unlock(run.project, run.first);
     const lost = await adoptLost();
-    await destroy("an apply killed (SIGKILL) while it waited for the Talos API", lost);
+    await destroy("an apply killed (SIGKILL) at the first wait of the bootstrap", lost);
   });
 
   scenario.record(() => {
