@@ -153,7 +153,7 @@ test("the nodes-ready step fails if a node does not become Ready", async () => {
 test("the nodes-ready step fails with Helm's error if Cilium cannot be installed", async () => {
   // As Helm 4 said it on the lab.
   const error = 'failed to perform "FetchReference" on source: quay.io/cilium/charts/cilium:1.200.5: not found';
-  const pod = { metadata: { name: "cilium-install-d944bf8c-x7k2p" }, spec: { nodeName: "cp-1" } };
+  const pod = { metadata: { name: "cilium-install-d944bf8c-x7k2p" }, spec: { nodeName: "cp-1" }, status: {} };
   cluster.node("w-0").ready = ["False"];
   cluster.answers.push(
     ["--selector app.kubernetes.io/instance", JSON.stringify({ items: [pod] })],
@@ -162,6 +162,17 @@ test("the nodes-ready step fails with Helm's error if Cilium cannot be installed
   expect((await run({ cni: "cilium" })).failure).toContain(
     `among them w-0. Helm cannot install Cilium: ${error}. Resolve that`,
   );
+});
+
+test("the nodes-ready step does not blame Helm for an earlier attempt of a pod that has succeeded", async () => {
+  const metadata = { name: "cilium-install-d944bf8c-x7k2p" };
+  const pod = { metadata, spec: { nodeName: "cp-1" }, status: { phase: "Succeeded" } };
+  cluster.node("w-0").ready = ["False"];
+  cluster.answers.push(
+    ["--selector app.kubernetes.io/instance", JSON.stringify({ items: [pod] })],
+    ["logs --kubernetes", "2026-12-29T20:15:00Z stderr F Error: Kubernetes cluster unreachable\n"],
+  );
+  expect((await run({ cni: "cilium" })).failure).toContain("among them w-0. See 'kubectl describe node'");
 });
 
 test.each([
@@ -200,7 +211,7 @@ describe("the rights of the Job that installs Cilium", () => {
     const { output, failure } = await run({ cni: "cilium" });
     expect([failure, hasRights()]).toEqual([undefined, true]);
     expect(output).toContain(
-      "cilium-install keeps its cluster-admin rights until the next apply: the Job cilium-install-abcd is still running",
+      "cilium-install keeps its cluster-admin rights: the Job cilium-install-abcd is still running. When it has ended, run 'kubectl delete clusterrolebinding cilium-install'",
     );
   });
 

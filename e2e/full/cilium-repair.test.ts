@@ -10,7 +10,7 @@ const MISSING = "1.200.5";
 /** A chart that the lab has: see lab/lib/settings.sh. */
 const CORRECTED = "1.20.5";
 
-describe("a first apply that cannot install Cilium says why, and its advice works", () => {
+describe("an apply that cannot install Cilium says why, and its advice works", () => {
   const scenario = createScenario();
   const { step } = scenario;
   const run = useRunWith(buildShippedFile, scenario);
@@ -47,6 +47,25 @@ describe("a first apply that cannot install Cilium says why, and its advice work
     expect([...(await client.nodes()).values()].map(isReady)).toEqual([true]);
     expect(await listInstallerObjects(client, "jobs")).toHaveLength(1);
     expect(await listInstallerObjects(client, "clusterrolebindings")).toEqual([]);
+  });
+
+  step("a later apply with a value that Helm refuses fails with all lines of Helm's error", async () => {
+    const file = buildFile(CORRECTED, true);
+    const cilium = { ...file.cni?.cilium, values: { debug: { enabled: "loud" } } };
+    await run.first.synth({ ...file, cni: { cilium }, timeouts: { nodesReady: 60 } });
+    const applied = await apply(run.project, run.first);
+    expect([applied.code, listErrors(applied)]).toEqual([
+      1,
+      [expect.stringMatching(/Error: UPGRADE FAILED: values don't meet .*debug.enabled.* correct cni\.cilium/)],
+    ]);
+  });
+
+  step("an apply without the refused value succeeds, and the installer of Cilium has no rights left", async () => {
+    await run.first.synth(buildFile(CORRECTED, true));
+    await expectApply(run.project, run.first);
+    await run.first.expectNoDiff();
+    expect(await listInstallerObjects(run.first.client(), "jobs")).toHaveLength(1);
+    expect(await listInstallerObjects(run.first.client(), "clusterrolebindings")).toEqual([]);
   });
 
   step("a destroy leaves nothing behind", () => destroyAndExpectEmpty(run));

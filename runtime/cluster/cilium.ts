@@ -38,7 +38,7 @@ async function isInstalled({ kubernetes }: Cluster, jobs: readonly Job[]): Promi
  *
  * A Job needs all rights, since the Helm chart grants rights of its own. Talos creates the binding with the first Job, and from
  * 1.13 on not again, so a Job for changed values may find none. It retries for two hours and gets the binding here. `talosctl
- * upgrade-k8s` also restores the binding, until the next apply.
+ * upgrade-k8s` also restores the binding.
  */
 export async function revokeCiliumRights(cluster: Cluster, timeoutSeconds: number): Promise<void> {
   const { kubernetes } = cluster;
@@ -54,7 +54,10 @@ export async function revokeCiliumRights(cluster: Cluster, timeoutSeconds: numbe
   });
   if (ended.ok) return;
   if (!isNo(ended)) throw new Failure(`${INSTALL} may still have cluster-admin rights: ${ended.reason}. Apply again`);
-  log.info(`${INSTALL} keeps its cluster-admin rights until the next apply: ${ended.reason}`);
+  // An apply without changes runs no step, so it would not remove them.
+  log.info(
+    `${INSTALL} keeps its cluster-admin rights: ${ended.reason}. When it has ended, run 'kubectl delete clusterrolebinding ${INSTALL}'`,
+  );
 }
 
 /**
@@ -63,16 +66,18 @@ export async function revokeCiliumRights(cluster: Cluster, timeoutSeconds: numbe
  */
 export async function waitForCilium(cluster: Cluster, name: string, timeoutSeconds: number): Promise<Status> {
   const { kubernetes } = cluster;
+  const explain = async () => {
+    const error = await findHelmError(cluster, name);
+    return error === undefined ? `see kubectl describe job/${name} --namespace kube-system` : `Error: ${error}`;
+  };
   const job = await waitFor(timeoutSeconds, `${name} to end`, async (): Promise<Result<Job>> => {
     const found = await kubernetes.find<Job>(["job", name, ...IN_SYSTEM]);
     if (!found.ok) return found;
     if (found.value === undefined) return err("Talos has not created it yet");
-    return hasEnded(found.value) ? ok(found.value) : err(await readLastLogLine(cluster, name));
+    return hasEnded(found.value) ? ok(found.value) : err(await explain());
   });
   if (!job.ok) return err(`${job.reason}. Resolve that, or correct cni.cilium, then apply again`);
-  if (hasEnded(job.value, ["Failed"])) {
-    return err(`${await readLastLogLine(cluster, name)}. Correct cni.cilium, then apply again`);
-  }
+  if (hasEnded(job.value, ["Failed"])) return err(`${await explain()}. Correct cni.cilium, then apply again`);
   await revokeCiliumRights(cluster, timeoutSeconds);
   // Agents are replaced two at a time.
   const limit = timeoutSeconds + 30 * cluster.nodes.length;
@@ -98,23 +103,22 @@ async function restartOldAgents({ kubernetes }: Cluster): Promise<Status> {
   return await kubernetes.do(["rollout", "restart", "daemonset/cilium", "deployment/cilium-operator", ...IN_SYSTEM]);
 }
 
-async function readLastLogLine({ kubernetes }: Cluster, job: string): Promise<string> {
-  const output = await kubernetes.call(["logs", `job/${job}`, ...IN_SYSTEM, "--tail=1"]);
-  return (output.ok && output.value.trim()) || `see kubectl describe job/${job} --namespace kube-system`;
-}
-
 /**
  * Error of Helm in a Job that has not installed Cilium, if there is one. It is read through Talos: without a pod network nothing
  * approves the certificates of the kubelets, which `kubectl logs` needs.
+ *
+ * @param job - Name of the Job; default: any
  */
-export async function findHelmError({ kubernetes, talos, controlPlanes }: Cluster): Promise<string | undefined> {
-  const pods = await kubernetes.listSystemPods("app.kubernetes.io/instance");
-  for (const { metadata, spec } of pods.ok ? pods.value : []) {
-    const node = controlPlanes.find(({ name }) => name === spec.nodeName);
-    if (node === undefined || !metadata.name.startsWith(INSTALL)) continue;
-    const output = await talos.call(node.address, ["logs", "--kubernetes", `kube-system/${metadata.name}:helm`]);
-    const error = output.ok ? / stderr F Error: (.+)/.exec(output.value)?.[1] : undefined;
-    if (error !== undefined) return error;
+export async function findHelmError(cluster: Cluster, job = INSTALL): Promise<string | undefined> {
+  const pods = await cluster.kubernetes.listSystemPods("app.kubernetes.io/instance");
+  for (const { metadata, spec, status } of pods.ok ? pods.value : []) {
+    const node = cluster.controlPlanes.find(({ name }) => name === spec.nodeName);
+    if (node === undefined || !metadata.name.startsWith(job) || status.phase === "Succeeded") continue;
+    const log = await cluster.talos.call(node.address, ["logs", "--kubernetes", `kube-system/${metadata.name}:helm`]);
+    const lines = log.ok ? [...log.value.matchAll(/ stderr F (.+)/g)].map(([, line = ""]) => line.trim()) : [];
+    // The error is Helm's last output. One about the values goes on for several lines.
+    const start = lines.findIndex((line) => line.startsWith("Error: "));
+    if (start !== -1) return lines.slice(start).join(" ").slice("Error: ".length);
   }
   return undefined;
 }

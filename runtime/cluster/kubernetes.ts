@@ -83,6 +83,7 @@ export interface Pod extends KubernetesObject {
     readonly containers: readonly Container[];
   };
   readonly status: {
+    readonly phase?: string;
     readonly startTime?: string;
     readonly conditions?: readonly Condition[];
     readonly initContainerStatuses?: readonly ContainerStatus[];

@@ -44,7 +44,7 @@ describe("the cluster-admin rights of the Cilium install Job", () => {
     const { failure, output } = await apply("cp-1");
     expect([failure, findBinding()]).toEqual([undefined, expect.anything()]);
     expect(output).toContain(
-      `cilium-install keeps its cluster-admin rights until the next apply: the Job ${NAME} is still running`,
+      `cilium-install keeps its cluster-admin rights: the Job ${NAME} is still running. When it has ended, run 'kubectl delete clusterrolebinding cilium-install'`,
     );
   });
 

@@ -419,7 +419,17 @@ describe("a change of Cilium's values or version", () => {
     cluster.manifests["99-cilium-install"] = [buildJob(type)];
     const status = { startTime: started };
     cluster.answers.push(["k8s-app=cilium", JSON.stringify({ items: [{ metadata: { name: "cilium-a" }, status }] })]);
-    cluster.answers.push([`logs job/${JOB}`, "Error: UPGRADE FAILED: values don't meet the specifications\n"]);
+    const pods = ["cilium-install-ffff-a", `${JOB}-a`].map((name) => ({
+      metadata: { name },
+      spec: { nodeName: "cp-1" },
+      status: {},
+    }));
+    const toLog = (...lines: string[]) => lines.map((line) => `2026-12-22T10:00:00Z stderr F ${line}\n`).join("");
+    cluster.answers.push(
+      ["--selector app.kubernetes.io/instance", JSON.stringify({ items: pods })],
+      ["kube-system/cilium-install-ffff-a:helm", toLog("Error: of another Job")],
+      [`${JOB}-a:helm`, toLog("Pulled: cilium", "Error: UPGRADE FAILED:", "values don't meet the specifications", "")],
+    );
     return await rollOutManifests();
   };
   const countRestarts = () => cluster.operator.calls.filter((call) => call.includes("rollout restart")).length;
