@@ -63,7 +63,9 @@ export async function startImageServer({ known }: ImageServerOptions = {}): Prom
       response.writeHead(201, { "content-type": "application/json" }).end(`${JSON.stringify(registered)}\n`);
       return;
     }
-    if (!url.startsWith("/image/") && !url.startsWith(STORE)) {
+    if (url === "/versions" && served.schematics !== "none") {
+      response.writeHead(200, { "content-type": "application/json" }).end(`${JSON.stringify(VERSIONS)}\n`);
+    } else if (!url.startsWith("/image/") && !url.startsWith(STORE)) {
       sendError(response, 404, "route not registered");
     } else if (!["GET", "HEAD"].includes(method)) {
       sendError(response, 405, "method not registered");
@@ -109,6 +111,9 @@ export async function startImageServer({ known }: ImageServerOptions = {}): Prom
     },
   });
 }
+
+/** Versions of Talos that it lists: v1.0.0 to v1.19.19. It makes an image of any version. */
+const VERSIONS = Array.from({ length: 400 }, (_, index) => `v1.${Math.floor(index / 20)}.${index % 20}`);
 
 /** Where the store has its images. */
 const STORE = "/store";
