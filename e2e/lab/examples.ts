@@ -82,7 +82,7 @@ export function adaptExample({ project, images }: Run, example: string, there: C
   });
   if (isServer) set({ "loadBalancer.sshPrivateKeyFile": project.privateKey });
 
-  const { workers = {}, image } = file.toJS() as ClusterFile;
+  const { workers = {}, image, cloudProvider } = file.toJS() as ClusterFile;
   for (const [name, { image: own, volumes = [] }] of Object.entries(workers)) {
     const { extensions = [], kernelArgs = [] } = own?.schematic ?? {};
     set({ [`workers.${name}.count`]: 1 });
@@ -99,6 +99,8 @@ export function adaptExample({ project, images }: Run, example: string, there: C
   const pools = ["controlPlane", ...Object.keys(workers).map((name) => `workers.${name}`)];
   for (const pool of pools) set({ [`${pool}.flavor`]: "l2.c2r4.20" });
   for (const machines of ["loadBalancer", ...pools]) replace({ [`${machines}.rootVolume.type`]: "__DEFAULT__" });
+  for (const name of Object.keys(cloudProvider?.volumes?.classes ?? {}))
+    replace({ [`cloudProvider.volumes.classes.${name}.type`]: "__DEFAULT__" });
 
   // Which machine stands behind a server is said by its image.
   const made = { factoryUrl: images.url, allowHttp: true, keep: false, properties: { lab_machine: "talos" } };
