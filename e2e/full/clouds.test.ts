@@ -6,8 +6,9 @@ import { type Cloudflare, serveCloudflare } from "./support/cloudflare";
 import { type ExampleCloud, makeExampleCloud } from "./support/example-cloud";
 import { runLifecycle } from "./support/lifecycle";
 
-/** Those named in the environment, or all but the one that needs a company around it: see enterprise.test.ts. */
-const CLOUDS = process.env["EXAMPLES"]?.split(" ") ?? EXAMPLES.filter((name) => name !== "enterprise");
+/** All but the one that needs a company around it: see enterprise.test.ts. */
+const ALL = EXAMPLES.filter((name) => name !== "enterprise");
+const CLOUDS = process.env["EXAMPLES"]?.split(" ") ?? ALL;
 
 describe("each example cluster file works on the kind of cloud that it is for", () => {
   const scenario = createScenario();
@@ -26,6 +27,11 @@ describe("each example cluster file works on the kind of cloud that it is for", 
     check(`the example ${example} becomes Ready, plans no changes, and is destroyed cleanly`, async () => {
       await runLifecycle(run, adaptExample(run, example, cloud.counterparts(example)), { env: cloudflare?.env });
     });
+  }
+
+  // A skipped test keeps a run of some examples from being recorded as a run of all.
+  for (const example of ALL.filter((name) => !CLOUDS.includes(name))) {
+    test.skip(`the example ${example} is not named in EXAMPLES`, () => undefined);
   }
 
   step("the project has no leftovers after all examples are destroyed", async () => {
