@@ -29,7 +29,7 @@ const DEFAULTS: readonly (readonly [what: string, ranIn: (run: TestedVersions) =
 ];
 
 test.each(DEFAULTS)(
-  "%s is recorded in e2e/ran.json (if not, run npm run e2e -- cluster or e2e:full -- cloud-provider)",
+  "%s is recorded in e2e/ran.json (if not, run npm run e2e -- cluster, or e2e:full -- cloud-provider default-versions)",
   (_what, ranIn) => {
     expect(Object.values(readTestedVersions()).some(ranIn)).toBe(true);
   },
