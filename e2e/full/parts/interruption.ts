@@ -12,7 +12,7 @@ import { findAddress, listStateAddresses } from "../support/addresses";
 import { adopt } from "../support/adopt";
 import { expectApply } from "../support/apply";
 import { killApply, unlock, type Victim } from "../support/kill";
-import { type Moment, MOMENTS, RUNNING_CLUSTER_MOMENTS } from "../support/moments";
+import { CREATED, type Moment, MOMENTS, RUNNING_CLUSTER_DELAYS } from "../support/moments";
 import { describeOrphans } from "../support/orphans";
 import { report } from "../support/report";
 import * as neutron from "../../support/neutron";
@@ -54,12 +54,12 @@ export function registerInterruptions(scenario: Scenario, run: Run): void {
     first.push(["not killed", "-", `after ${seconds}s`, "no", "none", ...(await state())]);
   });
 
-  for (const [i, name] of RUNNING_CLUSTER_MOMENTS.entries()) {
+  for (const [i, [name, delay]] of Object.entries(RUNNING_CLUSTER_DELAYS).entries()) {
     step(`on a running cluster, an apply that is killed (${name}) is completed by the next one`, async () => {
       const moment = MOMENTS.find((one) => one.name === name);
       if (moment === undefined) throw new Error(`there is no moment ${name}`);
       const begins = { ...moment, line: " \\(local-exec\\): " };
-      const row = await killAt(begins, VICTIMS[i % VICTIMS.length] ?? "all", 1000);
+      const row = await killAt(begins, VICTIMS[i % VICTIMS.length] ?? "all", delay);
       const { seconds } = await expectApply(run.project, run.first);
       later.push([...row.slice(0, 5), `complete after ${seconds}s`, ...(await state())]);
     });
@@ -100,6 +100,8 @@ export function registerInterruptions(scenario: Scenario, run: Run): void {
     const pattern = new RegExp(`^${address.replaceAll(".", "\\.")}${moment.line}`);
     const { moment: line, seconds, text } = await killApply(run.project, run.first, pattern, victim, options, later);
     if (line === undefined) throw new Error(`this apply ended before its moment:\n${text}`);
+    // A kill after the end of the step would prove nothing about it.
+    if (moment.line.includes("local-exec")) expect(text).not.toContain(address + CREATED);
     const locked = await unlock(run.project, run.first);
     const lost = await describeOrphans(run.project, run.before);
     const deleted = await adopt(run.project, run.first);

@@ -10,7 +10,7 @@ export interface Moment {
   readonly closed?: "ssh" | "talosApi";
 }
 
-const CREATED = ": Creation complete";
+export const CREATED = ": Creation complete";
 const STEP_OUTPUT = " \\(local-exec\\): ";
 
 /** In an order in which one apply, killed again and again, comes to all of them. */
@@ -57,12 +57,16 @@ export const MOMENTS: readonly Moment[] = [
   { name: "while configs are rolled out", resource: /\.rollout$/, line: STEP_OUTPUT },
 ];
 
-/** Those of a cluster that lives, by the names above: their resources are replaced, and the cluster has to survive it. Nobody waits for long then: they are killed when they have run for a second. */
-export const RUNNING_CLUSTER_MOMENTS: readonly string[] = [
-  "waiting for SSH",
-  "waiting for the name",
-  "waiting for the Talos API",
-  "waiting for the Kubernetes API",
-  "waiting for Ready nodes",
-  "while configs are rolled out",
-];
+/**
+ * Moments that are repeated on a running cluster, by replacing their resources. No step waits for long there, so each is killed this
+ * many milliseconds after it starts.
+ */
+export const RUNNING_CLUSTER_DELAYS: Readonly<Record<string, number>> = {
+  "waiting for SSH": 1000,
+  // The whole step may take less than a second.
+  "waiting for the name": 0,
+  "waiting for the Talos API": 1000,
+  "waiting for the Kubernetes API": 1000,
+  "waiting for Ready nodes": 1000,
+  "while configs are rolled out": 1000,
+};
