@@ -7,13 +7,17 @@ import { type Applied, apply } from "./apply";
 /** What ends: tofu only, with its children left to themselves, or all that it has started too. */
 export type Victim = "tofu" | "all";
 
-/** An apply that was killed, or that ended before its moment came. */
+/** An apply that was killed. */
 export interface Killed extends Applied {
-  /** The line at which it was killed; undefined if that never came. */
+  /** The line at which it was killed. */
   readonly moment: string | undefined;
 }
 
-/** Applies, and kills what runs at the first line that looks like this, or so many milliseconds later. */
+/**
+ * Applies, and kills what runs at the first line that looks like this, or so many milliseconds later.
+ *
+ * @throws Error if the apply ends first.
+ */
 export async function killApply(
   project: LabProject,
   checkout: Checkout,
@@ -34,6 +38,7 @@ export async function killApply(
     }, later);
   });
   clearTimeout(timer);
+  if (line === undefined) throw new Error(`this apply ended before its moment:\n${applied.text}`);
   // What is left of it goes on for a while on a machine that lives, and is not to stay there for ever.
   if (victim === "tofu") {
     await new Promise((resolve) => setTimeout(resolve, 3000));
