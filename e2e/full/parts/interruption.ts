@@ -98,8 +98,7 @@ export function registerInterruptions(scenario: Scenario, run: Run): void {
     const address = findAddress(run.first, moment.resource);
     const options = listStateAddresses(run.project).has(address) ? await makeRoomFor(address) : [];
     const pattern = new RegExp(`^${address.replaceAll(".", "\\.")}${moment.line}`);
-    const { moment: line, seconds, text } = await killApply(run.project, run.first, pattern, victim, options, later);
-    if (line === undefined) throw new Error(`this apply ended before its moment:\n${text}`);
+    const { seconds, text } = await killApply(run.project, run.first, pattern, victim, options, later);
     // A kill after the end of the step would prove nothing about it.
     if (moment.line.includes("local-exec")) expect(text).not.toContain(address + CREATED);
     const locked = await unlock(run.project, run.first);

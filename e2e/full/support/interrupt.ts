@@ -3,6 +3,7 @@ import type { Checkout } from "../../lab/checkout";
 import type { LabProject } from "../../lab/project";
 import { apply } from "./apply";
 import { listSessionProcesses } from "./kill";
+import { CREATED } from "./moments";
 
 /** How an apply is interrupted: by Ctrl-C, which everything in the terminal's foreground gets, or OpenTofu is killed. */
 export type Interruption = "Ctrl-C" | "SIGKILL";
@@ -48,7 +49,7 @@ const EXIT_TIMEOUT_SECONDS = 10;
 /**
  * Applies, interrupts it so many milliseconds after the first line that looks like this, and waits until nothing runs that it has started.
  *
- * @throws Error if the line never comes, or something still runs at the bound.
+ * @throws Error if the line never comes, the step that printed it completes, or something still runs at the bound.
  */
 export async function interruptApply(
   project: LabProject,
@@ -72,6 +73,11 @@ export async function interruptApply(
   });
   clearTimeout(timer);
   if (line === undefined) throw new Error(`this apply ended before its moment:\n${text}`);
+  // An interruption after the end of the step would prove nothing about it.
+  const address = /^(\S+) \(local-exec\): /.exec(line)?.[1];
+  if (address === undefined) throw new Error(`no step printed this line: ${line}`);
+  if (text.includes(address + CREATED))
+    throw new Error(`${address} completed despite ${how} after ${later} ms:\n${text}`);
   for (;;) {
     const [providers, left] = split(listApplyProcesses(session, checkout), isProvider);
     const gone = (Date.now() - at) / 1000;
