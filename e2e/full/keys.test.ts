@@ -10,20 +10,23 @@ import { probeMetadata } from "../support/pods";
 import { createScenario } from "../support/scenario";
 import { waitUntil } from "../support/wait";
 import { findAddress } from "./support/addresses";
-import { expectApply } from "./support/apply";
+import { expectApply, measureStep } from "./support/apply";
 import { expectNodes } from "./support/expect-nodes";
 import { interruptApply, type Interruption } from "./support/interrupt";
 import { unlock } from "./support/kill";
 import { report } from "./support/report";
 import * as neutron from "../support/neutron";
 
-/** Steps that have keys in their hands: what they do, their resource, and how long each has run when it is interrupted, in ms. */
-const MOMENTS: readonly (readonly [what: string, resource: RegExp, ...after: number[]])[] = [
-  ["a machine config is rendered", /_configs_control-plane_0_[0-9A-F]+$/, 0, 300],
-  ["HAProxy is configured", /\.apply_haproxy_config$/, 500],
-  ["the cluster is bootstrapped", /\.talos_bootstrap$/, 300, 1000, 2000],
-  ["the nodes are waited for", /\.nodes_ready$/, 500, 1500],
-  ["a rollout looks at the nodes", /\.rollout$/, 500, 1500],
+/**
+ * Steps that handle keys: what they do, their resource, and when they are interrupted, as fractions of their measured duration.
+ * A fixed delay can outlast the step on a fast machine.
+ */
+const MOMENTS: readonly (readonly [what: string, resource: RegExp, ...fractions: number[]])[] = [
+  ["a machine config is rendered", /_configs_control-plane_0_[0-9A-F]+$/, 0, 0.4],
+  ["HAProxy is configured", /\.apply_haproxy_config$/, 0.4],
+  ["the cluster is bootstrapped", /\.talos_bootstrap$/, 0.2, 0.4, 0.6],
+  ["the nodes are waited for", /\.nodes_ready$/, 0.3, 0.6],
+  ["a rollout looks at the nodes", /\.rollout$/, 0.3, 0.6],
 ];
 
 /** What private keys begin with, as PEM and in the base64 of talosconfig, kubeconfig and machine configs. */
@@ -57,11 +60,13 @@ describe("no key leaks into files, logs or pods", () => {
     await expectApply(run.project, run.first);
   });
 
-  for (const [what, resource, ...after] of MOMENTS) {
+  for (const [what, resource, ...fractions] of MOMENTS) {
     step(`an apply that is interrupted while ${what} leaves no stray private key`, async () => {
       const address = findAddress(run.first, resource);
+      const options = [`-replace=${address}`];
+      const duration = measureStep(await expectApply(run.project, run.first, options), address);
       for (const how of ["Ctrl-C", "SIGKILL"] as const) {
-        for (const later of after) await interrupt(what, address, later, how, [`-replace=${address}`]);
+        for (const fraction of fractions) await interrupt(what, address, Math.round(fraction * duration), how, options);
       }
     });
   }

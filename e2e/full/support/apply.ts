@@ -69,6 +69,15 @@ export function parseRolloutRows(text: string): string[] {
     .filter((row) => row !== "" && !row.startsWith("#"));
 }
 
+/** Milliseconds from the start of a resource's step until the resource was complete. */
+export function measureStep({ lines, text }: Applied, resource: string): number {
+  const [began, completed] = [" (local-exec): Executing", ": Creation complete"].map((event) =>
+    lines.find((line) => line.text.startsWith(resource + event)),
+  );
+  if (began === undefined || completed === undefined) throw new Error(`this apply did not run ${resource}:\n${text}`);
+  return completed.at - began.at;
+}
+
 /** Seconds from when a resource began to be made until the apply was over. */
 export function measureSecondsToFailure(applied: Applied, resource: string): number {
   const began = applied.lines.find(({ text }) => text.startsWith(`${resource}: Creating...`));
