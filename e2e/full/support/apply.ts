@@ -2,6 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import type { Checkout } from "../../lab/checkout";
 import type { LabProject } from "../../lab/project";
 import { waitForExit } from "../../support/commands";
+import { CREATED } from "./moments";
 
 /** A line that tofu printed, and when. */
 export interface Line {
@@ -71,7 +72,7 @@ export function parseRolloutRows(text: string): string[] {
 
 /** Milliseconds from the start of a resource's step until the resource was complete. */
 export function measureStep({ lines, text }: Applied, resource: string): number {
-  const [began, completed] = [" (local-exec): Executing", ": Creation complete"].map((event) =>
+  const [began, completed] = [" (local-exec): Executing", CREATED].map((event) =>
     lines.find((line) => line.text.startsWith(resource + event)),
   );
   if (began === undefined || completed === undefined) throw new Error(`this apply did not run ${resource}:\n${text}`);
