@@ -151,6 +151,7 @@ describe("a full etcd is reported and defragmented", () => {
       if (chunk.toString().includes("defragmenting it")) begun.kill("SIGINT");
     });
     await new Promise((resolve) => begun.on("close", resolve));
+    expect(begun.killed).toBe(true);
     // Again, after Ctrl-C.
     await defragmented(0, "etcd accepts changes again");
     await add();
