@@ -85,6 +85,8 @@ describe("two clusters share one project", () => {
       const { domain, image, network, loadBalancer, dns, access, controlPlane, cni, patches, timeouts } = run.file;
       const common = {
         domain,
+        talos: run.file.talos,
+        kubernetes: run.file.kubernetes,
         image,
         network,
         loadBalancer,

@@ -9,7 +9,11 @@ const COMMON = /(?<=^const common = )\{$.*?^\}(?= as const )/ms;
 
 /** An example whose clusters have something else in common: the names of another cloud. */
 export function replaceCommonConfig(example: string, common: Partial<ClusterConfig>): string {
-  if (!COMMON.test(example)) throw new Error("the example has no `const common = { … } as const` to fill in");
+  const [original] = COMMON.exec(example) ?? [];
+  if (original === undefined) throw new Error("the example has no `const common = { … } as const` to fill in");
+  // A key that is left out gets its default, and the test would run another cluster than the example describes.
+  const missing = original.match(/(?<=^ {2})\w+(?=:)/gm)?.filter((key) => !(key in common)) ?? [];
+  if (missing.length > 0) throw new Error(`the example sets ${missing.join(", ")}; its replacement must do so too`);
   return example.replace(COMMON, () => JSON.stringify(common));
 }
 
