@@ -18,6 +18,7 @@ if [ ! -x node_modules/.bin/jest ]; then
 fi
 
 ./lab/lab.sh up
+./lab/lab.sh sweep
 eval "$(./lab/lab.sh env)"
 [ -z "${E2E_PROGRAM:-}" ] || exec node --import tsx "$E2E_PROGRAM" "$@"
 exec node_modules/.bin/jest --config "${E2E_CONFIG:-e2e/jest.config.json}" --runInBand "$@"

@@ -4,6 +4,7 @@
 #   up          brings it up, or what of it is down, and prints how to use it (the default)
 #   down        stops it; machines keep their disks, the cloud what it knows
 #   purge       stops it and deletes all that ran in it; what was built stays
+#   sweep       deletes the projects and files of test runs that were killed or have failed
 #   env         prints the environment to use it, for: eval "$(npm run --silent lab -- env)"
 #   exec CMD... runs a command in that environment, with the names of the lab's zones resolved
 #   status      says what runs, and how much memory it takes
@@ -24,6 +25,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/lib/settings.sh"
 # shellcheck source=lib/daemons.sh
 . "$here/lib/daemons.sh"
+# shellcheck source=lib/runs.sh
+. "$here/lib/runs.sh"
 # shellcheck source=lib/sources.sh
 . "$here/lib/sources.sh"
 # shellcheck source=lib/use.sh
@@ -115,19 +118,14 @@ down() { # [--purge]
   printf 'lab: down%s\n' "${1:+, and empty}"
 }
 
-nobody_tests() {
-  local record
-  for record in "$LAB_DIR"/runs/*/pid; do
-    [ -e "$record" ] || continue
-    grep -qsa node "/proc/$(cat "$record")/cmdline" || continue
-    die "a test run uses the lab: process $(cat "$record") in $(dirname "$record")"
-  done
-}
-
 case ${1:-up} in
   up) up ;;
   down) down ;;
   purge) down --purge ;;
+  sweep)
+    take_turn
+    sweep
+    ;;
   env) print_environment ;;
   exec)
     shift

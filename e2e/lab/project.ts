@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Commands } from "../support/commands";
 import { getLabDirectory, getLabScript } from "./directory";
 import { type Cloud, connect } from "../support/openstack";
-import { adoptAbandonedRuns, createRun, removeRun } from "./runs";
+import { createRun, removeRun } from "./runs";
 import { Bucket, ensureEc2Credential } from "./s3";
 
 /** A project of the lab, made for one test run, with what an operator has at hand before the first apply. */
@@ -38,7 +38,6 @@ const getCloudsFile = (project: string) => join(getLabDirectory(), "clouds.d", `
 
 /** Makes a project with a key pair, an image for the load balancer, a DNS zone, EC2 credentials and a bucket. */
 export async function createProject(): Promise<LabProject> {
-  deleteAbandoned();
   const { name, directory } = createRun();
   execFileSync(getLabScript("openstack", "project.sh"), ["create", name], { stdio: "ignore" });
   const cloud = await connect(name, getCloudsFile(name));
@@ -95,18 +94,6 @@ export async function addImage(cloud: Cloud, properties: Readonly<Record<string,
     ...properties,
   });
   await cloud.upload("image", `/v2/images/${image.id}/file`, "\0".repeat(65536));
-}
-
-/** What killed runs left; one that cannot be deleted keeps nobody from testing. */
-function deleteAbandoned(): void {
-  for (const name of adoptAbandonedRuns()) {
-    try {
-      deleteProject(name);
-      removeRun(name);
-    } catch (error) {
-      process.stderr.write(`the project ${name} of an earlier run is still there: ${(error as Error).message}\n`);
-    }
-  }
 }
 
 function deleteProject(name: string): void {
