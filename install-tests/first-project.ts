@@ -6,12 +6,15 @@ import { PACKAGE_MANAGERS } from "./matrix";
 import { run } from "./project";
 
 /** Goes from an empty directory to a stack, with the commands of the manual. */
-export function checkFirstProject(directory: string, tarball: string): void {
+export async function checkFirstProject(directory: string, tarball: string): Promise<void> {
   mkdirSync(directory);
-  run([...PACKAGE_MANAGERS.npm, tarball], directory);
+  await run([...PACKAGE_MANAGERS.npm, tarball], directory);
   checkPages(directory);
-  run(["npx", PACKAGE, "init", "--yes", "--offline", "--name", "demo", "--pipeline", "github"], directory);
-  run(["git", "add", "cluster.yaml", "cdktf.json", "pipelines/plan.sh", ".github/workflows/cluster.yaml"], directory);
+  await run(["npx", PACKAGE, "init", "--yes", "--offline", "--name", "demo", "--pipeline", "github"], directory);
+  await run(
+    ["git", "add", "cluster.yaml", "cdktf.json", "pipelines/plan.sh", ".github/workflows/cluster.yaml"],
+    directory,
+  );
   const synths = [
     ["npm run synth", "cdk.tf.json"],
     ["npx cdktf synth", "cdk.tf.json"],
@@ -19,7 +22,7 @@ export function checkFirstProject(directory: string, tarball: string): void {
   ] as const;
   for (const [command, file] of synths) {
     rmSync(join(directory, "cdktf.out"), { recursive: true, force: true });
-    run(command.split(" "), directory);
+    await run(command.split(" "), directory);
     if (!existsSync(join(directory, "cdktf.out", "stacks", "demo", file)))
       throw new Error(`${command} has not written ${file}`);
   }
@@ -33,7 +36,7 @@ export function checkPages(directory: string): void {
 }
 
 /** Installs the packages of a project again as a pipeline does, after which the command must run. */
-export function checkPipelineInstall(directory: string): void {
-  run([join(directory, "node_modules", PACKAGE, "examples", "pipelines", "install.sh")], directory);
-  run([join(directory, "node_modules", ".bin", PACKAGE), "--version"], directory);
+export async function checkPipelineInstall(directory: string): Promise<void> {
+  await run([join(directory, "node_modules", PACKAGE, "examples", "pipelines", "install.sh")], directory);
+  await run([join(directory, "node_modules", ".bin", PACKAGE), "--version"], directory);
 }

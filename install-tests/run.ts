@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { command } from "../bin/lib/cli/command";
 import { checkFirstProject, checkPages, checkPipelineInstall } from "./first-project";
 import { KINDS, NODES, PACKAGE_MANAGERS } from "./matrix";
-import { PROGRAMS, Project, run, synthHere } from "./project";
+import { PROGRAMS, Project, run, type Stacks, synthHere } from "./project";
 
 const ROOT = join(__dirname, "..");
 const REPORT = join(__dirname, "report.md");
@@ -16,77 +16,108 @@ const REPORT = join(__dirname, "report.md");
 const MAX_SIZE = 1_000_000;
 
 /** The binary of a major version of Node: the one that runs this, or one from the registry. */
-function resolveNodeBinary(major: number, directory: string): string {
+async function resolveNodeBinary(major: number, directory: string): Promise<string> {
   if (process.version.startsWith(`v${major}.`)) return process.execPath;
   const name = `node-${process.platform}-${process.arch}`;
   const place = join(directory, `node-${major}`);
   mkdirSync(place);
-  run(["npm", "install", "--no-audit", "--no-fund", "--loglevel=error", "--prefix", place, `${name}@${major}`], place);
+  await run(
+    ["npm", "install", "--no-audit", "--no-fund", "--loglevel=error", "--prefix", place, `${name}@${major}`],
+    place,
+  );
   return join(place, "node_modules", name, "bin", "node");
 }
 
 /** Packs the package; its path, name and size. */
-function pack(directory: string): { tarball: string; size: number } {
-  const name = run(["npm", "pack", "--silent", "--pack-destination", directory], ROOT).trim().split("\n").at(-1) ?? "";
+async function pack(directory: string): Promise<{ tarball: string; size: number }> {
+  const output = await run(["npm", "pack", "--silent", "--pack-destination", directory], ROOT);
+  const name = output.trim().split("\n").at(-1) ?? "";
   const tarball = join(directory, name);
   const { size } = statSync(tarball);
   if (size > MAX_SIZE) throw new Error(`${name} has ${size} bytes, at most ${MAX_SIZE} are allowed`);
   return { tarball, size };
 }
 
+/** Like `Promise.all`, but waits for all of them: after a failure their directory is deleted. */
+async function finishAll<T>(tasks: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(tasks);
+  return Promise.all(tasks);
+}
+
 /** Every row of the table: how it was installed, compiled, and with which Node it synthesized the examples. */
-function measure(directory: string): { rows: string[][]; size: number } {
-  const { tarball, size } = pack(directory);
-  checkFirstProject(join(directory, "first"), tarball);
-  const binaries = NODES.map((major) => resolveNodeBinary(major, directory));
-  const versions = binaries.map((binary) => run([binary, "--version"], directory).trim());
-  const expected = synthHere(directory);
+async function measure(directory: string): Promise<{ rows: string[][]; size: number }> {
+  const { tarball, size } = await pack(directory);
+  const binaries = await finishAll(NODES.map((major) => resolveNodeBinary(major, directory)));
+  const versions = await finishAll(binaries.map((binary) => run([binary, "--version"], directory)));
+  const expected = await synthHere(directory);
+  const managers = Object.keys(PACKAGE_MANAGERS) as (keyof typeof PACKAGE_MANAGERS)[];
+  // Each has a directory of its own, and keeps one processor busy.
+  const rows = await finishAll([
+    checkFirstProject(join(directory, "first"), tarball).then(() => []),
+    ...managers.map(async (manager) => {
+      const project = await new Project(join(directory, manager)).install(manager, `file:${tarball}`);
+      return [
+        await checkCommand(project, manager, binaries),
+        ...(await checkExamples(project, manager, binaries, expected)),
+      ];
+    }),
+    installFromGit(directory, tarball).then(async (project) => [
+      await checkCommand(project, "npm, from Git", binaries),
+    ]),
+  ]);
+  const head = [
+    "Package manager",
+    "Modules",
+    "Compiled, strict",
+    ...versions.map((version) => `Node ${version.trim()}`),
+  ];
+  return { rows: [head, ...rows.flat()], size };
+}
+
+/** The row of the installed command, which must work with every Node. */
+async function checkCommand(project: Project, manager: string, binaries: readonly string[]): Promise<string[]> {
+  if (!(await project.readHelp()).startsWith("usage: ")) throw new Error(`${manager} has put no command there`);
+  for (const [i, binary] of binaries.entries()) await project.synthByCommand(binary, `node-${NODES[i] ?? ""}`);
+  return [manager, "the command", "", ...binaries.map(() => "init, synth")];
+}
+
+/** A row for each kind of modules, in which the examples must compile, and give the expected stacks with every Node. */
+async function checkExamples(
+  project: Project,
+  manager: string,
+  binaries: readonly string[],
+  expected: Stacks,
+): Promise<string[][]> {
   const all = `${PROGRAMS.length} of ${PROGRAMS.length}`;
-  const rows: string[][] = [["Package manager", "Modules", "Compiled, strict", ...versions.map((v) => `Node ${v}`)]];
-  for (const manager of Object.keys(PACKAGE_MANAGERS) as (keyof typeof PACKAGE_MANAGERS)[]) {
-    const project = new Project(join(directory, manager), manager, `file:${tarball}`);
-    if (!project.readHelp().startsWith("usage: ")) throw new Error(`${manager} has put no command there`);
-    const synthesized = binaries.map((binary, i) => {
-      project.synthByCommand(binary, `node-${NODES[i] ?? ""}`);
-      return "init, synth";
-    });
-    rows.push([manager, "the command", "", ...synthesized]);
-    for (const kind of KINDS) {
-      project.compile(kind);
-      const results = binaries.map((binary) => {
-        const synthesized = project.synth(binary, kind);
-        const other = [...expected].find(([name, json]) => synthesized.get(name) !== json);
-        if (other !== undefined)
-          throw new Error(`${other[0]} is another stack than in this repository, with ${binary}`);
-        return all;
-      });
-      rows.push([manager, kind.name, all, ...results]);
-      console.error(rows.at(-1)?.join(", "));
+  const rows: string[][] = [];
+  for (const kind of KINDS) {
+    await project.compile(kind);
+    for (const binary of binaries) {
+      const synthesized = await project.synth(binary, kind);
+      const other = [...expected].find(([name, json]) => synthesized.get(name) !== json);
+      if (other !== undefined) throw new Error(`${other[0]} is another stack than in this repository, with ${binary}`);
     }
+    rows.push([manager, kind.name, all, ...binaries.map(() => all)]);
+    console.error(rows.at(-1)?.join(", "));
   }
-  rows.push(["npm, from Git", "the command", "", ...installFromGit(directory, tarball, binaries)]);
-  return { rows, size };
+  return rows;
 }
 
 /** Installs the last commit of this repository, which must match the packed package. */
-function installFromGit(directory: string, tarball: string, binaries: readonly string[]): readonly string[] {
-  const packed = new Project(join(directory, "packed"), "npm", `file:${tarball}`);
-  const project = new Project(join(directory, "git"), "npm", `git+${pathToFileURL(ROOT).href}`);
+async function installFromGit(directory: string, tarball: string): Promise<Project> {
+  const packed = await new Project(join(directory, "packed")).install("npm", `file:${tarball}`);
+  const project = await new Project(join(directory, "git")).install("npm", `git+${pathToFileURL(ROOT).href}`);
   for (const method of ["files", "exported"] as const) {
-    const [expected, actual] = [packed[method](), project[method]()];
+    const [expected, actual] = [await packed[method](), await project[method]()];
     const differing = [
       ...expected.filter((one) => !actual.includes(one)),
       ...actual.filter((one) => !expected.includes(one)),
     ];
     if (differing.length > 0) throw new Error(`from Git, ${method} of the package differ: ${differing.join(", ")}`);
   }
-  if (!project.readHelp().startsWith("usage: ")) throw new Error("npm has put no command there from Git");
   checkPages(project.directory);
-  checkPipelineInstall(project.directory);
-  return binaries.map((binary, i) => {
-    project.synthByCommand(binary, `git-${NODES[i] ?? ""}`);
-    return "init, synth";
-  });
+  await checkPipelineInstall(project.directory);
+  return project;
 }
 
 function renderReport(rows: readonly (readonly string[])[], size: number): string {
@@ -121,10 +152,10 @@ void command(
 writes install-tests/report.md. Needs the npm registry, and a few minutes.`,
     example: "npm run test:install && git diff install-tests",
   },
-  () => {
+  async () => {
     const directory = mkdtempSync(join(tmpdir(), "install-tests-"));
     try {
-      const { rows, size } = measure(directory);
+      const { rows, size } = await measure(directory);
       writeFileSync(REPORT, renderReport(rows, size));
     } finally {
       rmSync(directory, { recursive: true, force: true });
