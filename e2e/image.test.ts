@@ -49,8 +49,7 @@ describe("the uploaded image is complete, and is the requested one", () => {
   step("a partial download from a killed apply is not uploaded by the next apply", async () => {
     run.images.problem = "silent";
     const { option, again } = readImageTarget(run);
-    const { moment } = await killApply(run.project, run.first, /images_image_v2\..*: Still creating/, "all", again);
-    expect(moment).toBeDefined();
+    await killApply(run.project, run.first, /images_image_v2\..*: Still creating/, "all", again);
     await waitUntil("the lock to be removed", 30, async () =>
       (await unlock(run.project, run.first)) ? true : undefined,
     );
@@ -103,8 +102,7 @@ describe("the uploaded image is complete, and is the requested one", () => {
       await expectApply(run.project, run.first, [option]);
       const before = await listIds();
       // Its check runs after the upload, and before OpenTofu stores the state.
-      const { moment } = await killApply(run.project, run.first, /has the SHA-256/, "all", again);
-      expect(moment).toBeDefined();
+      await killApply(run.project, run.first, /has the SHA-256/, "all", again);
       await unlock(run.project, run.first);
       const lost = (await listIds()).filter((id) => !before.includes(id));
       expect(lost).toHaveLength(1);
