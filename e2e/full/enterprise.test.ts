@@ -6,7 +6,7 @@ import { runLifecycle } from "./support/lifecycle";
 
 describe("a cluster works behind a company's proxy, load balancer, name servers and object store", () => {
   const scenario = createScenario();
-  const { step } = scenario;
+  const { step, check } = scenario;
   const run = useRun(scenario);
   let company: Company;
 
@@ -14,11 +14,11 @@ describe("a cluster works behind a company's proxy, load balancer, name servers 
     company = await makeCompany(run);
   });
 
-  step("the enterprise example becomes Ready, plans no changes, and is destroyed cleanly", async () => {
+  check("the enterprise example becomes Ready, plans no changes, and is destroyed cleanly", async () => {
     await runLifecycle(run, company.file, { onLine: company.onLine });
   });
 
-  step("the enterprise cluster sends requests through the HTTP proxy", () => {
+  check("the enterprise cluster sends requests through the HTTP proxy", () => {
     expect([...company.proxied]).not.toEqual([]);
   });
 
