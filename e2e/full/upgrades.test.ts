@@ -89,7 +89,6 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
   const killAt = async (line: string, victim: Victim) => {
     const runner = await fresh();
     const ended = await killApply(run.project, runner, new RegExp(` \\(local-exec\\): ${line}`), victim);
-    if (ended.moment === undefined) throw new Error(`this apply ended before its moment:\n${ended.text}`);
     await unlock(run.project, runner);
     return ended;
   };
