@@ -75,6 +75,24 @@ test("an edit of a scenario's part makes its result stale, and no other", () => 
   expect(listStatuses()).toEqual(["passed", "stale"]);
 });
 
+test.each([
+  ["e2e/full/support/a.ts", "stale"],
+  ["e2e/support/b.ts", "stale"],
+  ["e2e/lab/checkout.ts", "stale"],
+  ["e2e/promises/index.ts", "stale"],
+  ["e2e/lab/project.ts", "passed"],
+  ["e2e/support/unused.ts", "passed"],
+])("after an edit of the shared file %s, a scenario's result is %s", (file, status) => {
+  write(LONG, 'import { join } from "node:path";\nimport {\n  a,\n} from "./support/a";');
+  write("e2e/full/support/a.ts", 'export { b } from "../../support/b";\nimport "../../lab/project";');
+  write("e2e/support/b.ts", 'import { a } from "../full/support/a";\nimport { c } from "../lab/checkout";');
+  write("e2e/lab/checkout.ts", 'import { d } from "../promises";');
+  for (const empty of ["e2e/promises/index.ts", "e2e/lab/project.ts", "e2e/support/unused.ts"]) write(empty, "");
+  run(LONG);
+  write(file);
+  expect(listStatuses()).toEqual(["not run", status]);
+});
+
 test("a row of docs/tested.md says yes only while all of its scenarios have passed with the newest code", () => {
   write("e2e/other.test.ts", "");
   write(PAGE, "has passed with the code `0`\n| no | one | `cluster` |\n| no | both | `cluster`, `other` |\n");

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { basename, join, posix } from "node:path";
+import { preProcessFile } from "typescript";
 import { readIfExists } from "../../runtime/files";
 
 /** The record, from the root of the repository. */
@@ -9,13 +10,16 @@ export const RECORD = "e2e/results.md";
 /** What a cluster depends on. Any change in it, other than of a page, makes every result stale. */
 const PROGRAM = ["main.ts", "startup.ts", "constructs", "steps", "runtime", "bin", "patches", "manifests"];
 
+/** These give a run its project and directory, or record it. They check nothing, so an edit leaves results valid. */
+const HARNESS = ["e2e/lab/directory.ts", "e2e/lab/project.ts", "e2e/lab/runs.ts", "e2e/results/record.ts"];
+
 /** The last whole run of a scenario. */
 export interface Result {
   readonly outcome: "passed" | "failed";
   readonly minutes: number;
   /** Hash of the program. */
   readonly code: string;
-  /** Hash of the scenario's file and its parts. */
+  /** Hash of the scenario's file and its imports. */
   readonly test: string;
 }
 
@@ -45,10 +49,21 @@ function hashFiles(root: string, paths: readonly string[]): string {
 /** Hash of the program as it is now. */
 export const hashProgram = (root: string): string => hashFiles(root, PROGRAM);
 
-/** Hash of a scenario's file, and of the parts that it is made of, as they are now. */
+/** Hash of a scenario's file and of all that it imports from `e2e`, since many of its checks stand in shared files. */
 export function hashScenario(root: string, scenario: string): string {
-  const imports = readFileSync(join(root, scenario), "utf8").matchAll(/ from "\.\/(parts\/[\w-]+)"/g);
-  return hashFiles(root, [scenario, ...Array.from(imports, ([, part = ""]) => `${dirname(scenario)}/${part}.ts`)]);
+  const files = new Set([scenario]);
+  for (const file of files) {
+    const { importedFiles } = preProcessFile(readFileSync(join(root, file), "utf8"));
+    for (const { fileName } of importedFiles) {
+      const path = posix.join(posix.dirname(file), fileName);
+      if (!fileName.startsWith(".") || !path.startsWith("e2e/")) continue;
+      files.add(existsSync(join(root, `${path}.ts`)) ? `${path}.ts` : `${path}/index.ts`);
+    }
+  }
+  return hashFiles(
+    root,
+    [...files].filter((file) => !HARNESS.includes(file)),
+  );
 }
 
 /** The recorded results, by the scenario's file. */
@@ -95,7 +110,8 @@ export function getStatuses(root: string): ReadonlyMap<string, Status> {
 const PREFACE = `# Results of the scenarios
 
 Each run of a scenario on the [lab](../lab/README.md) writes its row. "Code" is a hash of the program that ran, and "Test" one of the
-scenario's file and its parts. A row counts only for these: \`npm run scenarios\` lists what has not passed with the code as it is.
+scenario's file and what it imports from \`e2e\`, apart from the setup of the lab's project. A row counts only for these:
+\`npm run scenarios\` lists what has not passed with the code as it is.
 
 | Scenario | Result | Minutes | Code | Test |
 | --- | --- | --- | --- | --- |`;
