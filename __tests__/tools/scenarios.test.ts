@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { INPUTS, listSources } from "../../e2e/results/hashes";
 import { getPageCode, listPageScenarios, PAGE, renderPage } from "../../e2e/results/page";
 import { getStatuses, listScenarios, readResults } from "../../e2e/results/record";
 import { type FileResult, ResultReporter } from "../../e2e/results/reporter";
@@ -8,6 +9,14 @@ import { ROOT } from "../support/root";
 
 const [SHORT, LONG] = ["e2e/cluster.test.ts", "e2e/full/cluster.test.ts"];
 const SOURCES = ["constructs/a/b.ts", "steps/a.ts", "runtime/a.ts", "bin/a.ts", "patches/a.yaml", "manifests/a.yaml"];
+const DEPENDENCIES = [".gen/providers/openstack/index.js", "cdktf.json", "tools/cdktf/cdktf.mjs"];
+const PACKAGES = {
+  "": { version: "1" },
+  "node_modules/yaml": { version: "1" },
+  "node_modules/@cdktf/provider-null": { version: "1", dev: true },
+  "node_modules/esbuild": { version: "1", dev: true },
+  "node_modules/eslint": { version: "1", dev: true },
+};
 let root: string;
 
 function write(file: string, text = "edited") {
@@ -26,7 +35,8 @@ const listStatuses = () => [...getStatuses(root).values()];
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "scenarios-"));
-  for (const file of [SHORT, LONG, "main.ts", "startup.ts", ...SOURCES]) write(file, "");
+  for (const file of [SHORT, LONG, "main.ts", "startup.ts", ...SOURCES, ...DEPENDENCIES]) write(file, "");
+  write("package-lock.json", JSON.stringify({ packages: PACKAGES }));
   write(PAGE, "");
 });
 afterEach(() => {
@@ -60,11 +70,14 @@ test("a run during which the program was edited is not recorded", () => {
   expect(listStatuses()).toEqual(["not run", "not run"]);
 });
 
-test.each([...SOURCES, "main.ts", "steps/new.ts", SHORT])("an edit of %s makes a result stale", (file) => {
-  run(SHORT);
-  write(file);
-  expect(listStatuses()).toEqual(["stale", "not run"]);
-});
+test.each([...SOURCES, ...DEPENDENCIES, "main.ts", "steps/new.ts", SHORT])(
+  "an edit of %s makes a result stale",
+  (file) => {
+    run(SHORT);
+    write(file);
+    expect(listStatuses()).toEqual(["stale", "not run"]);
+  },
+);
 
 test("an edit of a scenario's part makes its result stale, and no other", () => {
   write(LONG, 'import { register } from "./parts/a";');
@@ -91,6 +104,90 @@ test.each([
   run(LONG);
   write(file);
   expect(listStatuses()).toEqual(["not run", status]);
+});
+
+test.each([
+  ["cluster.yaml", "stale"],
+  ["examples/edge.yaml", "stale"],
+  ["examples/new.yaml", "stale"],
+  ["examples/dns/a.mjs", "stale"],
+  ["e2e/patches/a.yaml", "stale"],
+  ["__tests__/support/patch-cases.ts", "stale"],
+  ["examples/fleet.ts", "passed"],
+  ["examples/lab/talosconfig/secrets.yaml", "passed"],
+])("after an edit of %s, the result of a scenario that reads cluster files and patches is %s", (file, status) => {
+  const sources = ["e2e/lab/cluster", "e2e/lab/examples", "__tests__/support/patch-cases"];
+  write(SHORT, sources.map((source) => `import "../${source}";`).join("\n"));
+  for (const source of sources) write(`${source}.ts`, "");
+  for (const name of ["edge.yaml", "ca.pem", "dns/a.mjs"]) write(`examples/${name}`, "");
+  for (const input of ["cluster.yaml", "lab/talos/patch.yaml", "e2e/patches/a.yaml"]) write(input, "");
+  run(SHORT);
+  run(LONG);
+  write(file);
+  expect(listStatuses()).toEqual([status, "passed"]);
+});
+
+test.each([
+  ["node_modules/yaml", "stale"],
+  ["node_modules/@cdktf/provider-null", "stale"],
+  ["node_modules/esbuild", "stale"],
+  ["node_modules/eslint", "passed"],
+  ["", "passed"],
+] as const)("after a new version of the lock file's entry %j, a result is %s", (path, status) => {
+  run(SHORT);
+  write(
+    "package-lock.json",
+    JSON.stringify({ packages: { ...PACKAGES, [path]: { ...PACKAGES[path], version: "2" } } }),
+  );
+  expect(listStatuses()).toEqual([status, "not run"]);
+});
+
+test.each([
+  ["files", "stale"],
+  ["version", "passed"],
+  ["devDependencies", "passed"],
+])("after an edit of %s in package.json, the result of a scenario that uses the file is %s", (key, status) => {
+  const original = { version: "1", files: [], devDependencies: {} };
+  write(SHORT, 'import "../package.json";');
+  write("package.json", JSON.stringify(original));
+  run(SHORT);
+  write("package.json", JSON.stringify({ ...original, [key]: "edited" }));
+  expect(listStatuses()).toEqual([status, "not run"]);
+});
+
+test.each([
+  ["command", "stale"],
+  ["prose", "passed"],
+])("after an edit of a page's %s, the result of the scenario that follows the page is %s", (part, status) => {
+  const [scenario, page] = ["e2e/full/velero.test.ts", "```\noutput\n```\nprose\n```sh\ncommand\n```\n"];
+  write(scenario, "");
+  write("docs/velero.md", page);
+  run(scenario);
+  write("docs/velero.md", page.replace(part, "edited"));
+  expect(getStatuses(root).get(scenario)).toBe(status);
+});
+
+test("INPUTS has an entry for every source of a scenario that reads other files of the repository", () => {
+  // These only write reports, or read the program, an earlier commit, or what another entry names.
+  const exempt = [
+    "__tests__/support/root.ts",
+    "__tests__/support/synth.ts",
+    "e2e/edits/report.ts",
+    "e2e/full/daily-use.test.ts",
+    "e2e/full/manifests.test.ts",
+    "e2e/full/released-plans.test.ts",
+    "e2e/full/support/example.ts",
+    "e2e/full/support/manual.ts",
+    "e2e/full/support/releases.ts",
+    "e2e/full/support/report.ts",
+    "e2e/lab/checkout.ts",
+    "e2e/own-project.test.ts",
+    "install-tests/project.ts",
+  ];
+  const readers = listSources(ROOT, listScenarios(ROOT)).filter((file) =>
+    /\b(__dirname|ROOT|REPOSITORY|runExample)\b|"docs\/\S+\.md"/.test(readFileSync(join(ROOT, file), "utf8")),
+  );
+  expect(readers.sort()).toEqual([...Object.keys(INPUTS), ...exempt].sort());
 });
 
 test("a row of docs/tested.md says yes only while all of its scenarios have passed with the newest code", () => {

@@ -1,17 +1,12 @@
-import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { basename, join, posix } from "node:path";
-import { preProcessFile } from "typescript";
+import { readdirSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { readIfExists } from "../../runtime/files";
+import { hashProgram, hashScenario } from "./hashes";
+
+export { hashProgram };
 
 /** The record, from the root of the repository. */
 export const RECORD = "e2e/results.md";
-
-/** What a cluster depends on. Any change in it, other than of a page, makes every result stale. */
-const PROGRAM = ["main.ts", "startup.ts", "constructs", "steps", "runtime", "bin", "patches", "manifests"];
-
-/** These give a run its project and directory, or record it. They check nothing, so an edit leaves results valid. */
-const HARNESS = ["e2e/lab/directory.ts", "e2e/lab/project.ts", "e2e/lab/runs.ts", "e2e/results/record.ts"];
 
 /** The last whole run of a scenario. */
 export interface Result {
@@ -19,7 +14,7 @@ export interface Result {
   readonly minutes: number;
   /** Hash of the program. */
   readonly code: string;
-  /** Hash of the scenario's file and its imports. */
+  /** Hash of the scenario and all else that it runs with. */
   readonly test: string;
 }
 
@@ -33,38 +28,6 @@ export const listScenarios = (root: string): readonly string[] =>
       .sort()
       .map((name) => `${directory}/${name}`),
   );
-
-/** By content and not by commit, so that a commit of pages, or of the record itself, leaves results valid. */
-function hashFiles(root: string, paths: readonly string[]): string {
-  const list = (path: string): string[] => {
-    if (basename(path).startsWith(".") || path.endsWith(".md")) return [];
-    if (!statSync(join(root, path)).isDirectory()) return [path];
-    return readdirSync(join(root, path)).flatMap((name) => list(`${path}/${name}`));
-  };
-  const files = paths.flatMap(list).sort();
-  const contents = files.map((file) => [file, readFileSync(join(root, file), "utf8")]);
-  return createHash("sha256").update(JSON.stringify(contents)).digest("hex").slice(0, 12);
-}
-
-/** Hash of the program as it is now. */
-export const hashProgram = (root: string): string => hashFiles(root, PROGRAM);
-
-/** Hash of a scenario's file and of all that it imports from `e2e`, since many of its checks stand in shared files. */
-export function hashScenario(root: string, scenario: string): string {
-  const files = new Set([scenario]);
-  for (const file of files) {
-    const { importedFiles } = preProcessFile(readFileSync(join(root, file), "utf8"));
-    for (const { fileName } of importedFiles) {
-      const path = posix.join(posix.dirname(file), fileName);
-      if (!fileName.startsWith(".") || !path.startsWith("e2e/")) continue;
-      files.add(existsSync(join(root, `${path}.ts`)) ? `${path}.ts` : `${path}/index.ts`);
-    }
-  }
-  return hashFiles(
-    root,
-    [...files].filter((file) => !HARNESS.includes(file)),
-  );
-}
 
 /** The recorded results, by the scenario's file. */
 export function readResults(root: string): ReadonlyMap<string, Result> {
@@ -110,7 +73,7 @@ export function getStatuses(root: string): ReadonlyMap<string, Status> {
 const PREFACE = `# Results of the scenarios
 
 Each run of a scenario on the [lab](../lab/README.md) writes its row. "Code" is a hash of the program that ran, and "Test" one of the
-scenario's file and what it imports from \`e2e\`, apart from the setup of the lab's project. A row counts only for these:
+scenario: its file, what it imports or reads, and the program's dependencies. Neither covers the lab. A row counts only for these hashes:
 \`npm run scenarios\` lists what has not passed with the code as it is.
 
 | Scenario | Result | Minutes | Code | Test |

@@ -1,6 +1,7 @@
 import { relative } from "node:path";
+import { hashProgram, hashScenario } from "./hashes";
 import { writePage } from "./page";
-import { hashProgram, hashScenario, readResults, writeResult } from "./record";
+import { readResults, writeResult } from "./record";
 
 /** What Jest says of a file that has run. */
 export interface FileResult {
