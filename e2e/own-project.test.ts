@@ -1,10 +1,23 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
 import { buildFlannelFile } from "./lab/cluster";
 import { useRunWith } from "./lab/run";
 import { OwnProject, REPOSITORY } from "./own-project/project";
 import { takeInventory } from "./support/inventory";
 import { createScenario } from "./support/scenario";
 
-describe("the README's commands, in an empty directory, with the last commit installed from a Git URL", () => {
+/** Commits the working tree to a new repository: the result names the code as it is, which the last commit may not have. */
+function commitWorkingTree(repository: string): string {
+  const identity = ["-c", "user.name=e2e", "-c", "user.email=e2e@example.org", "-c", "commit.gpgSign=false"];
+  const git = (...args: string[]) =>
+    execFileSync("git", [...identity, "--git-dir", repository, "--work-tree", ".", ...args], { cwd: REPOSITORY });
+  execFileSync("git", ["init", "--quiet", "--bare", repository]);
+  git("add", "--all");
+  git("commit", "--quiet", "--message", "Working tree");
+  return `git+file://${repository}`;
+}
+
+describe("the README's commands, in an empty directory, with the program installed from a Git URL", () => {
   const scenario = createScenario();
   const run = useRunWith(buildFlannelFile, scenario);
   let own: OwnProject;
@@ -14,7 +27,8 @@ describe("the README's commands, in an empty directory, with the last commit ins
 
   scenario.step("five commands lead to a kubectl that lists Ready nodes", async () => {
     own = new OwnProject(run.project);
-    const { applied, nodes } = await own.followQuickStart(`git+file://${REPOSITORY}`, run.images.url);
+    const url = commitWorkingTree(join(run.project.directory, "program.git"));
+    const { applied, nodes } = await own.followQuickStart(url, run.images.url);
     expect(nodes.match(/^prod-\S+(?= +Ready)/gm)).toEqual(["prod-control-plane-0", "prod-general-0"]);
     expect(applied.screen).toContain(`\n  ${own.directory}/talosconfig/prod/secrets.yaml\n`);
     expect(await own.type("git add --all && git ls-files")).not.toMatch(/secrets|config|tfstate|cdktf\.out/);
