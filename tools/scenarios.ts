@@ -1,7 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { command } from "../bin/lib/cli/command";
-import { getStatuses, hashProgram, RECORD } from "../e2e/results/record";
+import { hashProgram } from "../e2e/results/hashes";
+import { PAGE, writePage } from "../e2e/results/page";
+import { getStatuses, listScenarios, RECORD } from "../e2e/results/record";
 import { Failure } from "../runtime/result";
 
 const ROOT = join(__dirname, "..");
@@ -26,14 +28,18 @@ function runOpen(): void {
 
 void command(
   {
-    usage: "npm run scenarios [-- --run]",
+    usage: "npm run scenarios [-- --run] [--write]",
     does: `Lists the scenarios on the lab that have not passed with the code as it is, according to ${RECORD}.`,
     example: "npm run scenarios -- --run",
-    flags: { run: "runs them first, one at a time; after an interruption, it continues with those that are left" },
+    flags: {
+      run: "runs them first, one at a time; after an interruption, it continues with those that are left",
+      write: `brings the table of ${PAGE} up to date`,
+    },
   },
   (_, option) => {
     if (option("run").length > 0) runOpen();
-    const [open, total] = [listOpen(), getStatuses(ROOT).size];
+    if (option("write").length > 0) writePage(ROOT, hashProgram(ROOT));
+    const [open, total] = [listOpen(), listScenarios(ROOT).length];
     for (const [scenario, status] of open) console.log(`${status.padEnd(8)} ${scenario}`);
     console.log(`${total - open.length} of ${total} scenarios have passed with the code ${hashProgram(ROOT)}`);
     if (open.length > 0) process.exitCode = 2;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { INPUTS, listSources } from "../../e2e/results/hashes";
 import { getPageCode, listPageScenarios, PAGE, renderPage } from "../../e2e/results/page";
-import { getStatuses, listScenarios, readResults } from "../../e2e/results/record";
+import { getStatuses, listScenarios } from "../../e2e/results/record";
 import { type FileResult, ResultReporter } from "../../e2e/results/reporter";
 import { ROOT } from "../support/root";
 
@@ -205,11 +205,20 @@ test("a row of docs/tested.md says yes only while all of its scenarios have pass
   expect(readRows()).toEqual(["no", "no"]);
 });
 
-test("docs/tested.md names every scenario once, and agrees with e2e/results.md", () => {
+test("a row of docs/tested.md says no when its scenario was edited after it passed", () => {
+  write(PAGE, "has passed with the code `0`\n| no | one | `cluster` |\n");
+  run(SHORT);
+  const page = readFileSync(join(root, PAGE), "utf8");
+  expect(page).toContain("| yes |");
+  write(SHORT);
+  expect(renderPage(root, getPageCode(page))).toContain("| no |");
+});
+
+test("docs/tested.md names every scenario once, and agrees with the results (npm run scenarios -- --write)", () => {
   const page = readFileSync(join(ROOT, PAGE), "utf8");
   const names = listScenarios(ROOT).map((file) => basename(file, ".test.ts"));
   expect(listPageScenarios(page).sort()).toEqual(names.sort());
-  expect(page).toBe(renderPage(page, readResults(ROOT), getPageCode(page)));
+  expect(page).toBe(renderPage(ROOT, getPageCode(page)));
 });
 
 test("a renamed file of the program makes a result stale", () => {

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { Result } from "./record";
+import { getStatuses } from "./record";
 
 /** The page that tells users what is tested, from the root of the repository. */
 export const PAGE = "docs/tested.md";
@@ -18,8 +18,9 @@ export const listPageScenarios = (page: string): string[] =>
   Array.from(page.matchAll(ROW)).flatMap(([, , cell = ""]) => parseNames(cell));
 
 /** The page, with "yes" in the rows whose scenarios have all passed with this code, and "no" in the others. */
-export function renderPage(page: string, results: ReadonlyMap<string, Result>, code: string): string {
-  const passed = [...results].filter(([, result]) => result.outcome === "passed" && result.code === code);
+export function renderPage(root: string, code: string): string {
+  const page = readFileSync(join(root, PAGE), "utf8");
+  const passed = [...getStatuses(root, code)].filter(([, status]) => status === "passed");
   const names = new Set(passed.map(([scenario]) => basename(scenario, ".test.ts")));
   return page.replace(CODE, code).replace(ROW, (_, rest: string, cell: string) => {
     return `| ${parseNames(cell).every((name) => names.has(name)) ? "yes" : "no"} ${rest}`;
@@ -27,7 +28,6 @@ export function renderPage(page: string, results: ReadonlyMap<string, Result>, c
 }
 
 /** Brings the page up to date with the results. */
-export function writePage(root: string, results: ReadonlyMap<string, Result>, code: string): void {
-  const file = join(root, PAGE);
-  writeFileSync(file, renderPage(readFileSync(file, "utf8"), results, code));
+export function writePage(root: string, code: string): void {
+  writeFileSync(join(root, PAGE), renderPage(root, code));
 }

@@ -57,9 +57,9 @@ export function writeResult(root: string, scenario: string, result: Result): voi
   renameSync(`${file}.new`, file);
 }
 
-/** What the record says of each scenario, for the code as it is. */
-export function getStatuses(root: string): ReadonlyMap<string, Status> {
-  const [results, code] = [readResults(root), hashProgram(root)];
+/** What the record says of each scenario as it is now, for one hash of the program. */
+export function getStatuses(root: string, code = hashProgram(root)): ReadonlyMap<string, Status> {
+  const results = readResults(root);
   return new Map(
     listScenarios(root).map((scenario): [string, Status] => {
       const result = results.get(scenario);

@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { hashProgram, hashScenario } from "./hashes";
 import { writePage } from "./page";
-import { readResults, writeResult } from "./record";
+import { writeResult } from "./record";
 
 /** What Jest says of a file that has run. */
 export interface FileResult {
@@ -34,7 +34,7 @@ export class ResultReporter {
     const hasPassed = result.numPassingTests > 0 && result.numFailingTests === 0 && result.testExecError === undefined;
     const minutes = (performance.now() - start.time) / 60_000;
     writeResult(this.root, relative(this.root, path), { outcome: hasPassed ? "passed" : "failed", minutes, ...end });
-    writePage(this.root, readResults(this.root), end.code);
+    writePage(this.root, end.code);
   }
 
   private hash(path: string) {
