@@ -1,10 +1,12 @@
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { INPUTS, listSources } from "../../e2e/results/hashes";
 import { getPageCode, listPageScenarios, PAGE, renderPage } from "../../e2e/results/page";
 import { getStatuses, listScenarios } from "../../e2e/results/record";
 import { type FileResult, ResultReporter } from "../../e2e/results/reporter";
+import packageJson from "../../package.json";
 import { ROOT } from "../support/root";
 
 const [SHORT, LONG] = ["e2e/cluster.test.ts", "e2e/full/cluster.test.ts"];
@@ -31,6 +33,13 @@ function run(scenario: string, result: Partial<FileResult> = {}, editedMeanwhile
   reporter.onTestFileResult({ path }, { numPassingTests: 3, numFailingTests: 0, numPendingTests: 0, ...result });
 }
 
+/** Runs the short scenario with Jest itself. */
+function runJest(...args: string[]) {
+  const config = { rootDir: root, transform: {}, reporters: [join(ROOT, "e2e/results/load-reporter.cjs")] };
+  const options = ["--config", JSON.stringify(config), "--runInBand", "--runTestsByPath", SHORT, ...args];
+  return spawnSync(process.execPath, [require.resolve("jest/bin/jest"), ...options], { cwd: root });
+}
+
 const listStatuses = () => [...getStatuses(root).values()];
 
 beforeEach(() => {
@@ -53,6 +62,7 @@ test("a run records its own scenario, and keeps the results of the others", () =
 test.each([
   ["a failed test", { numFailingTests: 1 }],
   ["an error outside of its tests", { testExecError: { message: "afterAll" } }],
+  ["a failed test and a skipped one", { numFailingTests: 1, numPendingTests: 1 }],
   ["no test", { numPassingTests: 0 }],
 ])("a run with %s replaces an earlier pass by a failure", (_, result) => {
   run(SHORT);
@@ -63,6 +73,28 @@ test.each([
 test("a run of only some tests of a scenario is not recorded", () => {
   run(SHORT, { numPendingTests: 1 });
   expect(listStatuses()).toEqual(["not run", "not run"]);
+});
+
+test.each([
+  ["passed", "keeps"],
+  ["failed", "replaces"],
+])("a run that is killed after a %s step %s an earlier pass", (status) => {
+  write(
+    SHORT,
+    `test("step", () => expect("${status}").toBe("passed"));
+    test("kill", () => new Promise(() => setImmediate(() => process.kill(process.pid, "SIGKILL"))));`,
+  );
+  run(SHORT);
+  expect(runJest().signal).toBe("SIGKILL");
+  expect(listStatuses()).toEqual([status, "not run"]);
+});
+
+test("a step that fails when -t runs it alone leaves an earlier pass in the record", () => {
+  write(SHORT, 'let a; test("first", () => { a = 1; }); test("second", () => expect(a).toBe(1));');
+  run(SHORT);
+  const { stdout } = runJest("--json", "-t", "second");
+  expect(JSON.parse(String(stdout))).toMatchObject({ numFailedTests: 1, numPendingTests: 1 });
+  expect(listStatuses()).toEqual(["passed", "not run"]);
 });
 
 test("a run during which the program was edited is not recorded", () => {
@@ -188,6 +220,22 @@ test("INPUTS has an entry for every source of a scenario that reads other files 
     /\b(__dirname|ROOT|REPOSITORY|runExample)\b|"docs\/\S+\.md"/.test(readFileSync(join(ROOT, file), "utf8")),
   );
   expect(readers.sort()).toEqual([...Object.keys(INPUTS), ...exempt].sort());
+});
+
+// Most results do not depend on package.json, so its scripts must add nothing to the program.
+test("each npm script that has the name of a command runs that command and nothing else", () => {
+  const withoutScript = ["completion", "init", "talos-openstack"];
+  const commands = readdirSync(join(ROOT, "bin"))
+    .filter((file) => file.endsWith(".ts"))
+    .map((file) => basename(file, ".ts"))
+    .filter((name) => !withoutScript.includes(name));
+  const scripts = Object.entries(packageJson.scripts).filter(([script]) =>
+    commands.some((name) => [name, `pre${name}`, `post${name}`].includes(script)),
+  );
+  expect(Object.fromEntries(scripts)).toEqual({
+    ...Object.fromEntries(commands.map((name) => [name, `node bin/run.mjs bin/${name}.ts`])),
+    synth: "node bin/run.mjs main.ts",
+  });
 });
 
 test("a row of docs/tested.md says yes only while all of its scenarios have passed with the newest code", () => {

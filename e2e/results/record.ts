@@ -8,7 +8,7 @@ export { hashProgram };
 /** The record, from the root of the repository. */
 export const RECORD = "e2e/results.md";
 
-/** The last whole run of a scenario. */
+/** The last run of a scenario that was complete or had a failure. */
 export interface Result {
   readonly outcome: "passed" | "failed";
   readonly minutes: number;
