@@ -17,7 +17,8 @@ if [ ! -x node_modules/.bin/jest ]; then
   exit 1
 fi
 
-./lab/lab.sh up
+# A build beside a cluster slows it down. A scenario that needs Cilium builds it before it starts.
+LAB_CILIUM=${LAB_CILIUM:-on-demand} ./lab/lab.sh up
 ./lab/lab.sh sweep
 eval "$(./lab/lab.sh env)"
 [ -z "${E2E_PROGRAM:-}" ] || exec node --import tsx "$E2E_PROGRAM" "$@"
