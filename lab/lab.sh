@@ -2,6 +2,7 @@
 # The cloud on one machine: real OpenStack APIs, servers that boot, real Talos nodes. Usage: npm run lab [-- COMMAND]
 #
 #   up          brings it up, or what of it is down, and prints how to use it (the default)
+#   tools       builds only tofu, its providers, talosctl, kubectl and rclone, and starts nothing
 #   down        stops it; machines keep their disks, the cloud what it knows
 #   purge       stops it and deletes all that ran in it; what was built stays
 #   sweep       deletes the projects and files of test runs that were killed or have failed
@@ -55,18 +56,22 @@ step() { # NAME SCRIPT
   local log=$LAB_DIR/up-$1.log began=$SECONDS
   "$LAB_DIR/sources/$2" >"$log" 2>&1 || {
     tail -n 20 "$log" >&2
-    die "the lab's $1 did not come up; the whole log is $log"
+    die "the lab's step \"$1\" failed; the whole log is $log"
   }
-  printf 'lab: %s is up after %ss\n' "$1" "$((SECONDS - began))"
+  printf 'lab: %s ready after %ss\n' "$1" "$((SECONDS - began))"
 }
 
-up() {
+prepare() {
   check_machine
   command -v micromamba >/dev/null ||
     die "the lab takes the provider null from conda-forge: install micromamba (https://mamba.readthedocs.io) first"
   take_turn
   install_sources
   mkdir -p "$LOG"
+}
+
+up() {
+  prepare
   forget_previous_boot
   if runs_already; then
     describe
@@ -75,9 +80,13 @@ up() {
   rm -f "$RUN/sources"
   # On an empty machine, programs are compiled while packages are unpacked.
   step tools go/tools.sh &
+  step packages install.sh
+  wait "$!" || exit 1
+  step programs talos/compile.sh
+  # OpenStack starts after the build, which it would slow down even when it is idle.
+  step talos talos/up.sh &
   step openstack openstack/up.sh
   wait "$!" || exit 1
-  step talos talos/up.sh
   step machines machines/up.sh
   sum_of_sources >"$RUN/sources"
   # When nobody else has anything to do; its record goes when it is done.
@@ -120,6 +129,10 @@ down() { # [--purge]
 
 case ${1:-up} in
   up) up ;;
+  tools)
+    prepare
+    step tools go/tools.sh
+    ;;
   down) down ;;
   purge) down --purge ;;
   sweep)

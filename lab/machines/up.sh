@@ -9,12 +9,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../lib/settings.sh"
 # shellcheck source=../lib/daemons.sh
 . "$here/../lib/daemons.sh"
-# shellcheck source=../lib/packages.sh
-. "$here/../lib/packages.sh"
 
 mkdir -p "$MACHINES" "$MACHINE_LOGS"
-install_packages systemd-container debootstrap nftables dnsmasq-base haproxy iproute2 iputils-ping openssh-client procps \
-  bind9-dnsutils fdisk dosfstools mtools qemu-utils xz-utils zstd bird2
 MACHINE_ROOT=$("$here/debian.sh")
 export MACHINE_ROOT
 answers_ok "http://127.0.0.1:$P_NEUTRON/" || die "Neutron does not answer: run openstack/up.sh first"

@@ -7,8 +7,6 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../lib/settings.sh"
 # shellcheck source=../lib/daemons.sh
 . "$here/../lib/daemons.sh"
-# shellcheck source=../lib/packages.sh
-. "$here/../lib/packages.sh"
 for part in "$here"/config/*.sh "$here/infrastructure.sh" "$here/databases.sh" "$here/services.sh" "$here/ceph.sh"; do
   # shellcheck disable=SC1090 # shellcheck reads each of them by itself
   . "$part"
@@ -19,20 +17,6 @@ phase() { # COMMAND...
   local began=$SECONDS
   "$@"
   say "${1//_/ }: $((SECONDS - began))s"
-}
-
-install_openstack() {
-  install_packages mariadb-server mariadb-client rabbitmq-server memcached bind9 bind9-utils bind9-dnsutils \
-    uwsgi-core uwsgi-plugin-python3 haproxy curl iproute2 procps util-linux openssl \
-    python3-keystone python3-glance python3-placement python3-nova python3-neutron python3-designate python3-cinder \
-    python3-octavia python3-pymysql python3-memcache python3-pymemcache \
-    python3-openstackclient python3-glanceclient python3-keystoneclient python3-designateclient python3-octaviaclient \
-    ceph-mon ceph-osd ceph-common radosgw
-  # Of the services' own packages only scripts and paste files are needed.
-  unpack_packages nova-common nova-api nova-conductor nova-scheduler nova-compute neutron-common glance-api glance-common \
-    designate-common designate-api designate-central designate-worker designate-mdns designate-producer \
-    cinder-common cinder-api cinder-scheduler cinder-volume \
-    octavia-common octavia-api octavia-worker octavia-health-manager octavia-housekeeping
 }
 
 configure() {
@@ -73,7 +57,6 @@ CLOUD
 
 offer() { OS_CLIENT_CONFIG_FILE=$CLOUDS /usr/bin/python3 "$here/offer.py" "$@"; }
 
-phase install_openstack
 phase configure
 phase start_infrastructure
 phase create_databases
