@@ -17,9 +17,14 @@ if [ ! -x node_modules/.bin/jest ]; then
   exit 1
 fi
 
-# A build beside a cluster slows it down. A scenario that needs Cilium builds it before it starts.
-LAB_CILIUM=${LAB_CILIUM:-on-demand} ./lab/lab.sh up
-./lab/lab.sh sweep
+without_cloud='^((hcl|hostile-text|patches) )+$'
+if [[ -z ${E2E_CONFIG:-}${E2E_PROGRAM:-} && "$* " =~ $without_cloud ]]; then
+  ./lab/lab.sh tools
+else
+  # A build beside a cluster slows it down. A scenario that needs Cilium builds it before it starts.
+  LAB_CILIUM=${LAB_CILIUM:-on-demand} ./lab/lab.sh up
+  ./lab/lab.sh sweep
+fi
 eval "$(./lab/lab.sh env)"
 [ -z "${E2E_PROGRAM:-}" ] || exec node --import tsx "$E2E_PROGRAM" "$@"
 exec node_modules/.bin/jest --config "${E2E_CONFIG:-e2e/jest.config.json}" --runInBand "$@"
