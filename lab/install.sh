@@ -13,7 +13,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 install_packages mariadb-server mariadb-client rabbitmq-server memcached bind9 bind9-utils bind9-dnsutils \
   uwsgi-core uwsgi-plugin-python3 haproxy curl iproute2 procps util-linux openssl \
   python3-keystone python3-glance python3-placement python3-nova python3-neutron python3-designate python3-cinder \
-  python3-octavia python3-pymysql python3-memcache python3-pymemcache \
+  python3-octavia python3-sqlalchemy-ext python3-pymysql python3-memcache python3-pymemcache \
   python3-openstackclient python3-glanceclient python3-keystoneclient python3-designateclient python3-octaviaclient \
   ceph-mon ceph-osd ceph-common radosgw
 # Of the services' own packages only scripts and paste files are needed.
