@@ -55,13 +55,14 @@ class Balancers:
         self.fabric, self.trees, self.processes = fabric, {}, []
         os.makedirs(FOLDER, exist_ok=True)
 
-    def observe(self, api):
+    def observe(self, cloud):
         def get(path, key):
-            answer = api.load_balancer.get("/lbaas/" + path)
+            answer = cloud.api.load_balancer.get("/lbaas/" + path)
             answer.raise_for_status()
             return answer.json()[key]
 
-        found = [b for b in get("loadbalancers", "loadbalancers") if b["provider"] == "amphora"]
+        listed = cloud.changes.read("octavia", lambda: get("loadbalancers", "loadbalancers"))
+        found = [b for b in listed if b["provider"] == "amphora"]
         for balancer in found:
             # Each change below it takes a load balancer to PENDING_UPDATE and back, which sets the time of its update.
             key, known = (balancer["updated_at"], balancer["provisioning_status"]), self.trees.get(balancer["id"])

@@ -1,4 +1,4 @@
-"""Whether Nova or Neutron may say something else than before, by their databases: to ask the APIs themselves once a second takes
+"""Whether Nova, Neutron or Octavia may have changed, by their databases: to ask the APIs themselves once a second takes
 a third of a small machine."""
 
 import os
@@ -17,6 +17,8 @@ STATES = {
         f"> UTC_TIMESTAMP() - INTERVAL 3 SECOND FROM nova_cell1.{table}"
         for table in NOVA
     ),
+    "octavia": "SELECT COUNT(*), MAX(created_at), SUM(CRC32(CONCAT_WS(' ', id, provisioning_status, updated_at))), "
+    "MAX(updated_at) > UTC_TIMESTAMP() - INTERVAL 3 SECOND FROM octavia.load_balancer",
 }
 # The APIs are asked now and then all the same.
 SECONDS = 60

@@ -43,7 +43,7 @@ class Hypervisor:
 
     def tick(self):
         world = self.cloud.observe()
-        world["balancers"] = self.balancers.observe(self.cloud.api)
+        world["balancers"] = self.balancers.observe(self.cloud)
         servers = {server["id"]: server for server in world["servers"]}
         for server in servers.values():
             if server["id"] not in self.machines and get_desired(server, is_known=False):
