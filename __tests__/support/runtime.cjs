@@ -4,6 +4,7 @@ const { default: Runtime } = require("jest-runtime");
 
 // Packages of cdktf replace `process.chdir`, so they come before a test file gets its copy of `process`.
 require("cdktf");
+const { TokenMap } = require("cdktf/lib/tokens/private/token-map");
 // As startup.ts has it: a trace for every token and every warning is a third of a synth's time.
 for (const trace of ["cdktf/lib/tokens/private/stack-trace", "constructs/lib/private/stack-trace"]) {
   require(trace).captureStackTrace = () => [];
@@ -33,6 +34,13 @@ module.exports = class extends Runtime {
     const { executor } = this;
     executor.compile = (source, filename) =>
       compiled(source, filename, executor.injectedModuleParameters).runInContext(environment.getVmContext());
+  }
+
+  // cdktf keeps every token, and through it the stacks and modules of the test file that made it.
+  teardown() {
+    super.teardown();
+    TokenMap.instance().stringTokenMap.clear();
+    TokenMap.instance().numberTokenMap.clear();
   }
 
   requireModuleOrMock(from, name) {
