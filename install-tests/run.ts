@@ -46,7 +46,11 @@ async function finishAll<T>(tasks: readonly Promise<T>[]): Promise<T[]> {
 
 /** Every row of the table: how it was installed, compiled, and with which Node it synthesized the examples. */
 async function measure(directory: string): Promise<{ rows: string[][]; size: number }> {
-  const { tarball, size } = await pack(directory);
+  // Both compile the package, each on one processor.
+  const packing = pack(directory);
+  const fromGit = new Project(join(directory, "git"));
+  await finishAll<unknown>([packing, fromGit.install("npm", `git+${pathToFileURL(ROOT).href}`)]);
+  const { tarball, size } = await packing;
   const binaries = await finishAll(NODES.map((major) => resolveNodeBinary(major, directory)));
   const versions = await finishAll(binaries.map((binary) => run([binary, "--version"], directory)));
   const expected = await synthHere(directory);
@@ -61,8 +65,8 @@ async function measure(directory: string): Promise<{ rows: string[][]; size: num
         ...(await checkExamples(project, manager, binaries, expected)),
       ];
     }),
-    installFromGit(directory, tarball).then(async (project) => [
-      await checkCommand(project, "npm, from Git", binaries),
+    checkGitInstall(fromGit, directory, tarball).then(async () => [
+      await checkCommand(fromGit, "npm, from Git", binaries),
     ]),
   ]);
   const head = [
@@ -103,10 +107,9 @@ async function checkExamples(
   return rows;
 }
 
-/** Installs the last commit of this repository, which must match the packed package. */
-async function installFromGit(directory: string, tarball: string): Promise<Project> {
+/** The project has installed the last commit of this repository, which must match the packed package. */
+async function checkGitInstall(project: Project, directory: string, tarball: string): Promise<void> {
   const packed = await new Project(join(directory, "packed")).install("npm", `file:${tarball}`);
-  const project = await new Project(join(directory, "git")).install("npm", `git+${pathToFileURL(ROOT).href}`);
   for (const method of ["files", "exported"] as const) {
     const [expected, actual] = [await packed[method](), await project[method]()];
     const differing = [
@@ -117,7 +120,6 @@ async function installFromGit(directory: string, tarball: string): Promise<Proje
   }
   checkPages(project.directory);
   await checkPipelineInstall(project.directory);
-  return project;
 }
 
 function renderReport(rows: readonly (readonly string[])[], size: number): string {
