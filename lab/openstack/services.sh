@@ -27,8 +27,8 @@ start_services() {
     --processes 2 --threads 2 --wsgi-file /usr/bin/placement-api
   start glance glance-api --config-file "$ETC/glance/glance-api.conf" \
     --config-file "$ETC/glance/glance-image-import.conf"
-  start neutron env "PYTHONPATH=$LAB_SOURCES/openstack/drivers" /usr/bin/python3 "$LAB_SOURCES/openstack/neutron_server.py" \
-    --config-file "$ETC/neutron/neutron.conf" --config-file "$ETC/neutron/ml2.ini"
+  start neutron env "PYTHONPATH=$LAB_SOURCES/openstack/drivers" neutron-server --config-file "$ETC/neutron/neutron.conf" \
+    --config-file "$ETC/neutron/ml2.ini"
   local part
   for part in conductor scheduler api; do start "nova-$part" "nova-$part" --config-file "$ETC/nova/nova.conf"; done
   for part in central api; do
