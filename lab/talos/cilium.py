@@ -19,6 +19,7 @@ def images(root, programs, module, tag):
     def built(folder, *names):
         return {f"{folder}/{name}": os.path.join(programs, name) for name in names}
 
+    here = os.path.dirname(os.path.abspath(__file__))
     agent = {
         **layers.with_libraries("/", "/usr/bin/clang-19", "/usr/sbin/ipset", "/bin/bash"),
         **layers.pack_filters(root),
@@ -26,14 +27,13 @@ def images(root, programs, module, tag):
             *("/usr/bin", "cilium-agent", "cilium-dbg", "cilium-health-responder", "cilium-mount", "cilium-sysctlfix")
         ),
         **built("/opt/cni/bin", "cilium-cni"),
+        "/usr/bin/clang": f"{here}/cached-clang.sh",
         "/cni/loopback": layers.resolve(root, "/usr/lib/cni/loopback"),
         "/init-container.sh": f"{module}/images/cilium/init-container.sh",
         "/install-plugin.sh": f"{module}/plugins/cilium-cni/install-plugin.sh",
         "/cni-uninstall.sh": f"{module}/plugins/cilium-cni/cni-uninstall.sh",
         **sources(f"{module}/bpf", "/var/lib/cilium/bpf"),
     }
-    agent["/usr/bin/clang"] = agent.pop("/usr/bin/clang-19")
-    here = os.path.dirname(os.path.abspath(__file__))
     envoy = {"/usr/bin/cilium-envoy-starter": f"{here}/envoy-stand-in.sh"}
     return {
         f"cilium/cilium:{tag}": (agent, True, "/usr/bin/cilium-dbg"),
