@@ -58,6 +58,9 @@ CLOUD
 offer() { OS_CLIENT_CONFIG_FILE=$CLOUDS /usr/bin/python3 "$here/offer.py" "$@"; }
 
 phase configure
+# RGW needs Keystone only when a request comes.
+phase start_ceph &
+ceph=$!
 phase start_infrastructure
 phase create_databases
 share_address
@@ -68,5 +71,6 @@ write_clouds
 phase offer
 configure_octavia "$(cat "$RUN/lb_mgmt_net")" "$(cat "$RUN/lb_mgmt_sg")"
 phase start_octavia
-phase start_ceph
+wait "$ceph"
+STARTED+=(ceph-mon ceph-osd radosgw)
 expect_all_alive
