@@ -47,6 +47,13 @@ test.each(["release.sh --dry-run", "npm run build", "npm run e2e -- patches host
   },
 );
 
+test("CI waits for the early start of the lab, and leaves it to the first scenario to try again", () => {
+  const { calls, ...result } = run(".ci/run", { SLOW: "lab.sh up", FAILING: "lab.sh up" });
+  expect(result).toEqual({ status: 0, summary: "17 passed, 0 failed, 0 skipped" });
+  const expected = ["npm run e2e -- hcl", "lab.sh up", "npm run e2e -- foundation"];
+  expect(calls.filter((call) => expected.includes(call))).toEqual(expected);
+});
+
 test("CI counts the steps that it skips while it builds the lab", () => {
   rmSync(join(root, "registry"), { recursive: true });
   expect(run(".ci/run")).toMatchObject({ status: 0, summary: "12 passed, 0 failed, 5 skipped" });
