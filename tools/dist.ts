@@ -59,13 +59,14 @@ function writeBindings(): void {
 
 void command(
   {
-    usage: "npm run dist",
-    does: "Compiles what the package exports, and its command, into dist, as npm pack does before it packs.",
+    usage: "npm run dist [-- --check]",
+    does: "Compiles what the package exports, and its command, into dist.",
     example: "npm run dist && npm pack --dry-run",
+    flags: { check: "also checks the types, as npm pack does; an installation from Git saves that time" },
   },
-  () => {
+  (_, option) => {
     rmSync(DIST, { recursive: true, force: true });
-    runTsc("-p", "tsconfig.build.json");
+    runTsc("-p", "tsconfig.build.json", ...(option("check").length > 0 ? [] : ["--noCheck"]));
     removeUnreachableDeclarations();
     removeCompiledSteps();
     stripComments();

@@ -35,7 +35,7 @@ registry, below tools/api.`,
     example: "npm run api && git diff etc docs/reference",
   },
   () => {
-    run(ROOT, "npm", "run", "dist", "--silent");
+    run(ROOT, "npm", "run", "dist", "--silent", "--", "--check");
     const config = join(__dirname, "api-extractor.json");
     runTool(EXTRACTOR, "@microsoft/api-extractor/bin/api-extractor", "run", "--local", "--config", config);
     writeReference();
