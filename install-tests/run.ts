@@ -55,19 +55,23 @@ async function measure(directory: string): Promise<{ rows: string[][]; size: num
   const versions = await finishAll(binaries.map((binary) => run([binary, "--version"], directory)));
   const expected = await synthHere(directory);
   const managers = Object.keys(PACKAGE_MANAGERS) as (keyof typeof PACKAGE_MANAGERS)[];
+  const install = (manager: (typeof managers)[number]) =>
+    new Project(join(directory, manager)).install(manager, `file:${tarball}`);
+  const installed = { npm: install("npm"), pnpm: install("pnpm") };
   // Each has a directory of its own, and keeps one processor busy.
   const rows = await finishAll([
     checkFirstProject(join(directory, "first"), tarball).then(() => []),
     ...managers.map(async (manager) => {
-      const project = await new Project(join(directory, manager)).install(manager, `file:${tarball}`);
+      const project = await installed[manager];
       return [
         await checkCommand(project, manager, binaries),
         ...(await checkExamples(project, manager, binaries, expected)),
       ];
     }),
-    checkGitInstall(fromGit, directory, tarball).then(async () => [
-      await checkCommand(fromGit, "npm, from Git", binaries),
-    ]),
+    installed.npm.then(async (packed) => {
+      await checkGitInstall(fromGit, packed);
+      return [await checkCommand(fromGit, "npm, from Git", binaries)];
+    }),
   ]);
   const head = [
     "Package manager",
@@ -108,8 +112,7 @@ async function checkExamples(
 }
 
 /** The project has installed the last commit of this repository, which must match the packed package. */
-async function checkGitInstall(project: Project, directory: string, tarball: string): Promise<void> {
-  const packed = await new Project(join(directory, "packed")).install("npm", `file:${tarball}`);
+async function checkGitInstall(project: Project, packed: Project): Promise<void> {
   for (const method of ["files", "exported"] as const) {
     const [expected, actual] = [await packed[method](), await project[method]()];
     const differing = [

@@ -15,12 +15,12 @@ const OPTIONS: ts.CompilerOptions = {
 /**
  * Compiles generated TypeScript to JavaScript and declarations.
  *
- * Comments are for people, who read the declarations; without them the JavaScript is half as long.
+ * Comments are for people, who read the declarations; without them the JavaScript is half as long. Only the second pass checks the types.
  *
  * @throws Error with what the compiler reports.
  */
 export function compile(files: readonly string[], rootDir: string, outDir: string): void {
-  emit(files, { ...OPTIONS, rootDir, outDir, removeComments: true });
+  emit(files, { ...OPTIONS, rootDir, outDir, removeComments: true, noCheck: true });
   emit(files, { ...OPTIONS, rootDir, outDir, declaration: true, emitDeclarationOnly: true });
 }
 
