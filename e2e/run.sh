@@ -27,4 +27,6 @@ else
 fi
 eval "$(./lab/lab.sh env)"
 [ -z "${E2E_PROGRAM:-}" ] || exec node --import tsx "$E2E_PROGRAM" "$@"
+# tofu, its providers and talosctl collect garbage less often. The benchmarks above keep Go's default, as users do.
+export GOGC=400
 exec node_modules/.bin/jest --config "${E2E_CONFIG:-e2e/jest.config.json}" --runInBand "$@"

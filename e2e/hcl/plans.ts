@@ -8,12 +8,12 @@ import { findStackJson } from "../../bin/lib/tofu/stack-directory";
 /** Runs tofu in a directory, and returns its standard output. */
 export type Tofu = (directory: string, ...args: readonly string[]) => Promise<string>;
 
-/** OpenTofu with these variables, the lab's providers, and nothing else of the environment. */
+/** OpenTofu with these variables, and of the environment only the lab's tools and their settings. */
 export const createTofu =
   (variables: () => Readonly<Record<string, string>>): Tofu =>
   async (cwd, ...args) => {
-    const { PATH, TF_CLI_CONFIG_FILE } = process.env;
-    const env = { PATH, TF_CLI_CONFIG_FILE, TF_INPUT: "0", TF_CLI_ARGS: "-no-color", ...variables() };
+    const { PATH, GOGC, TF_CLI_CONFIG_FILE } = process.env;
+    const env = { PATH, GOGC, TF_CLI_CONFIG_FILE, TF_INPUT: "0", TF_CLI_ARGS: "-no-color", ...variables() };
     return (await promisify(execFile)("tofu", args, { cwd, env, maxBuffer: 2 ** 28 })).stdout;
   };
 
