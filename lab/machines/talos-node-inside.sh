@@ -52,6 +52,9 @@ mount -t proc proc "$root/run/proc"
 # go/runc-wrapper gives it to pods that ask for /sys/fs/cgroup: Cilium attaches eBPF programs to it.
 mkdir "$root/run/cgroup2"
 mount -t cgroup2 cgroup2 "$root/run/cgroup2"
+# The large files that images link to: talos/images.py.
+mkdir "$root/run/lab-programs"
+mount --bind -o ro "$CACHE/registry/programs" "$root/run/lab-programs"
 mkdir -p "$root/system/state"
 mount --bind "$node/var" "$root/var"
 mount --bind "$node/state" "$root/system/state"

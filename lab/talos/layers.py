@@ -74,8 +74,8 @@ class Layer:
         return self.raw.getvalue()
 
 
-def layer(files, shell):
-    """A layer with these files, with a shell of busybox if one is given."""
+def layer(files, shell, shared=()):
+    """A layer with these files, with a shell of busybox if one is given. Shared files are links into /lab-programs."""
     made = Layer()
     made.add("tmp", tarfile.DIRTYPE, mode=0o1777)
     for name in ("run", "usr/local/bin"):
@@ -85,7 +85,12 @@ def layer(files, shell):
         "etc/passwd", data=b"root:x:0:0:root:/root:/sbin/nologin\nnobody:x:65534:65534::/:/sbin/nologin\n", mode=0o644
     )
     made.add("etc/group", data=b"root:x:0:\nnobody:x:65534:\n", mode=0o644)
+    if shared:
+        made.add("lab-programs", tarfile.DIRTYPE)
     for target, source in sorted(files.items()):
+        if target in shared:
+            made.add(target.lstrip("/"), tarfile.SYMTYPE, link="/lab-programs/" + shared[target])
+            continue
         with open(source, "rb") as f:
             made.add(target.lstrip("/"), data=f.read(), mode=0o644 if target.endswith(".crt") else 0o755)
     if shell:
