@@ -5,7 +5,7 @@ import { parseFile } from "../../constructs/load";
 import { buildRolePatches } from "../../constructs/machine/role-patches";
 import { schematicYaml } from "../../constructs/machine/schematic";
 import { Checkout } from "../lab/checkout";
-import { CLUSTER } from "../lab/cluster";
+import { CLUSTER, getFqdn } from "../lab/cluster";
 import type { LabProject } from "../lab/project";
 import type { LargeCluster } from "./large-cluster";
 
@@ -20,6 +20,8 @@ export interface Contender {
   readonly leftOut: number;
   /** Path of secrets.yaml. */
   readonly secrets: string;
+  /** Path of the kubeconfig that a whole apply writes. */
+  readonly kubeconfig: string;
   /** Removes what an apply leaves on this machine, besides the state. */
   forget(): void;
 }
@@ -51,6 +53,7 @@ export async function prepareThisProgram(project: LabProject, file: LargeCluster
     upToTheServers: excluded,
     leftOut: nulls.filter((id) => !BEFORE_THE_SERVERS.test(id)).length,
     secrets: join(checkout.talosconfigDir, "secrets.yaml"),
+    kubeconfig: join(checkout.kubeconfigsDir, `kubeconfig-${getFqdn(project, CLUSTER)}`),
     forget: () => {
       rmSync(checkout.talosconfigDir, { recursive: true, force: true });
     },
@@ -79,6 +82,7 @@ export async function prepareHandWritten(
     // These two, the bootstrap, the wait for the nodes, and the machine config of each node.
     leftOut: 4 + file.controlPlane.count + file.workers.general.count,
     secrets: join(directory, "talos", "secrets.yaml"),
+    kubeconfig: join(directory, "talos", "kubeconfig"),
     forget: () => {
       rmSync(join(directory, "talos"), { recursive: true, force: true });
     },
