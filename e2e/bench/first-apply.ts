@@ -10,21 +10,11 @@ import { startImageServer } from "../lab/image-server";
 import { createProject, type LabProject } from "../lab/project";
 import { type Contender, prepareHandWritten, prepareThisProgram } from "./contenders";
 import { buildSmallCluster } from "./large-cluster";
+import { type Milestone, MILESTONES, readMilestones, type Timing } from "./milestones";
 import { findFastest, formatTable, formatTime } from "./report";
 
 const MAX_RATIO = 1.1;
-
-/** Seconds from the start of an apply until every node is Ready, and until the apply ends. */
-type Timing = Readonly<Record<"ready" | "end", number>>;
-
-/** When the last node became Ready. The log of an apply cannot tell, since the apply may be waiting for something else by then. */
-async function readReadyTime(project: LabProject, { name, kubeconfig }: Contender, count: number): Promise<number> {
-  const output = `jsonpath={range .items[*].status.conditions[?(@.type=="Ready")]}{.status} {.lastTransitionTime}{"\\n"}{end}`;
-  const text = await project.commands.run("kubectl", ["--kubeconfig", kubeconfig, "get", "nodes", "-o", output]);
-  const times = text.match(/(?<=^True )\S+/gm) ?? [];
-  assert.equal(times.length, count, `${name}: ${times.length} of ${count} nodes are Ready after the apply:\n${text}`);
-  return Math.max(...times.map((time) => Date.parse(time)));
-}
+const BOUNDED: readonly Milestone[] = ["every node is Ready", "the apply ends"];
 
 /** Times an apply from nothing, which is destroyed again. */
 async function measure(
@@ -33,21 +23,18 @@ async function measure(
   nodeCount: number,
   options: readonly string[],
 ): Promise<Timing> {
-  const { name, directory } = contender;
+  const { name, directory, kubeconfig } = contender;
   contender.forget();
   const start = Date.now();
   const { code, text, seconds, lines } = await apply(project, { stack: directory }, options);
   assert.equal(code, 0, `${name}: the apply has failed:\n${text}`);
-  const ready = Math.round(((await readReadyTime(project, contender, nodeCount)) - start) / 1000);
-  console.log(`\n${name}: ${seconds} s, Ready after ${ready} s`);
+  const kubectl = (args: readonly string[]) => project.commands.run("kubectl", ["--kubeconfig", kubeconfig, ...args]);
+  const timing = await readMilestones({ start, seconds, lines, nodeCount, kubectl });
+  console.log(`\n${formatTable([name, "second"], Object.entries(timing))}`);
   const timeline = buildTimeline({ lines }, start);
-  if (options.length === 0) console.log(formatTable(timeline.head, timeline.rows));
-  else
-    for (const line of lines.filter((one) => /^null_resource\.\w+: Creation complete/.test(one.text))) {
-      console.log(`second ${Math.round((line.at - start) / 1000)}: ${line.text}`);
-    }
+  if (options.length === 0) console.log(`\n${formatTable(timeline.head, timeline.rows)}`);
   await project.commands.run("tofu", ["destroy", "-no-color", "-input=false", "-auto-approve"], { cwd: directory });
-  return { ready, end: seconds };
+  return timing;
 }
 
 async function runRounds(project: LabProject, factoryUrl: string, rounds: number): Promise<number> {
@@ -64,18 +51,14 @@ async function runRounds(project: LabProject, factoryUrl: string, rounds: number
   for (let round = 0; round < rounds; round++) {
     for (const turn of turns.reverse()) await turn();
   }
-  const compare = (key: keyof Timing) => {
+  const compare = (key: Milestone) => {
     const [own, other] = [ours.map((timing) => timing[key]), theirs.map((timing) => timing[key])];
     const ratio = findFastest(own) / findFastest(other);
     return { ratio, cells: [formatTime(own), formatTime(other), ratio.toFixed(2)] };
   };
-  const [ready, end] = [compare("ready"), compare("end")];
-  const rows = [
-    ["every node is Ready", ...ready.cells, MAX_RATIO],
-    ["the apply ends", ...end.cells, MAX_RATIO],
-  ];
+  const rows = MILESTONES.map((key) => [key, ...compare(key).cells, BOUNDED.includes(key) ? MAX_RATIO : ""]);
   console.log(`\n${formatTable(["until", program.name, module.name, "ratio", "bound"], rows)}\n`);
-  return Math.max(ready.ratio, end.ratio);
+  return Math.max(...BOUNDED.map((key) => compare(key).ratio));
 }
 
 async function main(rounds: number): Promise<void> {
