@@ -51,11 +51,20 @@ edit() { # FILE SED-EXPRESSION
 }
 
 edit_machined() { # MODULE
-  edit_talos "$1" && edit_containerd "$1" || return 1
+  edit_talos "$1" && edit_first_lookup "$1" && edit_containerd "$1" || return 1
   case $1 in
     talos-1.13/*) edit_coredns_fork "$1" ;;
     *) edit_rtnetlink "$1" && edit_encryption "$1" && edit_config_drive "$1" && edit_wipe "$1" ;;
   esac
+}
+
+# Talos looks up the cluster's name just before it writes the static hosts, and Go keeps the old /etc/hosts for five seconds.
+# A container starts its kubelet within that time, so KubePrism dials the floating IP, and marks the load balancer as down.
+edit_first_lookup() { # MODULE
+  local k8s=$EDITED/$1/talos/internal/app/machined/pkg/controllers/k8s
+  cp "$GO_MODULES/shims/hosts_wait.go" "$k8s/zz_lab.go" &&
+    edit "$k8s/static_endpoint.go" 's/^.*resolver\.LookupNetIP(/labWaitForHosts()\n&/' &&
+    edit "$k8s/kubeprism.go" 's/^func (ctrl \*KubePrismController) startKubePrism(.*/&\n\tlabWaitForHosts()/'
 }
 
 # The emulated processor of a virtual machine needs longer to open an encrypted disk than Talos waits: 20 seconds for a key,
