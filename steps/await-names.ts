@@ -1,5 +1,5 @@
-import { lookup, Resolver } from "node:dns/promises";
 import { isIP } from "node:net";
+import { dns, type Family, listParents } from "../runtime/dns";
 import { log } from "../runtime/log";
 import { checkAll, err, OK, type Status, unwrap } from "../runtime/result";
 import { clock, waitFor } from "../runtime/wait";
@@ -13,42 +13,6 @@ export interface NamesInput {
   /** Total time limit. */
   readonly timeoutSeconds: number;
 }
-
-type Family = 4 | 6;
-
-/** DNS lookups, replaced in tests. */
-export const dns = {
-  /** Answer of the system resolver, which talosctl and kubectl use too. */
-  resolve: async (name: string, family: Family): Promise<readonly string[]> =>
-    (await ignoreFailure(lookup(name, { all: true, family }))).map(({ address }) => address),
-
-  query: async (server: string, name: string, family: Family): Promise<readonly string[]> => {
-    const resolver = createResolver(server);
-    return await ignoreFailure(family === 4 ? resolver.resolve4(name) : resolver.resolve6(name));
-  },
-
-  /** Addresses of a zone's reachable name servers, by name. */
-  findServers: async (zone: string): Promise<Readonly<Record<string, string>>> => {
-    const names = await ignoreFailure(new Resolver({ timeout: 3000, tries: 1 }).resolveNs(zone));
-    const found = names.map(async (name) => {
-      const [address] = [...(await dns.resolve(name, 4)), ...(await dns.resolve(name, 6))];
-      if (address === undefined) return [];
-      // Some networks block DNS queries to outside name servers.
-      const answer = createResolver(address).resolveSoa(zone);
-      return await ignoreFailure(answer.then(() => [[name, address] as const]));
-    });
-    return Object.fromEntries((await Promise.all(found)).flat());
-  },
-};
-
-function createResolver(server: string): Resolver {
-  const resolver = new Resolver({ timeout: 2000, tries: 1 });
-  resolver.setServers([server]);
-  return resolver;
-}
-
-/** An empty list for a missing record, and for a server that does not answer. */
-const ignoreFailure = <T>(query: Promise<readonly T[]>): Promise<readonly T[]> => query.catch(() => []);
 
 /**
  * Waits until each name resolves to the addresses. The zone's own name servers are asked first, because a resolver that is asked
@@ -108,11 +72,10 @@ async function waitForNameServers(
 
 const formatAddresses = (addresses: readonly string[]): string => [...new Set(addresses)].sort().join(",");
 
-/** Name servers of the closest parent zone. Top-level domains are skipped, since they only delegate. */
+/** Name servers of the closest parent zone. */
 async function findParentNameServers(name: string): Promise<Readonly<Record<string, string>>> {
-  const labels = name.split(".");
-  for (let first = 1; first < labels.length - 1; first++) {
-    const servers = await dns.findServers(labels.slice(first).join("."));
+  for (const parent of listParents(name)) {
+    const servers = await dns.findServers(parent);
     if (Object.keys(servers).length > 0) return servers;
   }
   return {};

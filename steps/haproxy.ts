@@ -1,10 +1,11 @@
-import { accessSync, constants, existsSync, symlinkSync } from "node:fs";
+import { accessSync, constants } from "node:fs";
 import { isIPv6 } from "node:net";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { exec } from "../runtime/exec";
 import { ensureWorkDir } from "../runtime/files";
 import { log } from "../runtime/log";
 import { err, Failure, OK, type Result, type Status, unwrap } from "../runtime/result";
+import { prepareSshOptions, toOptions } from "../runtime/ssh";
 import { clock, waitFor } from "../runtime/wait";
 
 export interface HaproxyInput {
@@ -44,7 +45,6 @@ const quote = (arg: string): string =>
   arg.replace(/^$|[^\w@%+=:,./\u0080-\u{10ffff}-]/gu, (char) => (/^\n?$/.test(char) ? `'${char}'` : `\\${char}`));
 const toCommand = (args: readonly string[]): string => args.map(quote).join(" ");
 
-const toOptions = (...settings: readonly string[]): readonly string[] => settings.flatMap((one) => ["-o", one]);
 const buildTimeoutArgs = (timeoutSeconds: number): readonly string[] => ["-o", `ConnectTimeout=${timeoutSeconds}`];
 
 /**
@@ -60,29 +60,9 @@ function buildProxyArgs(host: string, options: readonly string[]): readonly stri
 type Ssh = (remote: string, input?: string, timeoutSeconds?: number) => Promise<Result<string>>;
 
 function prepareSsh({ host, server, user, keyFile, bastion, entrance, knownHosts }: HaproxyInput): Ssh {
-  // ssh splits file names at spaces and expands %, $ and ~ in them, and the quoting depends on its version. So it gets symbolic
-  // links with plain names in a private directory.
-  const directory = ensureWorkDir(join(knownHosts, "known_hosts"));
-  const link = (file: string, name: string) => {
-    symlinkSync(resolve(file), join(directory, name));
-  };
-  link(join(knownHosts, "known_hosts"), "known_hosts");
-  if (keyFile !== "") {
-    for (const suffix of ["", ".pub", "-cert.pub"]) {
-      if (existsSync(keyFile + suffix)) link(keyFile + suffix, `key${suffix}`);
-    }
-  }
-  const options = [
-    // Only the cluster file configures the connection. ~/.ssh/config could forward an agent or ports to an unknown machine, run
-    // commands, or share a connection.
-    "-F",
-    "/dev/null",
-    ...toOptions("ForwardAgent=no", "ClearAllForwardings=yes", "ControlPath=none"),
-    ...toOptions("BatchMode=yes", "ServerAliveInterval=5", "ServerAliveCountMax=3", "LogLevel=ERROR"),
-    // The first host key is stored; a different one is refused later.
-    ...toOptions("StrictHostKeyChecking=accept-new", "UserKnownHostsFile=known_hosts"),
-    ...(keyFile === "" ? [] : ["-o", "IdentitiesOnly=yes", "-i", "key"]),
-  ];
+  const knownHostsFile = join(knownHosts, "known_hosts");
+  const directory = ensureWorkDir(knownHostsFile);
+  const options = prepareSshOptions(directory, knownHostsFile, keyFile);
   const jump = [...options, ...buildTimeoutArgs(10), "-p", bastion.port, "-l", bastion.user];
   // ConnectTimeout includes the login at the jump host.
   const direct = [

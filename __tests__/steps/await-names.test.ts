@@ -1,4 +1,5 @@
-import { awaitNames, dns, type NamesInput } from "../../steps/await-names";
+import { dns } from "../../runtime/dns";
+import { awaitNames, type NamesInput } from "../../steps/await-names";
 import { Operator } from "../support/operator";
 
 const NAME = "demo.k8s.example.org";

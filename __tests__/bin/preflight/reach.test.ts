@@ -1,4 +1,9 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { thisMachine } from "../../../bin/lib/cluster/this-machine";
+import { dns } from "../../../runtime/dns";
+import { type Command, type ExecResult, programs } from "../../../runtime/exec";
 import { matchAttention, matchNote, matchPassed, RUNNING_STATE, useTestbed } from "./support";
 
 const testbed = useTestbed();
@@ -56,6 +61,159 @@ test("preflight says that APIs without a floating IP need a route, unless this m
   );
   jest.mocked(thisMachine.listAddresses).mockReturnValue(["10.0.7.9"]);
   expect(await check("route", { network })).toBeUndefined();
+});
+
+test("preflight passes a route to the nodes' network only if it is not the default route", async () => {
+  const network = { name: "nodes", cidr: "10.0.7.0/24" };
+  const routeByVpn = (address: string) => Promise.resolve(address.startsWith("10.0.7.") ? "10.8.0.3" : "192.168.1.7");
+  jest.mocked(thisMachine.findSourceAddress).mockImplementation(routeByVpn);
+  expect(await check("route", { network })).toEqual(
+    matchPassed("this machine has a route to 10.0.7.0/24, from 10.8.0.3"),
+  );
+  expect(await check("route", { network: { ...network, cidr: "10.0.70.0/24" } })).toEqual(matchNote("not checked"));
+  jest.mocked(thisMachine.findSourceAddress).mockRejectedValue(new Error("connect ENETUNREACH"));
+  expect(await check("route", { network })).toEqual(matchNote("not checked"));
+});
+
+describe("an external load balancer", () => {
+  const loadBalancer = { kind: "external" as const, addresses: ["10.2.0.5", "10.2.0.50"], sources: ["10.2.0.0/24"] };
+
+  test("preflight passes an external load balancer whose addresses accept connections to both APIs", async () => {
+    jest.mocked(thisMachine.accepts).mockResolvedValue(true);
+    expect(await check("access", { loadBalancer })).toEqual(
+      matchPassed("your load balancer accepts connections from this machine on ports 6443 and 50000"),
+    );
+  });
+
+  test("preflight names a closed port of an external load balancer, and does not refuse it", async () => {
+    jest
+      .mocked(thisMachine.accepts)
+      .mockImplementation((host, port) => Promise.resolve(host === "10.2.0.5" || port === 6443));
+    expect(await check("access", { loadBalancer })).toEqual(
+      matchNote("port 50000 of 10.2.0.50 accepts no connection yet"),
+    );
+  });
+
+  test("preflight does not connect to an external load balancer that the apply reaches through a proxy", async () => {
+    process.env["HTTPS_PROXY"] = "http://127.0.0.1:1";
+    expect(await check("access", { loadBalancer })).toEqual(matchNote("not checked"));
+    expect(thisMachine.accepts).not.toHaveBeenCalled();
+  });
+});
+
+describe("the login at a bastion", () => {
+  const loadBalancer = { ...HAPROXY, bastion: { host: "jump", user: "ops", port: 2222 } };
+  const access = { kubernetesApi: ["10.0.0.0/8"], talosApi: ["10.0.0.0/8"], ssh: ["10.1.0.9/32"] };
+  /** What OpenSSH 9.2 answers. */
+  const FORWARDED = { status: 0, stdout: "SSH-2.0-OpenSSH_9.2p1 Debian-2+deb12u10\r\n" };
+  const PROHIBITED = { status: 255, stderr: "stdio forwarding failed\r\n" };
+  const DENIED = { status: 255, stderr: "ops@jump: Permission denied (publickey).\r\n" };
+
+  const answerLogin = (answer: (call: Command) => Partial<ExecResult>) =>
+    jest
+      .mocked(programs.run)
+      .mockImplementation((call) =>
+        Promise.resolve({ status: 0, stdout: "", stderr: "", ...(call.args.includes("-W") ? answer(call) : {}) }),
+      );
+
+  test("preflight passes a bastion that forwards a connection, and whose address is in access.ssh", async () => {
+    answerLogin(({ args }) =>
+      args.join(" ").endsWith("-p 2222 -l ops -W 127.0.0.1:2222 -- jump") ? FORWARDED : DENIED,
+    );
+    expect(await check("bastion", { loadBalancer, access })).toEqual(
+      matchPassed("the login as ops@jump works, and access.ssh admits 10.1.0.9"),
+    );
+  });
+
+  test.each([
+    ["refuses the key", DENIED, "warning: the login as ops@jump fails: ops@jump: Permission denied (publickey);"],
+    ["does not answer", { status: "late" as const }, "warning: the login as ops@jump fails: ssh took longer"],
+    ["ends the connection without forwarding anything", { status: 0 }, "warning: the login as ops@jump fails"],
+    ["does not forward to itself", PROHIBITED, "not checked: whether jump forwards SSH to the load balancer"],
+  ])("preflight does not pass a bastion that %s", async (_, answer, note) => {
+    answerLogin(() => answer);
+    expect(await check("bastion", { loadBalancer, access })).toEqual(matchNote(note));
+  });
+
+  test("preflight does not pass a bastion whose address is not in access.ssh", async () => {
+    answerLogin(() => FORWARDED);
+    expect(await check("bastion", { loadBalancer, access: { ...access, ssh: ["10.1.0.90/32"] } })).toEqual(
+      matchNote("not checked: whether access.ssh admits the bastion, which has the address 10.1.0.9"),
+    );
+  });
+
+  test("preflight logs in at a bastion with the apply's host keys, and stores no new one", async () => {
+    const talosconfig = mkdtempSync(join(tmpdir(), "bastion-"));
+    const knownHosts = join(talosconfig, "known_hosts");
+    writeFileSync(knownHosts, "stored\n");
+    let [seen, scratch] = ["", ""];
+    answerLogin(({ directory = "" }) => {
+      scratch = directory;
+      seen = readFileSync(join(directory, "known_hosts"), "utf8");
+      writeFileSync(join(directory, "known_hosts"), "new\n");
+      return FORWARDED;
+    });
+    await check("bastion", { loadBalancer, access, directories: { talosconfig } });
+    expect([seen, readFileSync(knownHosts, "utf8"), existsSync(scratch)]).toEqual(["stored\n", "stored\n", false]);
+    rmSync(talosconfig, { recursive: true });
+  });
+});
+
+describe("a record that is created outside OpenStack", () => {
+  const changes = { domain: "k8s.corp.internal", dns: { kind: "external" as const } };
+  /** Lets the resolver know these zones, and these other names. */
+  const serve = (zones: readonly string[], others: readonly string[] = []) =>
+    jest
+      .mocked(thisMachine.resolveZone)
+      .mockImplementation((name) =>
+        zones.includes(name)
+          ? Promise.resolve({})
+          : Promise.reject(createDnsError(others.includes(name) ? "ENODATA" : "ENOTFOUND")),
+      );
+  const publish = (exists: boolean) => {
+    jest.mocked(dns.findServers).mockResolvedValue({ "ns.corp.internal": "10.3.0.53" });
+    jest.spyOn(dns, "hasName").mockResolvedValue(exists);
+  };
+
+  test("preflight passes a domain that is a zone of its own for this machine's resolver", async () => {
+    serve(["k8s.corp.internal"]);
+    expect(await check("resolver", changes)).toEqual(matchPassed("this machine resolves k8s.corp.internal"));
+  });
+
+  test("preflight passes a domain that has other records in the zone above it", async () => {
+    serve(["corp.internal"], ["k8s.corp.internal"]);
+    publish(true);
+    expect(await check("resolver", changes)).toEqual(matchPassed("this machine resolves k8s.corp.internal"));
+  });
+
+  test.each([
+    [
+      "lack the domain",
+      () => {
+        publish(false);
+      },
+    ],
+    ["cannot be reached", () => undefined],
+  ])("preflight lets no resolver cache a missing domain if the zone's name servers %s", async (_, setUp) => {
+    serve(["corp.internal"]);
+    setUp();
+    expect(await check("resolver", changes)).toEqual(matchNote("not checked: whether this machine will resolve"));
+    expect(jest.mocked(thisMachine.resolveZone).mock.calls).toEqual([["corp.internal"]]);
+  });
+
+  test("preflight warns if this machine's resolver knows neither the domain nor a zone above it", async () => {
+    serve([]);
+    expect(await check("resolver", changes)).toEqual(
+      matchNote("warning: this machine's resolver does not know k8s.corp.internal"),
+    );
+  });
+
+  test("preflight does not take a resolver's timeout for a missing domain", async () => {
+    jest.mocked(thisMachine.resolveZone).mockRejectedValue(createDnsError("ETIMEOUT"));
+    expect(await check("resolver", changes)).toEqual(
+      matchNote("not checked: whether this machine resolves corp.internal"),
+    );
+  });
 });
 
 test("preflight warns about a proxy without printing it, until NO_PROXY has the cluster's name", async () => {

@@ -4,6 +4,7 @@ import { type Preflight, runPreflight } from "../../../bin/lib/preflight/preflig
 import type { Stack } from "../../../bin/lib/tofu/stack";
 import { synthesizeStack } from "../../../bin/lib/tofu/synthesized";
 import type { ClusterFile, ResolvedFile } from "../../../constructs/config/cluster";
+import { dns } from "../../../runtime/dns";
 import { programs } from "../../../runtime/exec";
 import { good } from "../../config/good";
 import { CloudStub } from "../../support/cloud-stub";
@@ -59,7 +60,11 @@ export function useTestbed(): Testbed {
     // Only tests of the tools need them.
     jest.spyOn(programs, "run").mockResolvedValue({ status: 0, stdout: "", stderr: "" });
     jest.spyOn(thisMachine, "listAddresses").mockReturnValue(["192.168.1.7"]);
-    for (const query of ["resolveName", "resolveZone"] as const) jest.spyOn(thisMachine, query).mockResolvedValue({});
+    jest.spyOn(thisMachine, "resolveName").mockResolvedValue({ address: "10.1.0.9" });
+    jest.spyOn(thisMachine, "resolveZone").mockResolvedValue({});
+    jest.spyOn(thisMachine, "findSourceAddress").mockResolvedValue("192.168.1.7");
+    jest.spyOn(thisMachine, "accepts").mockResolvedValue(false);
+    jest.spyOn(dns, "findServers").mockResolvedValue({});
     process.env = {
       PATH: before["PATH"],
       AWS_SHARED_CREDENTIALS_FILE: "/nonexistent/credentials",

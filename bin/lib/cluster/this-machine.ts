@@ -1,6 +1,7 @@
-/** How this machine is connected. Nothing here sends a packet, except to its own resolver. */
+/** How this machine is connected. Only `accepts` sends packets to another host than its resolver. */
 import { createSocket } from "node:dgram";
 import { lookup, Resolver } from "node:dns/promises";
+import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { findReservedNetworks, isPrivate } from "../../../constructs/config/ip";
 
@@ -10,11 +11,13 @@ export const PLACEHOLDER_CIDR = "192.0.2.0/24";
 /** Replaced in tests. */
 export const thisMachine = {
   detectAddress,
+  findSourceAddress,
+  accepts,
   /** Addresses of its interfaces, without those of loopback. */
   listAddresses: (): readonly string[] =>
     Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap((one) => (one.internal ? [] : one.address))),
   /** Asks the system's resolver, as ssh, talosctl and kubectl do. */
-  resolveName: (name: string): Promise<unknown> => lookup(name),
+  resolveName: (name: string): Promise<{ readonly address: string }> => lookup(name),
   resolveZone: (zone: string): Promise<unknown> => new Resolver({ timeout: 3000, tries: 2 }).resolveSoa(zone),
 };
 
@@ -41,4 +44,16 @@ async function findSourceAddress(address: string): Promise<string> {
   } finally {
     socket.close();
   }
+}
+
+/** True if a host accepts a TCP connection from this machine within five seconds. */
+function accepts(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port, timeout: 5000 });
+  return new Promise<boolean>((resolve) => {
+    for (const event of ["connect", "error", "timeout"]) {
+      socket.on(event, () => {
+        resolve(event === "connect");
+      });
+    }
+  }).finally(() => socket.destroy());
 }

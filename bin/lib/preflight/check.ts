@@ -110,6 +110,10 @@ export const isFirstApply = ({ state }: CheckContext): boolean =>
   state === undefined ||
   (!("reason" in state) && !state.resources.some(({ type, mode }) => type === SERVER && mode === "managed"));
 
+/** A problem before the first apply; afterwards a warning, since the cluster has been reached before. */
+export const failOrWarn = (context: CheckContext, problem: Problem): Outcome =>
+  isFirstApply(context) ? [problem] : warn(`${problem.text}; ${problem.remedy}`);
+
 /** The volumes among resources: data volumes, and the servers' root volumes. */
 export const listDesiredVolumes = (resources: readonly StackResource[]): readonly DesiredVolume[] => [
   ...filterByType(resources, VOLUME).map((body) => ({

@@ -14,6 +14,7 @@ import { findMissingResources } from "../tofu/resources";
 import type { Stack } from "../tofu/stack";
 import { synthesizeStack } from "../tofu/synthesized";
 import { backupCheck } from "./backup";
+import { bastionCheck } from "./bastion";
 import { type Check, type CheckContext, type CloudCheck, listDesiredServers, type Outcome } from "./check";
 import { cloudProviderCheck } from "./cloud-provider";
 import { credentialsCheck, timeCheck } from "./credentials";
@@ -27,8 +28,9 @@ import { networksCheck } from "./networks";
 import { patchesCheck } from "./patches";
 import { addressesCheck, portsCheck } from "./ports";
 import { balancerQuota, computeQuota, networkQuota, volumeQuota } from "./quota";
-import { accessCheck, bastionCheck, proxyCheck, resolverCheck, routeCheck } from "./reach";
+import { accessCheck, proxyCheck, routeCheck } from "./reach";
 import { designateCheck, nameServerCheck } from "./records";
+import { resolverCheck } from "./resolver";
 import { leftoversCheck, readStoredState, stateCheck } from "./state";
 import { computeZones, volumeTypes, volumeZones } from "./zones";
 
