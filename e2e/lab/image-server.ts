@@ -63,8 +63,9 @@ export async function startImageServer({ known }: ImageServerOptions = {}): Prom
       response.writeHead(201, { "content-type": "application/json" }).end(`${JSON.stringify(registered)}\n`);
       return;
     }
-    if (url === "/versions" && served.schematics !== "none") {
-      response.writeHead(200, { "content-type": "application/json" }).end(`${JSON.stringify(VERSIONS)}\n`);
+    const list = served.schematics === "none" ? undefined : findList(url);
+    if (list !== undefined) {
+      response.writeHead(200, { "content-type": "application/json" }).end(`${JSON.stringify(list)}\n`);
     } else if (!url.startsWith("/image/") && !url.startsWith(STORE)) {
       sendError(response, 404, "route not registered");
     } else if (!["GET", "HEAD"].includes(method)) {
@@ -114,6 +115,21 @@ export async function startImageServer({ known }: ImageServerOptions = {}): Prom
 
 /** Versions of Talos that it lists: v1.0.0 to v1.19.19. It makes an image of any version. */
 const VERSIONS = Array.from({ length: 400 }, (_, index) => `v1.${Math.floor(index / 20)}.${index % 20}`);
+
+/** Official extensions that it lists for every version: those that the examples and scenarios name. */
+const EXTENSIONS = [
+  "gvisor",
+  "iscsi-tools",
+  "nvidia-container-toolkit-lts",
+  "nvidia-open-gpu-kernel-modules-lts",
+  "qemu-guest-agent",
+  "util-linux-tools",
+].map((name) => ({ name: `siderolabs/${name}` }));
+
+function findList(url: string): readonly unknown[] | undefined {
+  if (url === "/versions") return VERSIONS;
+  return /^\/version\/[^/]+\/extensions\/official$/.test(url) ? EXTENSIONS : undefined;
+}
 
 /** Where the store has its images. */
 const STORE = "/store";

@@ -5,6 +5,7 @@ import { makeBastion } from "./bastion";
 import { addFloatingIp, createExistingNetwork } from "./existing-network";
 import { makeOctaviaFlavor } from "./octavia";
 import { createProviderNetworks } from "./provider-networks";
+import { addDomain } from "./records";
 import { makeZones, removeZones, ZONES } from "./zones";
 
 /** Examples whose APIs have addresses of the nodes' own network. */
@@ -29,6 +30,7 @@ export async function makeExampleCloud(project: LabProject): Promise<ExampleClou
   const floatingIp = await addFloatingIp(cloud);
   const octaviaFlavor = await makeOctaviaFlavor(admin, name);
   await makeZones(admin);
+  const removeDomain = await addDomain(project);
   const shared = {
     zone: project.zone,
     router: team.name,
@@ -44,6 +46,7 @@ export async function makeExampleCloud(project: LabProject): Promise<ExampleClou
       front: provider.front.name,
     }),
     delete: async () => {
+      await removeDomain();
       await removeZones(admin);
       await octaviaFlavor.delete();
       await cloud.send("DELETE", "network", `/v2.0/floatingips/${floatingIp.id}`);
