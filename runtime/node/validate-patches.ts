@@ -17,6 +17,12 @@ export interface PatchProblem {
 }
 
 /**
+ * Contract of the secrets that are thrown away. Later ones differ only in an RSA key for service accounts, which takes seconds:
+ * https://github.com/siderolabs/talos/blob/v1.14.1/pkg/machinery/config/generate/secrets/bundle.go#L352
+ */
+const FAST_KEYS = "v1.6";
+
+/**
  * Renders and validates the config of each sample, with secrets that are thrown away.
  *
  * @throws Failure if talosctl times out or crashes.
@@ -25,7 +31,7 @@ export async function validatePatches(samples: Samples): Promise<readonly PatchP
   const directory = createScratchDir(tmpdir(), "talos-patches");
   try {
     const secrets = join(directory, "secrets.yaml");
-    const args = ["gen", "secrets", "--talos-version", samples.contract, "--output-file", secrets];
+    const args = ["gen", "secrets", "--talos-version", FAST_KEYS, "--output-file", secrets];
     unwrap(
       await exec({ program: "talosctl", args, timeoutSeconds: 60 }),
       (reason) => `talosctl cannot make secrets: ${reason}`,
