@@ -188,6 +188,12 @@ export interface ServedEndpoint {
    * @default - none
    */
   readonly newServers?: readonly string[];
+  /**
+   * ID of the load balancer in Octavia. A token.
+   *
+   * @default - it is of another kind
+   */
+  readonly octaviaId?: string;
   readonly known: KnownResources;
 }
 

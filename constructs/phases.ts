@@ -199,7 +199,7 @@ export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes
     cni: config.cni.kind,
     timeoutSeconds: config.timeouts.nodesReady,
     rolloutFollows: true,
-    replacedBy: hasWorkerWithoutDiscovery(config) ? served.newServers : [],
+    ...(hasWorkerWithoutDiscovery(config) && { replacedBy: served.newServers, loadBalancerId: served.octaviaId }),
     dependsOn: [access, checkpoint.done],
   });
   const known = { talos_secrets: secrets.done, talos_bootstrap: bootstrap, access, nodes_ready: ready };

@@ -70,6 +70,26 @@ test("zones that are given as a list token reach the step", () => {
   expect(getStepInput(synthNodesReady({ zones }), "nodes-ready").zones).toMatch(/regexall\(.*join\(.*var\.zones/s);
 });
 
+test.each([
+  [
+    "repeats",
+    false,
+    { load_balancer: expect.stringMatching(/^\$\{openstack_lb_loadbalancer_v2\.\S+\.id\}$/) as unknown },
+  ],
+  ["does not repeat", true, {}],
+])(
+  "a switch between HAProxy and Octavia %s the wait for Ready nodes with talos.discovery: %s",
+  (_, discovery, added) => {
+    const talos = { version: buildFile().config.talos.version, discovery };
+    const getTriggers = (changes: Parameters<typeof buildFile>[0]) => {
+      const network = { name: "nodes", cidr: "10.0.0.0/24" };
+      const file = buildFile({ talos, network, workers: { general: { count: 1, flavor: "small" } }, ...changes });
+      return findOnly(synthCluster(file), "null_resource", "nodes_ready")["triggers"] as object;
+    };
+    expect(getTriggers({ loadBalancer: { kind: "octavia" } })).toEqual({ ...getTriggers({}), ...added });
+  },
+);
+
 describe("a new server of the load balancer", () => {
   const getLifecycle = (changes: Parameters<typeof buildFile>[0]) =>
     findOnly(

@@ -43,6 +43,13 @@ export interface NodesReadyProps {
    * @default - none
    */
   readonly replacedBy?: readonly string[];
+  /**
+   * ID of a load balancer without which nodes are not Ready. The wait also runs again when it comes or goes, which `replacedBy` cannot
+   * express: OpenTofu ignores references to resources that it creates.
+   *
+   * @default - none
+   */
+  readonly loadBalancerId?: string | undefined;
   /** The bootstrap and the servers. */
   readonly dependsOn: readonly ITerraformDependable[];
 }
@@ -57,7 +64,7 @@ export class NodesReady extends Construct {
 
   public constructor(scope: Construct, id: string, props: NodesReadyProps) {
     super(scope, id);
-    const { zones = [], nodeZones = [], replacedBy = [] } = props;
+    const { zones = [], nodeZones = [], replacedBy = [], loadBalancerId } = props;
     const hasZones = zones.length + nodeZones.length > 0;
     const table = Token.isUnresolved(zones) ? Fn.join("\n", [...zones]) : zones.join("\n");
     this.done = new Resource(this, "Resource", {
@@ -66,6 +73,7 @@ export class NodesReady extends Construct {
         servers: props.servers,
         // For nodes of older releases, which did not set the labels.
         ...(hasZones ? { labels: "zone" } : {}),
+        ...(loadBalancerId === undefined ? {} : { load_balancer: loadBalancerId }),
       },
       provisioners: [
         step(this, "nodes-ready", {

@@ -123,8 +123,7 @@ describe("the APIs work behind Octavia, behind HAProxy, and without a load balan
     expect(await calls.call()).toBe(true);
     expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
     expect(await idsOfNodes()).toEqual(nodeIds);
-    // Without discovery, which the lab's nodes do without, a kubelet has no other way to the API: its node is not Ready then.
-    await client.wait(180, "--for=condition=Ready", "node", "--all");
+    // The lab's nodes have no discovery, so they were not Ready without the load balancer: the apply must have waited.
     await expectReady(NODES);
     await expectOperatorInHeader(address);
   };
