@@ -57,6 +57,22 @@ test("the bootstrap step gets the address of the cluster's marker resource", () 
   );
 });
 
+test("the bootstrap looks for the control planes in the stored state, and only the wait for the nodes follows the checkpoint", () => {
+  const json = synthCluster(buildFile());
+  const [bootstrap, ready] = ["talos_bootstrap", "nodes_ready"].map((name) => findOnly(json, "null_resource", name));
+  const { servers = [] } = getStepInput(bootstrap ?? {}, "bootstrap");
+  expect(servers).toHaveLength(buildFile().config.controlPlane.nodes.length);
+  for (const [index, { id, portId }] of servers.entries()) {
+    expect(id).toMatch(new RegExp(`openstack_compute_instance_v2\\.\\S*control-plane_${index}_\\w+\\.id`));
+    expect(portId).toMatch(new RegExp(`openstack_networking_port_v2\\.\\S*control-plane_${index}_port_\\w+\\.id`));
+  }
+  const checkpoint = findOnly(json, "null_resource", "checkpoint");
+  const address = `null_resource.${getBlockName(json, "null_resource", "checkpoint")}`;
+  expect(bootstrap?.["depends_on"]).toEqual(expect.arrayContaining(checkpoint["depends_on"] as string[]));
+  expect(bootstrap?.["depends_on"]).not.toContain(address);
+  expect(ready?.["depends_on"]).toContain(address);
+});
+
 describe("two clusters in one stack", () => {
   let stack: TerraformStack;
   let json: StackJson;

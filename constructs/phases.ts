@@ -160,10 +160,8 @@ export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes
   const { scope, config, talosconfigPath } = context;
   const { balancer, dns, secrets, nodes, served } = parts;
   const serverIds = hashServerIds(scope, "servers", nodes);
-  const checkpoint = new StateCheckpoint(scope, "checkpoint", {
-    trigger: serverIds,
-    dependsOn: [...parts.servers, ...served.resources, ...dns.records],
-  });
+  const created = [...parts.servers, ...served.resources, ...dns.records];
+  const checkpoint = new StateCheckpoint(scope, "checkpoint", { trigger: serverIds, dependsOn: created });
   const api = new ClusterApi(scope, "nodes", {
     cluster: config.name,
     endpoint: dns.host,
@@ -181,7 +179,8 @@ export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes
     talosconfigPath,
     timeouts: config.timeouts,
     whole: context.clusterMarker,
-    dependsOn: [secrets.done, ...dns.done, served.done, checkpoint.done],
+    stored: nodes.filter(({ machineType }) => machineType === "controlplane"),
+    dependsOn: [secrets.done, ...dns.done, served.done, ...created],
   });
   const { kubeconfigHours } = parts.configs;
   const { done: access } = new Access(scope, "access", { api, files: context, bootstrap, kubeconfigHours });

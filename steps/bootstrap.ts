@@ -11,6 +11,7 @@ import { checkAll, err, Failure, OK, ok, type Result, type Status, unwrap } from
 import { requireOpentofu } from "../runtime/supervisor";
 import { isInState, NO_STATE } from "../runtime/tofu";
 import { waitFor } from "../runtime/wait";
+import { awaitStored, type NewServer } from "./checkpoint";
 import { formatHostPort } from "./load-balancer";
 
 export interface BootstrapInput extends ClusterInput {
@@ -20,6 +21,8 @@ export interface BootstrapInput extends ClusterInput {
   readonly talosconfig: string;
   /** State address of a resource that exists from the first bootstrap until the cluster is destroyed; may be empty. */
   readonly clusterMarker: string;
+  /** Servers that the next apply must be able to find before they get data of etcd. */
+  readonly servers?: readonly NewServer[];
   readonly talosApiSeconds: number;
   readonly kubernetesApiSeconds: number;
 }
@@ -36,6 +39,8 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
   await cluster.saveTalosconfig(input.talosconfig);
   const [first] = cluster.controlPlanes;
   if (first === undefined) throw new Failure("the cluster has no control plane");
+  // First, since what the control planes report must be recent when etcd begins.
+  await awaitStored(input.servers ?? []);
   const member = await findMember(cluster, input);
   let warning: string | undefined;
   if (member !== undefined) {

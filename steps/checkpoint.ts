@@ -1,6 +1,7 @@
 import { log } from "../runtime/log";
-import { isInState } from "../runtime/tofu";
-import { clock } from "../runtime/wait";
+import { no, OK } from "../runtime/result";
+import { type Instance, isInState, listStateInstances } from "../runtime/tofu";
+import { clock, waitFor } from "../runtime/wait";
 
 export interface CheckpointInput {
   readonly seconds: number;
@@ -20,5 +21,41 @@ export async function checkpoint({ seconds, removed }: CheckpointInput): Promise
   }
   log.info(`waiting ${seconds}s until the state is saved; everything else goes on`);
   await clock.sleep(Math.max(0, end - clock.now()));
-  log.info("all resources made so far are in the state");
+}
+
+/** A server of this apply. */
+export interface NewServer {
+  readonly name: string;
+  readonly id: string;
+  readonly portId: string;
+}
+
+/** A checkpoint beside the waiting step ends within this many seconds. */
+const STORE_TIMEOUT = 30;
+
+/** Whether a plan with this state finds a server: it has the server, or imports it from its port because it has none of that name. */
+function isFound(stored: readonly Instance[], { name, id, portId }: NewServer): boolean {
+  const servers = stored.filter(({ address }) => address.startsWith("openstack_compute_instance_v2."));
+  if (servers.some(({ attributes }) => attributes.id === id)) return true;
+  return (
+    stored.some(({ attributes }) => attributes.id === portId) &&
+    !servers.some(({ attributes }) => attributes.name === name)
+  );
+}
+
+/** Waits until the next apply would find these servers, even if this one were killed now. */
+export async function awaitStored(servers: readonly NewServer[]): Promise<void> {
+  if (servers.length === 0) return;
+  const found = await waitFor(STORE_TIMEOUT, "OpenTofu to store the state", async () => {
+    const stored = await listStateInstances();
+    if (!stored.ok) return stored;
+    const missing = servers.find((server) => !isFound(stored.value, server));
+    return missing === undefined ? OK : no(`the stored state lacks ${missing.name}`);
+  });
+  // With a long TF_STATE_PERSIST_INTERVAL, no wait would help, and the apply can still succeed.
+  if (!found.ok) {
+    log.info(
+      `warning: the control planes may not be in the stored state yet: ${found.reason}. If this apply is killed, run npm run adopt before the next one`,
+    );
+  }
 }

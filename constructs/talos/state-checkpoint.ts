@@ -22,8 +22,7 @@ export interface StateCheckpointProps {
  * Waits until everything that it depends on is in a remote state, even if OpenTofu is killed directly afterwards.
  *
  * During an apply, OpenTofu stores a remote state at most every twenty seconds. If it is killed, resources that it
- * created since then are missing in the state, and conflict with the next apply. The nodes boot in the meantime, so the
- * wait costs no time.
+ * created since then are missing in the state, and may conflict with the next apply.
  * https://github.com/opentofu/opentofu/blob/v1.12.6/internal/backend/local/hook_state.go
  */
 export class StateCheckpoint extends Construct {

@@ -1,6 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { Resource } from "@cdktf/provider-null/lib/resource";
+import type { INode } from "../contracts";
 import { stripBraces } from "../core/expression";
 import { step } from "../core/step";
 import { getClusterInput, type IClusterApi } from "./cluster-api";
@@ -22,6 +23,12 @@ export interface TalosBootstrapProps {
    * @default - only workers that have joined tell whether the cluster is new
    */
   readonly whole?: string;
+  /**
+   * Nodes that the next apply must be able to find, by the stored state, before etcd begins. A `StateCheckpoint` must run beside this.
+   *
+   * @default - etcd begins without a look at the state
+   */
+  readonly stored?: readonly INode[];
   /** The secrets, the DNS gate, the load balancer's configuration and the servers. */
   readonly dependsOn: readonly ITerraformDependable[];
 }
@@ -48,6 +55,7 @@ export class TalosBootstrap extends Construct {
           loadBalancer: props.loadBalancerAddress,
           talosconfig: props.talosconfigPath,
           clusterMarker: props.whole ?? "",
+          servers: (props.stored ?? []).map(({ name, serverId, portId }) => ({ name, id: serverId, portId })),
           talosApiSeconds: timeouts.talosApi,
           kubernetesApiSeconds: timeouts.kubernetesApi,
         }),

@@ -15,7 +15,7 @@ interface Phase {
 
 /** Lines of steps that only the log needs. Errors and advice are printed at the end. */
 const HIDDEN =
-  /^(Executing: |error: |Next: |rendered the machine config |talosctl accepts |Image Factory knows |(talos|kube)config: |all resources made so far )| exists and is used$|: done after \d+s$/;
+  /^(Executing: |error: |Next: |rendered the machine config |talosctl accepts |Image Factory knows |(talos|kube)config: )| exists and is used$|: done after \d+s$/;
 /** Lines that hold only until the next one about the same thing. */
 const TRANSIENT = /^waiting |: at most \d+s$| is changed now \(| is cordoned, /;
 const SERVER_ACTIONS: Readonly<Record<string, string>> = { create: "created", update: "changed", delete: "deleted" };

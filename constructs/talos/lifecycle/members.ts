@@ -105,8 +105,7 @@ export class Members extends Construct {
   private addBlock(id: string, nodes: readonly INode[], dependsOn: TerraformData[], props: LeaveProps): TerraformData {
     const block = new TerraformData(this, id, {
       provisioners: [createLeaveStep(this, props, { node: "${each.key}", isReplaced: false, maxOthersDown: 0 })],
-      // Without resources that are replaced when servers are added, such as the checkpoint before the bootstrap: see
-      // the README.
+      // Without resources that are replaced when servers are added, such as the checkpoint: see the README.
       dependsOn,
     });
     const instances = Object.fromEntries(nodes.map((node) => [node.name, buildMemberInput(props.api, node)]));

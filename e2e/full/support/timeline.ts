@@ -10,9 +10,9 @@ const WAITS: readonly (readonly [until: string, whose: string, line: RegExp])[] 
     /^openstack_compute_instance_v2\..*_pools_.*: Creation complete/,
   ],
   [
-    "the state is stored, the name resolves, the load balancer is configured",
+    "the name resolves, the load balancer is configured, the state is stored",
     "this program",
-    /^null_resource\..*(_checkpoint_|a_records|apply_haproxy_config).*: Creation complete/,
+    /^null_resource\..*(a_records|apply_haproxy_config).*: Creation complete|: OpenTofu to store the state: done after /,
   ],
   [
     "every control plane boots and answers",
