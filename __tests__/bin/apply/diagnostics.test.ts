@@ -43,6 +43,20 @@ test("a locked state ends with the command that unlocks it", () => {
   );
 });
 
+test.each([
+  ['but got 409 instead: {"code": 409, "type": "duplicate_recordset", "message": "Duplicate RecordSet"}', true],
+  ["Security group rule already exists. Rule id is 5b0c.", true],
+  ["Router already has a port on subnet 5b0c", true],
+  ["as that fixed IP already has a floating IP on external network 5b0c.", true],
+  ["Quota exceeded for resources: ['port'].", false],
+])("an apply that OpenStack answers with %s advises npm run adopt: %s", (answer, advises) => {
+  const diagnostic = { severity: "error", summary: `Error creating a resource: ${answer}`, detail: "" } as const;
+  const result = { status: 1, events: [{ type: "diagnostic", diagnostic }], output: "" };
+  const text = explainTofuFailure(result, { name: "apply", directory: ".", isApplying: true });
+  expect(text.includes("npm run adopt")).toBe(advises);
+  expect(text.includes("it continues where it stopped")).toBe(!advises);
+});
+
 test("commands in OpenTofu's advice name the stack's directory", () => {
   expect(explain("uninitialized")).toContain(`please run "tofu -chdir='out/my stack' init"`);
 });

@@ -13,6 +13,8 @@ export interface FailedCommand {
 
 const LAST_LINES = 15;
 const INVALID_CONFIG = /^error: the machine config of \S+ is not valid/;
+/** Answers of Designate and Neutron to a request that has succeeded before. */
+const CONFLICT = /Duplicate RecordSet|already exists|already has a (floating IP|port on subnet)/;
 const PROTECTED = /\.protected_unless_var_protect_is_false\["(.*?)"\]/;
 
 const listDiagnostics = ({ events }: TofuResult, severity: string): readonly Diagnostic[] =>
@@ -98,5 +100,9 @@ function findRemedy(errors: readonly Diagnostic[], { name, directory, isApplying
     return [`If no other apply is running: tofu -chdir=${shellQuote(directory)} force-unlock ${lock}`];
   // Another apply would fork the state; OpenTofu has said what to do.
   if (!isApplying || text.includes("errored.tfstate")) return [];
+  if (name === "apply" && CONFLICT.test(text))
+    return [
+      "If an earlier apply was interrupted, run npm run adopt. Otherwise remove what is in the way. Then apply again.",
+    ];
   return [`Correct this, and run the ${name} again: it continues where it stopped.`];
 }
