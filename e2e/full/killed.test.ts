@@ -55,6 +55,29 @@ describe("a first apply is killed, and the next one runs in another clone", () =
     expect(await takeInventory(run.project.cloud)).toEqual(run.before);
   };
 
+  step(
+    "a first apply killed after etcd has begun keeps its servers and etcd, though the state lacks them",
+    async () => {
+      const { project } = run;
+      const listServerIds = async () => [...(await listServers(project.cloud)).values()].map(({ id }) => id).sort();
+      const file = buildFile("s3");
+      const first = new Checkout(project, "killed-etcd");
+      await first.prepare(file);
+      const { text } = await killApply(project, first, /: waiting for the Kubernetes API/, "all", [], 5000);
+      expect(text).not.toContain("may not be in the stored state");
+      const servers = await listServerIds();
+
+      const next = await prepareNext(first, "next-etcd", file);
+      // Whether OpenTofu had stored them is a matter of timing.
+      const stored = [...listStateAddresses(project)].filter((address) => NODE_SERVER.test(address));
+      if (stored.length > 0) await project.commands.run("tofu", ["state", "rm", ...stored], { cwd: next.stack });
+      expect(await resume(next)).toContain("is already a member of etcd: nothing to bootstrap");
+      expect(await listServerIds()).toEqual(servers);
+      await next.expectNoDiff();
+      await expectCleanDestroy(next);
+    },
+  );
+
   for (const [seconds, kind] of [
     [20, "local"],
     [35, "local"],
@@ -76,27 +99,4 @@ describe("a first apply is killed, and the next one runs in another clone", () =
       },
     );
   }
-
-  step(
-    "a first apply killed after etcd has begun keeps its servers and etcd, though the state lacks them",
-    async () => {
-      const { project } = run;
-      const listServerIds = async () => [...(await listServers(project.cloud)).values()].map(({ id }) => id).sort();
-      const file = buildFile("s3");
-      const first = new Checkout(project, "killed-etcd");
-      await first.prepare(file);
-      const { text } = await killApply(project, first, /: waiting for the Kubernetes API/, "all", [], 5000);
-      expect(text).not.toContain("may not be in the stored state");
-      const servers = await listServerIds();
-
-      const next = await prepareNext(first, "next-etcd", file);
-      // Whether OpenTofu had stored them is a matter of timing.
-      const stored = [...listStateAddresses(project)].filter((address) => NODE_SERVER.test(address));
-      if (stored.length > 0) await next.tofu("state", "rm", ...stored);
-      expect(await resume(next)).toContain("is already a member of etcd: nothing to bootstrap");
-      expect(await listServerIds()).toEqual(servers);
-      await next.expectNoDiff();
-      await expectCleanDestroy(next);
-    },
-  );
 });
