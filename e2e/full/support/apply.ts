@@ -2,7 +2,9 @@ import type { ChildProcess } from "node:child_process";
 import type { Checkout } from "../../lab/checkout";
 import type { LabProject } from "../../lab/project";
 import { waitForExit } from "../../support/commands";
-import { CREATED } from "./moments";
+
+/** What tofu prints after the address of a resource that it has created. */
+export const CREATED = ": Creation complete";
 
 /** A line that tofu printed, and when. */
 export interface Line {

@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from "node:fs";
 import type { Checkout } from "../../lab/checkout";
 import type { LabProject } from "../../lab/project";
-import { apply } from "./apply";
+import { apply, CREATED } from "./apply";
 import { listSessionProcesses } from "./kill";
-import { CREATED } from "./moments";
 
 /** How an apply is interrupted: by Ctrl-C, which everything in the terminal's foreground gets, or OpenTofu is killed. */
 export type Interruption = "Ctrl-C" | "SIGKILL";

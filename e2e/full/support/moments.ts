@@ -1,3 +1,5 @@
+import { CREATED } from "./apply";
+
 /** A moment of an apply: the line that tofu prints then, and the resource that is at work. */
 export interface Moment {
   readonly name: string;
@@ -10,7 +12,6 @@ export interface Moment {
   readonly closed?: "ssh" | "talosApi";
 }
 
-export const CREATED = ": Creation complete";
 const STEP_OUTPUT = " \\(local-exec\\): ";
 
 /** In an order in which one apply, killed again and again, comes to all of them. */
@@ -51,7 +52,8 @@ export const MOMENTS: readonly Moment[] = [
   {
     name: "waiting for Ready nodes",
     resource: /\.nodes_ready$/,
-    line: `${STEP_OUTPUT}(waiting for )?the workers`,
+    // Any wait of the step: the worker may have registered before it is asked for.
+    line: `${STEP_OUTPUT}waiting for`,
     needsNewServers: true,
   },
   { name: "while configs are rolled out", resource: /\.rollout$/, line: STEP_OUTPUT },
