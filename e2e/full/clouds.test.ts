@@ -1,3 +1,4 @@
+import { buildLabPart } from "../lab/directory";
 import { adaptExample, copyExampleFiles, EXAMPLES } from "../lab/examples";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
@@ -25,7 +26,9 @@ describe("each example cluster file works on the kind of cloud that it is for", 
 
   for (const example of CLOUDS) {
     check(`the example ${example} becomes Ready, plans no changes, and is destroyed cleanly`, async () => {
-      await runLifecycle(run, adaptExample(run, example, cloud.counterparts(example)), { env: cloudflare?.env });
+      const file = adaptExample(run, example, cloud.counterparts(example));
+      if (file.cloudProvider !== undefined) await buildLabPart("cloud-provider");
+      await runLifecycle(run, file, { env: cloudflare?.env });
     });
   }
 
