@@ -12,8 +12,11 @@ import { deleteServer, runOnLoadBalancer } from "./support/machines";
 import { report } from "./support/report";
 import * as neutron from "../support/neutron";
 
-const NODES = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
+const WORKER = `${CLUSTER}-general-0`;
+const NODES = [`${CLUSTER}-control-plane-0`, WORKER];
 const BALANCERS = [`${CLUSTER}-lb-a`, `${CLUSTER}-lb-b`];
+/** A kubelet renews its lease every ten seconds, and the monitor looks on for 15 after a failover. */
+const MAX_LEASE_AGE_MS = 15_000;
 
 describe("two load balancers share a virtual address", () => {
   const scenario = createScenario();
@@ -24,11 +27,26 @@ describe("two load balancers share a virtual address", () => {
   let client: ClusterClient;
   let address: string;
   let monitor: AvailabilityMonitor;
+  const leaseAges: { event: string; age: number }[] = [];
 
   const holder = async () => (await runOnLoadBalancer(run.project, "hostname")).trim();
   const nodeIds = async () => {
     const all = await listServers(run.project.cloud);
     return NODES.map((name) => all.get(name)?.id);
+  };
+  const observeFailover = async (event: string, happens: () => Promise<unknown>) => {
+    const observation = await monitor.observe(event, happens);
+    const renewed = await client.kubectl(
+      "-n",
+      "kube-node-lease",
+      "get",
+      "lease",
+      WORKER,
+      "-o",
+      "jsonpath={.spec.renewTime}",
+    );
+    leaseAges.push({ event, age: Date.now() - Date.parse(renewed) });
+    return observation;
   };
 
   step("a cluster with one load balancer is created", async () => {
@@ -67,7 +85,7 @@ describe("two load balancers share a virtual address", () => {
       const name = await holder();
       expect(lost).not.toContain(name);
       lost.add(name);
-      const { failed, watched } = await monitor.observe(`${name}, which has the address, is lost`, () =>
+      const { failed, watched } = await observeFailover(`${name}, which has the address, is lost`, () =>
         deleteServer(run.project.cloud, name),
       );
       expect(failed).toBeLessThanOrEqual(IN_FLIGHT);
@@ -84,12 +102,17 @@ describe("two load balancers share a virtual address", () => {
 
   step("the virtual address fails over when HAProxy stops on a server that keeps running", async () => {
     const name = await holder();
-    const { failed } = await monitor.observe(`HAProxy of ${name} ends`, () =>
+    const { failed } = await observeFailover(`HAProxy of ${name} ends`, () =>
       runOnLoadBalancer(run.project, "systemctl stop haproxy"),
     );
     expect(await holder()).not.toBe(name);
     // Until it is noticed, its machine refuses connections.
     expect(failed).toBeLessThan(20);
+  });
+
+  // A worker that is cut off turns NotReady only after 50 seconds, and may be back just before that.
+  check("a worker without discovery keeps renewing its lease through each failover", () => {
+    expect(leaseAges.filter(({ age }) => age <= MAX_LEASE_AGE_MS)).toEqual(leaseAges);
   });
 
   step("reconfiguring two load balancers fails no API call", async () => {
