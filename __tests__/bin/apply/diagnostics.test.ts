@@ -48,6 +48,7 @@ test.each([
   ["Security group rule already exists. Rule id is 5b0c.", true],
   ["Router already has a port on subnet 5b0c", true],
   ["as that fixed IP already has a floating IP on external network 5b0c.", true],
+  ["Port 5b0c is still in use.", true],
   ["Quota exceeded for resources: ['port'].", false],
 ])("an apply that OpenStack answers with %s advises npm run adopt: %s", (answer, advises) => {
   const diagnostic = { severity: "error", summary: `Error creating a resource: ${answer}`, detail: "" } as const;

@@ -13,8 +13,9 @@ export interface FailedCommand {
 
 const LAST_LINES = 15;
 const INVALID_CONFIG = /^error: the machine config of \S+ is not valid/;
-/** Answers of Designate and Neutron to a request that has succeeded before. */
-const CONFLICT = /Duplicate RecordSet|already exists|already has a (floating IP|port on subnet)/;
+/** Answers of Designate, Neutron and Nova to a request that has succeeded before. */
+const CONFLICT =
+  /Duplicate RecordSet|already exists|already has a (floating IP|port on subnet)|Port \S+ is still in use/;
 const PROTECTED = /\.protected_unless_var_protect_is_false\["(.*?)"\]/;
 
 const listDiagnostics = ({ events }: TofuResult, severity: string): readonly Diagnostic[] =>
