@@ -20,6 +20,9 @@ export const dns = {
       .resolveSoa(name)
       .then(() => true, isEmptyAnswer),
 
+  /** Asks this machine's name servers for a zone. Fails with their answer if they lack it. */
+  resolveZone: (zone: string): Promise<unknown> => new Resolver({ timeout: 3000, tries: 2 }).resolveSoa(zone),
+
   /** Addresses of a zone's reachable name servers, by name. */
   findServers: async (zone: string): Promise<Readonly<Record<string, string>>> => {
     const names = await ignoreFailure(new Resolver({ timeout: 3000, tries: 1 }).resolveNs(zone));

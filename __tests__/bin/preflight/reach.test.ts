@@ -164,7 +164,7 @@ describe("a record that is created outside OpenStack", () => {
   /** Lets the resolver know these zones, and these other names. */
   const serve = (zones: readonly string[], others: readonly string[] = []) =>
     jest
-      .mocked(thisMachine.resolveZone)
+      .mocked(dns.resolveZone)
       .mockImplementation((name) =>
         zones.includes(name)
           ? Promise.resolve({})
@@ -198,7 +198,7 @@ describe("a record that is created outside OpenStack", () => {
     serve(["corp.internal"]);
     setUp();
     expect(await check("resolver", changes)).toEqual(matchNote("not checked: whether this machine will resolve"));
-    expect(jest.mocked(thisMachine.resolveZone).mock.calls).toEqual([["corp.internal"]]);
+    expect(jest.mocked(dns.resolveZone).mock.calls).toEqual([["corp.internal"]]);
   });
 
   test("preflight warns if this machine's resolver knows neither the domain nor a zone above it", async () => {
@@ -209,7 +209,7 @@ describe("a record that is created outside OpenStack", () => {
   });
 
   test("preflight does not take a resolver's timeout for a missing domain", async () => {
-    jest.mocked(thisMachine.resolveZone).mockRejectedValue(createDnsError("ETIMEOUT"));
+    jest.mocked(dns.resolveZone).mockRejectedValue(createDnsError("ETIMEOUT"));
     expect(await check("resolver", changes)).toEqual(
       matchNote("not checked: whether this machine resolves corp.internal"),
     );
@@ -242,7 +242,7 @@ describe("names", () => {
   });
 
   test("preflight warns about a zone that this machine's resolver does not know", async () => {
-    jest.mocked(thisMachine.resolveZone).mockRejectedValue(createDnsError("ENOTFOUND"));
+    jest.mocked(dns.resolveZone).mockRejectedValue(createDnsError("ENOTFOUND"));
     expect(await check("resolver", { domain })).toEqual(matchNote("resolver does not know the zone k8s.internal"));
   });
 

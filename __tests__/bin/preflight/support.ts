@@ -61,7 +61,7 @@ export function useTestbed(): Testbed {
     jest.spyOn(programs, "run").mockResolvedValue({ status: 0, stdout: "", stderr: "" });
     jest.spyOn(thisMachine, "listAddresses").mockReturnValue(["192.168.1.7"]);
     jest.spyOn(thisMachine, "resolveName").mockResolvedValue({ address: "10.1.0.9" });
-    jest.spyOn(thisMachine, "resolveZone").mockResolvedValue({});
+    jest.spyOn(dns, "resolveZone").mockResolvedValue({});
     jest.spyOn(thisMachine, "findSourceAddress").mockResolvedValue("192.168.1.7");
     jest.spyOn(thisMachine, "accepts").mockResolvedValue(false);
     jest.spyOn(dns, "findServers").mockResolvedValue({});

@@ -1,6 +1,6 @@
 /** How this machine is connected. Only `accepts` sends packets to another host than its resolver. */
 import { createSocket } from "node:dgram";
-import { lookup, Resolver } from "node:dns/promises";
+import { lookup } from "node:dns/promises";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { findReservedNetworks, isPrivate } from "../../../constructs/config/ip";
@@ -18,7 +18,6 @@ export const thisMachine = {
     Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap((one) => (one.internal ? [] : one.address))),
   /** Asks the system's resolver, as ssh, talosctl and kubectl do. */
   resolveName: (name: string): Promise<{ readonly address: string }> => lookup(name),
-  resolveZone: (zone: string): Promise<unknown> => new Resolver({ timeout: 3000, tries: 2 }).resolveSoa(zone),
 };
 
 /**

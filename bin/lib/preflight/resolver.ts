@@ -27,7 +27,7 @@ export async function tryLookup(
 
 /** A domain need not be a zone, and may have nothing but names below it. */
 const resolveDomain = (domain: string): Promise<unknown> =>
-  thisMachine.resolveZone(domain).catch((error: unknown) => {
+  dns.resolveZone(domain).catch((error: unknown) => {
     if (!isEmptyAnswer(error)) throw error;
   });
 
@@ -44,7 +44,7 @@ async function checkDomain(fqdn: string): Promise<Outcome> {
     `this machine's resolver does not know ${domain}, and the apply waits until it has ${fqdn}; correct domain, or use a resolver that knows it`,
   );
   for (const zone of [...parents].reverse()) {
-    const outcome = await tryLookup(zone, zone === domain ? resolveDomain : thisMachine.resolveZone, unknown);
+    const outcome = await tryLookup(zone, zone === domain ? resolveDomain : dns.resolveZone, unknown);
     if (outcome === unknown) continue;
     if (zone === domain || typeof outcome !== "string") return outcome;
     const [server] = Object.values(await dns.findServers(zone));
@@ -67,6 +67,6 @@ export const resolverCheck: Check = {
     if (records.kind !== "designate" && records.kind !== "rfc2136") return await checkDomain(fqdn);
     // /etc/hosts, or a resolver for single domains, may still know the name.
     const text = `this machine's resolver does not know the zone ${records.zone}, and the apply waits until it has ${fqdn}; delegate the zone, or use a resolver that knows it`;
-    return await tryLookup(records.zone, thisMachine.resolveZone, warn(text));
+    return await tryLookup(records.zone, dns.resolveZone, warn(text));
   },
 };
