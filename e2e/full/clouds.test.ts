@@ -1,4 +1,3 @@
-import { buildLabPart } from "../lab/directory";
 import { adaptExample, copyExampleFiles, EXAMPLES } from "../lab/examples";
 import { useRun } from "../lab/run";
 import { takeInventory } from "../support/inventory";
@@ -27,7 +26,6 @@ describe("each example cluster file works on the kind of cloud that it is for", 
   for (const example of CLOUDS) {
     check(`the example ${example} becomes Ready, plans no changes, and is destroyed cleanly`, async () => {
       const file = adaptExample(run, example, cloud.counterparts(example));
-      if (file.cloudProvider !== undefined) await buildLabPart("cloud-provider");
       await runLifecycle(run, file, { env: cloudflare?.env });
     });
   }

@@ -26,6 +26,7 @@ export async function runLifecycle(
   { onLine = () => undefined, env }: LifecycleOptions = {},
 ): Promise<void> {
   if (hasCilium(file)) await buildLabPart("cilium");
+  if (file.cloudProvider !== undefined) await buildLabPart("cloud-provider");
   const before = await takeInventory(project.cloud);
   const checkout = new Checkout(project, "first", file.name);
   await checkout.prepare(file);
