@@ -106,8 +106,7 @@ describe("two load balancers share a virtual address", () => {
       runOnLoadBalancer(run.project, "systemctl stop haproxy"),
     );
     expect(await holder()).not.toBe(name);
-    // Until it is noticed, its machine refuses connections.
-    expect(failed).toBeLessThan(20);
+    expect(failed).toBeLessThanOrEqual(IN_FLIGHT);
   });
 
   // A worker that is cut off turns NotReady only after 50 seconds, and may be back just before that.

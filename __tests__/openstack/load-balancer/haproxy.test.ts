@@ -75,6 +75,16 @@ describe("several servers", () => {
     ]);
   });
 
+  test("several HAProxy servers install nftables, and keepalived loads the failover rules if it can", () => {
+    const data = parse(String(getServers(json)["demo-lb-a"]?.["user_data"])) as Record<string, readonly unknown[]>;
+    expect(data["packages"]).toContain("nftables");
+    expect(data["write_files"]).toContainEqual(expect.objectContaining({ path: "/etc/keepalived/failover.nft" }));
+    expect(data["write_files"]).toContainEqual({
+      path: "/etc/systemd/system/keepalived.service.d/failover.conf",
+      content: expect.stringContaining("ExecStartPre=-/usr/sbin/nft --file /etc/keepalived/failover.nft\n") as string,
+    });
+  });
+
   test("several HAProxy servers are configured one at a time, and the bootstrap waits for the last", () => {
     const waitsFor = (name: string) => findAll(json, "null_resource")[name]?.["depends_on"];
     expect(waitsFor("apply_haproxy_config")).toBeUndefined();

@@ -15,7 +15,7 @@ import { buildRootDisk, buildServerArguments, type Deletion, listIgnoredAttribut
 import type { IPortEndpoint } from "./endpoint";
 import { renderHaproxyConfig, renderHaproxyRoutes } from "./haproxy-config";
 import type { IngressLimits } from "./ingress";
-import { HEALTH_FRONTEND, renderKeepalivedConfig, type VirtualAddress } from "./keepalived-config";
+import { HEALTH_FRONTEND, renderFailoverRules, renderKeepalivedConfig, type VirtualAddress } from "./keepalived-config";
 
 export interface HaproxyServerProps extends Deletion {
   /** Name of the server. */
@@ -127,6 +127,7 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
     const keepalived = virtualAddress && {
       address: new TerraformLocal(this, "virtual-address", virtualAddress.address).asString,
       config: new TerraformLocal(this, "keepalived-conf", renderKeepalivedConfig(virtualAddress)).asString,
+      rules: new TerraformLocal(this, "failover-rules", renderFailoverRules(virtualAddress.address)).asString,
     };
     const server = this.addServer(props, renderCloudInit(props, config, keepalived));
     this.resources = [server];
@@ -182,10 +183,11 @@ export class HaproxyServer extends Construct implements ServedEndpoint {
 
 const getIpv6Address = ({ endpoint }: HaproxyServerProps): string | undefined => endpoint.ipv6Addresses?.[0];
 
-/** Virtual address of a server, and the configuration of its keepalived. Tokens. */
+/** Virtual address of a server, the configuration of its keepalived, and its rules for nftables. Tokens. */
 interface Keepalived {
   readonly address: string;
   readonly config: string;
+  readonly rules: string;
 }
 
 /**
@@ -204,10 +206,15 @@ Unattended-Upgrade::Origins-Pattern { "origin=Debian,label=Debian-Security"; };
 const CONFIG = "/etc/haproxy/haproxy.cfg";
 const KEEPALIVED = "/etc/keepalived";
 
-/** Debian's unit does not restart keepalived, and a killed keepalived leaves the address on its server. */
-const RESTART = {
-  path: "/etc/systemd/system/keepalived.service.d/restart.conf",
-  content: "[Service]\nRestart=always\n",
+const FAILOVER_RULES = `${KEEPALIVED}/failover.nft`;
+
+/**
+ * Debian's unit does not restart keepalived, and a killed keepalived leaves the address on its server. With the minus sign, it also
+ * starts on an image without nftables.
+ */
+const KEEPALIVED_UNIT = {
+  path: "/etc/systemd/system/keepalived.service.d/failover.conf",
+  content: `[Service]\nRestart=always\nExecStartPre=-/usr/sbin/nft --file ${FAILOVER_RULES}\n`,
 };
 
 /**
@@ -220,7 +227,7 @@ function renderCloudInit(
 ): string {
   const packageNames = [
     "haproxy",
-    ...(keepalived === undefined ? [] : ["keepalived"]),
+    ...(keepalived === undefined ? [] : ["keepalived", "nftables"]),
     ...(updates ? ["unattended-upgrades"] : []),
   ];
   return `#cloud-config\n${stringify(
@@ -234,10 +241,11 @@ function renderCloudInit(
         ...(keepalived === undefined
           ? []
           : [
-              RESTART,
+              KEEPALIVED_UNIT,
               ...[
                 { path: `${KEEPALIVED}/keepalived.conf`, content: Fn.base64encode(keepalived.config) },
                 { path: `${KEEPALIVED}/join.sh`, content: JOIN },
+                { path: FAILOVER_RULES, content: Fn.base64encode(keepalived.rules) },
               ].map((file) => ({ ...file, encoding: "b64", defer: true })),
             ]),
       ],

@@ -61,3 +61,20 @@ ${members.map((member) => `    @^${member.name} ${member.address}\n`).join("")} 
   }
 }
 `;
+
+/**
+ * Rules for nftables that keep the virtual address from refusing connections between the end of HAProxy and the failover.
+ * A client then repeats its request, and reaches the next server. After a few refusals, KubePrism would not use the address for
+ * up to a minute.
+ *
+ * Only the reset that refuses a connection has the sequence number 0 (RFC 9293, 3.10.7.1), so broken connections still end at once.
+ */
+export const renderFailoverRules = (address: string): string => `table ip failover
+flush table ip failover
+table ip failover {
+  chain output {
+    type filter hook output priority filter;
+    ip saddr ${address} tcp flags & rst == rst tcp sequence 0 drop
+  }
+}
+`;
