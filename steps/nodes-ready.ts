@@ -2,7 +2,7 @@ import { requireBooted } from "../runtime/cluster/boot";
 import { findHelmError, revokeCiliumRights } from "../runtime/cluster/cilium";
 import { Cluster, type ClusterInput } from "../runtime/cluster/cluster";
 import { areAllHealthyVoters, getEtcdAlarm } from "../runtime/cluster/etcd";
-import { areReady, servesApi } from "../runtime/cluster/health";
+import { servesApi, watchHeartbeats } from "../runtime/cluster/health";
 import type { KubernetesNode } from "../runtime/cluster/kubernetes";
 import { labelWorkers, labelZone } from "../runtime/cluster/node-labels";
 import { log } from "../runtime/log";
@@ -30,6 +30,8 @@ export async function awaitNodesReady(input: NodesReadyInput): Promise<void> {
   // The set of control planes may have changed since the bootstrap.
   await cluster.saveTalosconfig(input.talosconfig);
   await cluster.requireKubeconfig(timeoutSeconds);
+  // Begins here, so that the heartbeats arrive during the other waits.
+  const areReady = await watchHeartbeats(cluster, nodes);
   if (workers.length > 0) {
     unwrap(
       await waitWithAlarm("the workers to register", () => areRegistered(cluster)),
@@ -59,7 +61,7 @@ export async function awaitNodesReady(input: NodesReadyInput): Promise<void> {
     log.info("cni.kind is none: nodes become Ready when you install a pod network; not waiting for it");
   else if (!podNetwork) log.info("cni.waitForReady is false: not waiting until the nodes are Ready");
   else {
-    const ready = await waitWithAlarm("every node to be Ready", () => areReady(cluster, nodes));
+    const ready = await waitWithAlarm("every node to be Ready", areReady);
     const helmError = !ready.ok && cni === "cilium" ? await findHelmError(cluster) : undefined;
     // A corrected file reaches the nodes in the rollout, which comes after this wait.
     const advice =

@@ -150,6 +150,41 @@ test("the nodes-ready step fails if a node does not become Ready", async () => {
   expect((await run()).failure).toMatch(/^not every node is Ready after 60s: 1 of 6 not Ready, among them w-0/);
 });
 
+describe("a node that Kubernetes still reports as Ready", () => {
+  /** The Lease of w-1 stays the same for so many queries, of which the first ones may fail. */
+  const cutOff = (queries: number, failures = 0) => {
+    let count = 0;
+    const buildLease = ({ name }: { name: string }) => ({
+      metadata: { name },
+      spec: { renewTime: name === "w-1" && count <= queries ? "before" : String(count) },
+    });
+    const answer = () =>
+      ++count <= failures ? { status: 1, stderr: "EOF" } : JSON.stringify({ items: cluster.nodes.map(buildLease) });
+    cluster.answers.push(["kube-node-lease", answer]);
+  };
+  const FAILURE = /^not every node is Ready after 60s: 1 of 6 have sent no new heartbeat, among them w-1\./;
+
+  test("the nodes-ready step waits for a Ready node that is cut off until it renews its Lease", async () => {
+    cutOff(10);
+    const { failure, output } = await run();
+    expect(failure).toBeUndefined();
+    expect(output).toContain("every node to be Ready: done after 18s");
+  });
+
+  test.each([0, 1, 3])(
+    "the nodes-ready step fails if a Ready node does not renew its Lease, after %i failed queries",
+    async (failures) => {
+      cutOff(Infinity, failures);
+      expect((await run()).failure).toMatch(FAILURE);
+    },
+  );
+
+  test("the nodes-ready step fails if the Leases of the nodes cannot be read", async () => {
+    cutOff(0, Infinity);
+    expect((await run()).failure).toMatch(/^not every node is Ready after 60s: .*EOF/);
+  });
+});
+
 test("the nodes-ready step fails with Helm's error if Cilium cannot be installed", async () => {
   // As Helm 4 said it on the lab.
   const error = 'failed to perform "FetchReference" on source: quay.io/cilium/charts/cilium:1.200.5: not found';

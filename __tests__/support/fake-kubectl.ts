@@ -145,6 +145,11 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
     cluster.nodesRead += found.length;
     return isList ? toJsonLine({ items: found }) : found[0] === undefined ? "" : toJsonLine(found[0]);
   }
+  if (args.includes("kube-node-lease")) {
+    const registered = cluster.nodes.filter(({ ready }) => ready !== undefined);
+    const spec = { renewTime: String(cluster.version++) };
+    return toJsonLine({ items: registered.map(({ name }) => ({ metadata: { name }, spec })) });
+  }
   if (args.some((word) => word.startsWith("k8s-app in (flannel,"))) {
     const hosts = cluster.nodes.filter(({ agent, ready }) => agent !== undefined && ready !== undefined);
     return toJsonLine({ items: [...hosts.map(buildAgentPod), ...cluster.pendingPods] });

@@ -34,18 +34,14 @@ describe("two load balancers share a virtual address", () => {
     const all = await listServers(run.project.cloud);
     return NODES.map((name) => all.get(name)?.id);
   };
+  const readLeaseAge = async () => {
+    const query = ["get", "lease", WORKER, "-n", "kube-node-lease", "-o", "jsonpath={.spec.renewTime}"];
+    const renewed = await client.kubectl(...query);
+    return Date.now() - Date.parse(renewed);
+  };
   const observeFailover = async (event: string, happens: () => Promise<unknown>) => {
     const observation = await monitor.observe(event, happens);
-    const renewed = await client.kubectl(
-      "-n",
-      "kube-node-lease",
-      "get",
-      "lease",
-      WORKER,
-      "-o",
-      "jsonpath={.spec.renewTime}",
-    );
-    leaseAges.push({ event, age: Date.now() - Date.parse(renewed) });
+    leaseAges.push({ event, age: await readLeaseAge() });
     return observation;
   };
 
@@ -66,7 +62,11 @@ describe("two load balancers share a virtual address", () => {
     const before = await nodeIds();
     file = { ...single, loadBalancer: { ...run.file.loadBalancer, count: 2, virtualAddress: true } };
     await run.first.synth(file);
-    await monitor.observe("1 → 2, an apply", () => expectApply(run.project, run.first));
+    await monitor.observe("1 → 2, an apply", async () => {
+      await expectApply(run.project, run.first);
+      // The worker has lost the API with the old server, and the apply must not end before it is back.
+      expect(await readLeaseAge()).toBeLessThanOrEqual(MAX_LEASE_AGE_MS);
+    });
     expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
     expect(await nodeIds()).toEqual(before);
     expect([...(await listServers(run.project.cloud)).keys()].sort()).toEqual([...NODES, ...BALANCERS].sort());

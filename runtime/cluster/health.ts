@@ -76,6 +76,38 @@ export async function areReady(cluster: Cluster, nodes: readonly ClusterNode[]):
   return last === undefined ? OK : no(`${missing.value.length} of ${nodes.length} not Ready, among them ${last}`);
 }
 
+interface NodeLease extends KubernetesObject {
+  readonly spec: { readonly renewTime?: string };
+}
+
+/**
+ * Returns a check that these nodes are Ready, and have renewed their Lease since this call. A node that has lost the API stays Ready
+ * for 50 seconds, and a restored one is as Ready as in the snapshot. Times are only compared for equality, since clocks differ.
+ *
+ * https://kubernetes.io/docs/reference/node/node-status/#heartbeats
+ */
+export async function watchHeartbeats(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<() => Promise<Check>> {
+  const readRenewals = async (): Promise<Result<ReadonlyMap<string, string | undefined>>> => {
+    const leases = await cluster.kubernetes.list<NodeLease>(["leases", "--namespace", "kube-node-lease"]);
+    return leases.ok ? ok(new Map(leases.value.map(({ metadata, spec }) => [metadata.name, spec.renewTime]))) : leases;
+  };
+  const first = await readRenewals();
+  let before = first.ok ? first.value : undefined;
+  return async () => {
+    // First, since a node may turn NotReady just before it renews its Lease.
+    const renewals = await readRenewals();
+    const ready = await areReady(cluster, nodes);
+    if (!renewals.ok) return ready.ok ? renewals : ready;
+    before ??= renewals.value;
+    if (!ready.ok) return ready;
+    const waiting = nodes.filter(({ name }) => renewals.value.get(name) === before?.get(name));
+    const last = waiting.at(-1);
+    return last === undefined
+      ? OK
+      : no(`${waiting.length} of ${nodes.length} have sent no new heartbeat, among them ${last.name}`);
+  };
+}
+
 /** What the health of a changed node is measured against. */
 export interface HealthExpectations {
   /** Critical DaemonSets whose pod on the node was failing before the change, as `kube-system/cilium`. */
