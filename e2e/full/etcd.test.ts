@@ -4,9 +4,10 @@ import { CONTROL_PLANES } from "../lab/cluster";
 import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import type { ClusterClient } from "../support/kubernetes";
 import { getNodeAddresses } from "../support/neutron";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
-import { waitUntil } from "../support/wait";
 import { apply, expectApply } from "./support/apply";
+import { compactEtcd } from "./support/compaction";
 import { applyObjects } from "./support/objects";
 import { report, secondsSince } from "./support/report";
 
@@ -137,10 +138,12 @@ describe("a full etcd is reported and defragmented", () => {
 
   step("npm run defragment recovers an etcd that is full of unused space, even after Ctrl-C", async () => {
     const start = Date.now();
-    while ((await etcd()).sizeBytes < QUOTA * 0.9) await add();
+    await fill();
     await remove();
-    // The next compaction of Kubernetes needs space itself.
-    await waitUntil("etcd to be full", 900, async () => (await etcd()).alarms.includes("NOSPACE") || undefined);
+    const [name = ""] = CONTROL_PLANES;
+    const [address = ""] = Object.values(await getNodeAddresses(run.project.cloud, [name]));
+    const serverId = (await listServers(run.project.cloud)).get(name)?.id ?? "";
+    await compactEtcd(client, { serverId, address }, run.project.directory);
     await note("large objects are created and deleted", start);
 
     const { code, text } = await command("status");
@@ -154,6 +157,7 @@ describe("a full etcd is reported and defragmented", () => {
     expect(begun.killed).toBe(true);
     // Again, after Ctrl-C.
     await defragmented(0, "etcd accepts changes again");
+    expect((await etcd()).sizeBytes).toBeLessThan(QUOTA / 2);
     await add();
   });
 
