@@ -49,6 +49,8 @@ test.each([
   ["Router already has a port on subnet 5b0c", true],
   ["as that fixed IP already has a floating IP on external network 5b0c.", true],
   ["Port 5b0c is still in use.", true],
+  ["Invalid volume: volume 5b0c is already attached to instances: 77aa", true],
+  ["Invalid volume: volume 5b0c already attached", true],
   ["Quota exceeded for resources: ['port'].", false],
 ])("an apply that OpenStack answers with %s advises npm run adopt: %s", (answer, advises) => {
   const diagnostic = { severity: "error", summary: `Error creating a resource: ${answer}`, detail: "" } as const;
@@ -56,6 +58,7 @@ test.each([
   const text = explainTofuFailure(result, { name: "apply", directory: ".", isApplying: true });
   expect(text.includes("npm run adopt")).toBe(advises);
   expect(text.includes("it continues where it stopped")).toBe(!advises);
+  expect(text.includes("openstack.forceDelete")).toBe(answer.includes("still in use"));
 });
 
 test("commands in OpenTofu's advice name the stack's directory", () => {

@@ -15,7 +15,8 @@ const LAST_LINES = 15;
 const INVALID_CONFIG = /^error: the machine config of \S+ is not valid/;
 /** Answers of Designate, Neutron and Nova to a request that has succeeded before. */
 const CONFLICT =
-  /Duplicate RecordSet|already exists|already has a (floating IP|port on subnet)|Port \S+ is still in use/;
+  /Duplicate RecordSet|already exists|already has a (floating IP|port on subnet)|Port \S+ is still in use|volume \S+ (is )?already attached/;
+const USED_PORT = /Port ([\w-]+) is still in use/;
 const PROTECTED = /\.protected_unless_var_protect_is_false\["(.*?)"\]/;
 
 const listDiagnostics = ({ events }: TofuResult, severity: string): readonly Diagnostic[] =>
@@ -101,9 +102,18 @@ function findRemedy(errors: readonly Diagnostic[], { name, directory, isApplying
     return [`If no other apply is running: tofu -chdir=${shellQuote(directory)} force-unlock ${lock}`];
   // Another apply would fork the state; OpenTofu has said what to do.
   if (!isApplying || text.includes("errored.tfstate")) return [];
-  if (name === "apply" && CONFLICT.test(text))
-    return [
-      "If an earlier apply was interrupted, run npm run adopt. Otherwise remove what is in the way. Then apply again.",
-    ];
+  if (name === "apply" && CONFLICT.test(text)) return explainConflict(text);
   return [`Correct this, and run the ${name} again: it continues where it stopped.`];
+}
+
+function explainConflict(text: string): readonly string[] {
+  const adopt =
+    "If an earlier apply was interrupted, run npm run adopt. Otherwise remove what is in the way. Then apply again.";
+  const [, port] = USED_PORT.exec(text) ?? [];
+  if (port === undefined) return [adopt];
+  return [
+    adopt,
+    `'openstack port show ${port} -c device_id' prints the ID of the port's server. If that server is SOFT_DELETED, your cloud keeps deleted servers: ` +
+      "run 'openstack server delete --force ID', and set openstack.forceDelete: true for later replacements.",
+  ];
 }
