@@ -27,21 +27,24 @@ export function reaches(address: string, port: number, from?: string): Promise<b
   });
 }
 
+/** Name of the network namespace of a server's machine. */
+export const getNamespace = (serverId: string): string => `lab-${serverId.slice(0, 8)}`;
+
 /** Whether a server of the cloud can make a TCP connection; as a program of its own, since Cilium looks at its cgroup. */
 export const serverReaches = (serverId: string, address: string, port: number): boolean =>
-  namespaceReaches(`lab-${serverId.slice(0, 8)}`, address, port, `/sys/fs/cgroup/unified/lab-hv/${serverId}`);
+  namespaceReaches(getNamespace(serverId), address, port, `/sys/fs/cgroup/unified/lab-hv/${serverId}`);
 
 /** Whether somebody behind a router, who is in no group and no list, can make a TCP connection into its network. */
 export const routerReaches = (routerId: string, address: string, port: number): boolean =>
   namespaceReaches(`lab-r-${routerId.slice(0, 8)}`, address, port);
 
 /** Whether the machine of a server is there; Nova says that a server is off, or gone, before it is. */
-export const isMachineRunning = (serverId: string): boolean => existsSync(`/run/netns/lab-${serverId.slice(0, 8)}`);
+export const isMachineRunning = (serverId: string): boolean => existsSync(`/run/netns/${getNamespace(serverId)}`);
 
 /** Whether the machine of a server has an address at one of its interfaces now. */
 export const hasAddress = (serverId: string, address: string): boolean =>
   isMachineRunning(serverId) &&
-  spawnSync("ip", ["-n", `lab-${serverId.slice(0, 8)}`, "-o", "address", "show", "to", address]).stdout.length > 0;
+  spawnSync("ip", ["-n", getNamespace(serverId), "-o", "address", "show", "to", address]).stdout.length > 0;
 
 /** From a network namespace of the lab, where nothing is installed. */
 function namespaceReaches(namespace: string, address: string, port: number, cgroup = ""): boolean {

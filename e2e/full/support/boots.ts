@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { CLUSTER, CONTROL_PLANES, NODES } from "../../lab/cluster";
 import { getLabDirectory } from "../../lab/directory";
 import type { LabProject } from "../../lab/project";
+import { getNamespace } from "../../lab/reach";
 import * as neutron from "../../support/neutron";
 import { listServers } from "../../support/nova";
 
@@ -26,7 +27,7 @@ export class BootWatch {
     this.ids = ids;
     this.before = this.boots();
     // From the load balancer, which may ask them.
-    const namespace = `lab-${(ids.get(`${CLUSTER}-lb`) ?? "").slice(0, 8)}`;
+    const namespace = getNamespace(ids.get(`${CLUSTER}-lb`) ?? "");
     this.prober = spawn("ip", ["netns", "exec", namespace, "bash", "-c", PROBE_SCRIPT, "look", ...addresses], {
       stdio: ["ignore", "pipe", "ignore"],
     });

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
+import { getNamespace } from "../../lab/reach";
 import type { ClusterClient } from "../../support/kubernetes";
 
 /** Options of curl, and the files of a control plane that they need. */
@@ -29,7 +30,7 @@ export async function compactEtcd(
   const request = [0x08, ...encodeVarint(revision), 0x10, 1];
   const url = `https://${address}:2379/etcdserverpb.KV/Compact`;
   const call = [...curl, "--header", "content-type: application/grpc", "--data-binary", "@-", url];
-  const response = execFileSync("ip", ["netns", "exec", `lab-${serverId.slice(0, 8)}`, ...call], {
+  const response = execFileSync("ip", ["netns", "exec", getNamespace(serverId), ...call], {
     input: Buffer.from([0, 0, 0, 0, request.length, ...request]),
   });
   // A gRPC call that fails has no message.
