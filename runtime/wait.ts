@@ -23,7 +23,8 @@ export const clock = {
   },
 };
 
-const SECONDS_BETWEEN_PROBES = 2;
+/** Pause between two probes of a wait. */
+export const SECONDS_BETWEEN_PROBES = 2;
 const SECONDS_BETWEEN_LINES = 10;
 
 /**

@@ -1,11 +1,14 @@
+import { execFileSync } from "node:child_process";
 import type { ClusterFile } from "../../constructs/config/cluster";
 import { NEW_CLUSTERS } from "../../constructs/config/releases";
 import { buildImageConfig, CLUSTER } from "../lab/cluster";
 import { offerInstaller } from "../lab/installers";
+import { getNamespace } from "../lab/reach";
 import { destroyAndExpectEmpty, useRun } from "../lab/run";
 import { type ClusterClient, isReady } from "../support/kubernetes";
+import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
-import { type Applied, expectApply } from "./support/apply";
+import { type Applied, apply, expectApply, listErrors } from "./support/apply";
 import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
 
@@ -14,6 +17,10 @@ const WORKERS = Array.from({ length: 12 }, (_, index) => `${CLUSTER}-general-${i
 /** Another schematic is another Talos to install, and workers may have one of their own: the control plane stays as it is. */
 const SCHEMATIC = { extensions: ["siderolabs/util-linux-tools"], kernelArgs: [] };
 const AT_ONCE = 4;
+
+const SYSCTL = { machine: { sysctls: { "vm.max_map_count": "262144" } } };
+/** Rules of nftables with which a node loses the Kubernetes API, while its Talos still answers. */
+const CUT_OFF = "table inet cut { chain out { type filter hook output priority 0; tcp dport 6443 drop; }; }";
 
 describe("a Service stays available while twelve workers are upgraded", () => {
   const scenario = createScenario();
@@ -53,6 +60,36 @@ describe("a Service stays available while twelve workers are upgraded", () => {
     rows.push([AT_ONCE, `${applied.seconds}s`, most, `${failed.length} of ${after.calls - before.calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n`);
     expect([nodes.sort(), most, failed]).toEqual([[...WORKERS].sort(), AT_ONCE, []]);
+    expect([...(await client.nodes()).values()].filter((node) => !isReady(node))).toEqual([]);
+    await run.first.expectNoDiff();
+  });
+
+  step("a rollout stops at a worker that loses the API during its change, although it is still Ready", async () => {
+    const [first = "", second = ""] = WORKERS;
+    const namespace = getNamespace((await listServers(run.project.cloud)).get(second)?.id ?? "");
+    const nft = (rules: string) => execFileSync("ip", ["netns", "exec", namespace, "nft", rules]);
+    await run.first.synth({
+      ...file,
+      workers: { general: { ...file.workers?.["general"], maxUnavailable: 1 } },
+      patches: { ...file.patches, worker: [SYSCTL] },
+      timeouts: { ...file.timeouts, nodesReady: 90 },
+    } as ClusterFile);
+    const applied = await apply(run.project, run.first, [], ({ text }) => {
+      if (text.includes(`(local-exec): ${second} is changed now`)) nft(CUT_OFF);
+    });
+    nft("delete table inet cut");
+    expect([applied.code, parseChangedNodes(applied).nodes, listErrors(applied)]).toEqual([
+      1,
+      [first, second],
+      [expect.stringContaining(`${second} is not healthy after 90s`)],
+    ]);
+    expect(applied.text).toContain(`have sent no new heartbeat, among them ${second}`);
+  });
+
+  step("once that worker reaches the API again, the next apply reverts the change", async () => {
+    await run.first.synth(file);
+    const { nodes } = parseChangedNodes(await expectApply(run.project, run.first));
+    expect(nodes.sort()).toEqual(WORKERS.slice(0, 2));
     expect([...(await client.nodes()).values()].filter((node) => !isReady(node))).toEqual([]);
     await run.first.expectNoDiff();
   });

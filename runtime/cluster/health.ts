@@ -1,5 +1,5 @@
 import { type Check, checkAll, no, OK, ok, type Result } from "../result";
-import { clock } from "../wait";
+import { clock, SECONDS_BETWEEN_PROBES } from "../wait";
 import type { Cluster } from "./cluster";
 import { findCondition, type KubernetesNode, type KubernetesObject, type Pod, reportsReady } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
@@ -87,8 +87,10 @@ interface NodeLease extends KubernetesObject {
  * https://kubernetes.io/docs/reference/node/node-status/#heartbeats
  */
 export async function watchHeartbeats(cluster: Cluster, nodes: readonly ClusterNode[]): Promise<() => Promise<Check>> {
+  // A list of all Leases for each node would make a rollout quadratic.
+  const selector = nodes.length === 1 ? nodes.flatMap(({ name }) => ["--field-selector", `metadata.name=${name}`]) : [];
   const readRenewals = async (): Promise<Result<ReadonlyMap<string, string | undefined>>> => {
-    const leases = await cluster.kubernetes.list<NodeLease>(["leases", "--namespace", "kube-node-lease"]);
+    const leases = await cluster.kubernetes.list<NodeLease>(["leases", "--namespace", "kube-node-lease", ...selector]);
     return leases.ok ? ok(new Map(leases.value.map(({ metadata, spec }) => [metadata.name, spec.renewTime]))) : leases;
   };
   const first = await readRenewals();
@@ -177,7 +179,22 @@ export const isHealthy = (cluster: Cluster, node: ClusterNode, expected: HealthE
 /** Seconds between two checks of a node that has to stay healthy. */
 const CHECK_INTERVAL = 10;
 
-/** Checks again and again for so many seconds, since a crashing pod is Ready for a moment after each start. */
+/** Seconds to wait for a heartbeat. A kubelet sends one every 10 seconds. */
+const HEARTBEAT_TIMEOUT = 20;
+
+/** Check that a node still reaches the API. It logs nothing, since every node of a rollout has this wait. */
+async function sendsHeartbeat(cluster: Cluster, node: ClusterNode): Promise<Check> {
+  const hasRenewed = await watchHeartbeats(cluster, [node]);
+  for (const start = clock.now(); ; await clock.sleep(SECONDS_BETWEEN_PROBES)) {
+    const renewed = await hasRenewed();
+    if (renewed.ok || clock.now() - start >= HEARTBEAT_TIMEOUT) return renewed;
+  }
+}
+
+/**
+ * Checks again and again for so many seconds, since a crashing pod is Ready for a moment after each start. A heartbeat must follow:
+ * Kubernetes keeps the last report of a node that is cut off, and of its pods.
+ */
 export async function staysHealthy(
   cluster: Cluster,
   node: ClusterNode,
@@ -186,7 +203,8 @@ export async function staysHealthy(
 ): Promise<Check> {
   for (let passed = 0; ; passed += CHECK_INTERVAL) {
     const healthy = await isHealthy(cluster, node, expected);
-    if (!healthy.ok || passed >= seconds) return healthy;
+    if (!healthy.ok) return healthy;
+    if (passed >= seconds) return await sendsHeartbeat(cluster, node);
     await clock.sleep(CHECK_INTERVAL);
   }
 }

@@ -221,6 +221,35 @@ describe("a change that breaks nodes", () => {
     ]);
   });
 
+  /** From its change on, w-1 does not renew its Lease for so many seconds. Kubernetes misses it after 50. */
+  const cutOffSecondWorker = (seconds: number) => {
+    const lease = JSON.stringify({ items: [{ metadata: { name: "w-1" }, spec: { renewTime: "before" } }] });
+    let isCutOff = false;
+    cluster.rendered = CHANGED;
+    cluster.answers.push(["kube-node-lease", () => (isCutOff ? lease : undefined)]);
+    return trackTouchedNodes(cluster, (node) => {
+      if (node.name !== "w-1") return;
+      isCutOff = true;
+      cluster.later(seconds, () => (isCutOff = false));
+      if (seconds > 50) cluster.later(50, () => (node.ready = ["Unknown"]));
+    });
+  };
+
+  test.each([[["w-0", "w-1"]], [WORKERS]])(
+    "a rollout to %j stops at the second worker if it loses the API and is still reported as Ready",
+    async (only) => {
+      const touched = cutOffSecondWorker(100_000);
+      const { failure, output } = await runRollout(cluster, { only });
+      expect([failure, touched]).toEqual([expect.stringMatching(/^w-1 is not healthy/), ["w-0", "w-1"]]);
+      expect(output).toContain("have sent no new heartbeat, among them w-1");
+    },
+  );
+
+  test("a rollout continues once a worker that has lost the API sends a heartbeat again", async () => {
+    const touched = cutOffSecondWorker(45);
+    expect([(await runRollout(cluster, { only: WORKERS })).failure, touched]).toEqual([undefined, WORKERS]);
+  });
+
   test("a node that becomes unhealthy after its change has finished fails the apply and is locked again", async () => {
     cluster.rendered = CHANGED;
     cluster.node("w-0").agent = "runs";
