@@ -185,9 +185,11 @@ const HEARTBEAT_TIMEOUT = 20;
 /** Check that a node still reaches the API. It logs nothing, since every node of a rollout has this wait. */
 async function sendsHeartbeat(cluster: Cluster, node: ClusterNode): Promise<Check> {
   const hasRenewed = await watchHeartbeats(cluster, [node]);
-  for (const start = clock.now(); ; await clock.sleep(SECONDS_BETWEEN_PROBES)) {
+  const start = clock.now();
+  for (;;) {
     const renewed = await hasRenewed();
     if (renewed.ok || clock.now() - start >= HEARTBEAT_TIMEOUT) return renewed;
+    await clock.sleep(SECONDS_BETWEEN_PROBES);
   }
 }
 
