@@ -51,6 +51,10 @@ test.each([
   ["Port 5b0c is still in use.", true],
   ["Invalid volume: volume 5b0c is already attached to instances: 77aa", true],
   ["Invalid volume: volume 5b0c already attached", true],
+  ["IP address 10.77.0.60 already allocated in subnet 5b0c", true],
+  ["Another Listener on this Load Balancer is already using protocol TCP and protocol_port 6443", true],
+  ["This listener already has a default pool", true],
+  ["This pool already has a health monitor", true],
   ["Quota exceeded for resources: ['port'].", false],
 ])("an apply that OpenStack answers with %s advises npm run adopt: %s", (answer, advises) => {
   const diagnostic = { severity: "error", summary: `Error creating a resource: ${answer}`, detail: "" } as const;

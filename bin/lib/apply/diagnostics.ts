@@ -13,10 +13,15 @@ export interface FailedCommand {
 
 const LAST_LINES = 15;
 const INVALID_CONFIG = /^error: the machine config of \S+ is not valid/;
-/** Answers of Designate, Neutron and Nova to a request that has succeeded before. */
-const CONFLICT =
-  /Duplicate RecordSet|already exists|already has a (floating IP|port on subnet)|Port \S+ is still in use|volume \S+ (is )?already attached/;
 const USED_PORT = /Port ([\w-]+) is still in use/;
+/** Answers of Designate, Neutron, Nova and Octavia to a request that has succeeded before. */
+const CONFLICTS = [
+  /Duplicate RecordSet/,
+  /already exists|already has a (floating IP|port on subnet)|already allocated in subnet/,
+  USED_PORT,
+  /volume \S+ (is )?already attached/,
+  /is already using protocol|already has a (default pool|health monitor)/,
+];
 const PROTECTED = /\.protected_unless_var_protect_is_false\["(.*?)"\]/;
 
 const listDiagnostics = ({ events }: TofuResult, severity: string): readonly Diagnostic[] =>
@@ -102,7 +107,7 @@ function findRemedy(errors: readonly Diagnostic[], { name, directory, isApplying
     return [`If no other apply is running: tofu -chdir=${shellQuote(directory)} force-unlock ${lock}`];
   // Another apply would fork the state; OpenTofu has said what to do.
   if (!isApplying || text.includes("errored.tfstate")) return [];
-  if (name === "apply" && CONFLICT.test(text)) return explainConflict(text);
+  if (name === "apply" && CONFLICTS.some((conflict) => conflict.test(text))) return explainConflict(text);
   return [`Correct this, and run the ${name} again: it continues where it stopped.`];
 }
 
