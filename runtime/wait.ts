@@ -23,14 +23,25 @@ export const clock = {
   },
 };
 
-/** Pause between two probes of a wait. */
-export const SECONDS_BETWEEN_PROBES = 2;
+const SECONDS_BETWEEN_PROBES = 2;
 const SECONDS_BETWEEN_LINES = 10;
 
-/**
- * Repeats a check until it succeeds or the time limit is reached. Prints the reason for waiting every 10 seconds, and nothing if
- * the first check succeeds.
- */
+/** Repeats a check until it succeeds or the time limit is reached. Calls `onWait` before each pause. */
+export async function poll<T>(
+  timeoutSeconds: number,
+  probe: () => Promise<Result<T>>,
+  onWait?: (reason: string) => void,
+): Promise<Result<T>> {
+  const start = clock.now();
+  for (;;) {
+    const result = await probe();
+    if (result.ok || Math.floor(clock.now() - start) >= timeoutSeconds) return result;
+    onWait?.(result.reason);
+    await clock.sleep(SECONDS_BETWEEN_PROBES);
+  }
+}
+
+/** Polls, and prints the reason for waiting every 10 seconds; prints nothing if the first check succeeds. */
 export async function waitFor<T>(
   timeoutSeconds: number,
   what: string,
@@ -38,17 +49,15 @@ export async function waitFor<T>(
 ): Promise<Result<T>> {
   const start = clock.now();
   const getElapsed = () => Math.floor(clock.now() - start);
-  for (let lastLoggedAt = -SECONDS_BETWEEN_LINES; ;) {
-    const result = await probe();
-    if (result.ok && lastLoggedAt >= 0) log.info(`${what}: done after ${getElapsed()}s`);
-    if (result.ok || getElapsed() >= timeoutSeconds) return result;
-    if (getElapsed() - lastLoggedAt >= SECONDS_BETWEEN_LINES) {
-      lastLoggedAt = getElapsed();
-      const limit = timeoutSeconds === Infinity ? "" : ` of at most ${timeoutSeconds}s`;
-      log.info(`waiting for ${what}: ${lastLoggedAt}s${limit} (${result.reason})`);
-    }
-    await clock.sleep(SECONDS_BETWEEN_PROBES);
-  }
+  const limit = timeoutSeconds === Infinity ? "" : ` of at most ${timeoutSeconds}s`;
+  let lastLoggedAt = -SECONDS_BETWEEN_LINES;
+  const result = await poll(timeoutSeconds, probe, (reason) => {
+    if (getElapsed() - lastLoggedAt < SECONDS_BETWEEN_LINES) return;
+    lastLoggedAt = getElapsed();
+    log.info(`waiting for ${what}: ${lastLoggedAt}s${limit} (${reason})`);
+  });
+  if (result.ok && lastLoggedAt >= 0) log.info(`${what}: done after ${getElapsed()}s`);
+  return result;
 }
 
 /** Asks up to three times, since a busy or new API server may not answer at first. */

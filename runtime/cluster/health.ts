@@ -1,5 +1,5 @@
 import { type Check, checkAll, no, OK, ok, type Result } from "../result";
-import { clock, SECONDS_BETWEEN_PROBES } from "../wait";
+import { clock, poll } from "../wait";
 import type { Cluster } from "./cluster";
 import { findCondition, type KubernetesNode, type KubernetesObject, type Pod, reportsReady } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
@@ -182,17 +182,6 @@ const CHECK_INTERVAL = 10;
 /** Seconds to wait for a heartbeat. A kubelet sends one every 10 seconds. */
 const HEARTBEAT_TIMEOUT = 20;
 
-/** Check that a node still reaches the API. It logs nothing, since every node of a rollout has this wait. */
-async function sendsHeartbeat(cluster: Cluster, node: ClusterNode): Promise<Check> {
-  const hasRenewed = await watchHeartbeats(cluster, [node]);
-  const start = clock.now();
-  for (;;) {
-    const renewed = await hasRenewed();
-    if (renewed.ok || clock.now() - start >= HEARTBEAT_TIMEOUT) return renewed;
-    await clock.sleep(SECONDS_BETWEEN_PROBES);
-  }
-}
-
 /**
  * Checks again and again for so many seconds, since a crashing pod is Ready for a moment after each start. A heartbeat must follow:
  * Kubernetes keeps the last report of a node that is cut off, and of its pods.
@@ -206,7 +195,8 @@ export async function staysHealthy(
   for (let passed = 0; ; passed += CHECK_INTERVAL) {
     const healthy = await isHealthy(cluster, node, expected);
     if (!healthy.ok) return healthy;
-    if (passed >= seconds) return await sendsHeartbeat(cluster, node);
+    // Silent, since every node of a rollout has this wait.
+    if (passed >= seconds) return await poll(HEARTBEAT_TIMEOUT, await watchHeartbeats(cluster, [node]));
     await clock.sleep(CHECK_INTERVAL);
   }
 }
