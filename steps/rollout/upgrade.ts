@@ -213,6 +213,7 @@ export async function upgradeTalos(rollout: Rollout, change: NodeChange, install
       `${name} runs Talos ${describeRelease(running)} after its upgrade by ${installer}: Talos rolls back by itself if a boot fails. No other node is touched; see the node's console, and revert the change`,
     );
   }
+  // The end of the change checks this again, but a node that fails here must get no new config, and needs a rollback.
   unwrap(
     await waitFor(timeoutSeconds, `${name} to be healthy with Talos ${running.version}`, () =>
       staysHealthy(cluster, node, expected),
