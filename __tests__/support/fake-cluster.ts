@@ -38,6 +38,8 @@ export interface FakeNode {
   readonly unmounted: Record<string, string>;
   /** Condition Ready of Kubernetes, with its message; undefined if the node is not registered. */
   ready: readonly [status: string, message?: string] | undefined;
+  /** Time in its Lease, if it has stopped renewing that. */
+  lastHeartbeat?: string | undefined;
   unschedulable: boolean;
   readonly taints: readonly string[];
   readonly labels: Record<string, string>;

@@ -147,8 +147,13 @@ function get(cluster: AnyCluster, args: readonly string[], kind: string, name: s
   }
   if (args.includes("kube-node-lease")) {
     const registered = cluster.nodes.filter(({ ready }) => ready !== undefined);
-    const spec = { renewTime: String(cluster.version++) };
-    return toJsonLine({ items: registered.map(({ name }) => ({ metadata: { name }, spec })) });
+    const now = String(cluster.version++);
+    return toJsonLine({
+      items: registered.map(({ name, lastHeartbeat = now }) => ({
+        metadata: { name },
+        spec: { renewTime: lastHeartbeat },
+      })),
+    });
   }
   if (args.some((word) => word.startsWith("k8s-app in (flannel,"))) {
     const hosts = cluster.nodes.filter(({ agent, ready }) => agent !== undefined && ready !== undefined);

@@ -12,6 +12,7 @@ import { type Applied, apply, expectApply, listErrors } from "./support/apply";
 import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
 
+const CONTROL_PLANE = `${CLUSTER}-control-plane-0`;
 const WORKERS = Array.from({ length: 12 }, (_, index) => `${CLUSTER}-general-${index}`);
 
 /** Another schematic is another Talos to install, and workers may have one of their own: the control plane stays as it is. */
@@ -31,6 +32,12 @@ describe("a Service stays available while twelve workers are upgraded", () => {
   let client: ClusterClient;
   let service: ProbedService;
 
+  /** Returns a function that runs nftables on a node's machine. */
+  const reachFirewall = async (name: string) => {
+    const namespace = getNamespace((await listServers(run.project.cloud)).get(name)?.id ?? "");
+    return (rules: string) => execFileSync("ip", ["netns", "exec", namespace, "nft", rules]);
+  };
+
   step("a cluster of one control plane and twelve workers comes up, with a Service under constant load", async () => {
     const { general } = run.file.workers;
     file = {
@@ -43,7 +50,7 @@ describe("a Service stays available while twelve workers are upgraded", () => {
     await expectApply(run.project, run.first);
     client = run.first.client();
     service = new ProbedService(client, run.project.directory);
-    await service.start(`${CLUSTER}-control-plane-0`);
+    await service.start(CONTROL_PLANE);
   });
 
   step("twelve workers are upgraded four at a time, and no request fails", async () => {
@@ -66,8 +73,7 @@ describe("a Service stays available while twelve workers are upgraded", () => {
 
   step("a rollout stops at a worker that loses the API during its change, although it is still Ready", async () => {
     const [first = "", second = ""] = WORKERS;
-    const namespace = getNamespace((await listServers(run.project.cloud)).get(second)?.id ?? "");
-    const nft = (rules: string) => execFileSync("ip", ["netns", "exec", namespace, "nft", rules]);
+    const nft = await reachFirewall(second);
     await run.first.synth({
       ...file,
       workers: { general: { ...file.workers?.["general"], maxUnavailable: 1 } },
@@ -90,6 +96,32 @@ describe("a Service stays available while twelve workers are upgraded", () => {
     await run.first.synth(file);
     const { nodes } = parseChangedNodes(await expectApply(run.project, run.first));
     expect(nodes.sort()).toEqual(WORKERS.slice(0, 2));
+    expect([...(await client.nodes()).values()].filter((node) => !isReady(node))).toEqual([]);
+    await run.first.expectNoDiff();
+  });
+
+  step("an apply fails if an unchanged worker loses the API at the end of the control plane's change", async () => {
+    const [worker = ""] = WORKERS;
+    const nft = await reachFirewall(worker);
+    await run.first.synth({
+      ...file,
+      patches: { ...file.patches, controlPlane: [SYSCTL] },
+      timeouts: { ...file.timeouts, nodesReady: 90 },
+    });
+    const applied = await apply(run.project, run.first, [], ({ text }) => {
+      if (text.includes(`(local-exec): ${CONTROL_PLANE} has what the cluster file says`)) nft(CUT_OFF);
+    });
+    nft("delete table inet cut");
+    expect([applied.code, parseChangedNodes(applied).nodes, listErrors(applied)]).toEqual([
+      1,
+      [CONTROL_PLANE],
+      [expect.stringContaining(`not every node is still Ready after 90s: 1 of 13 not Ready, among them ${worker}`)],
+    ]);
+    expect(applied.text).toContain(`have sent no new heartbeat, among them ${worker}`);
+  });
+
+  step("once the unchanged worker reaches the API again, the same apply succeeds and changes no node", async () => {
+    expect(parseChangedNodes(await expectApply(run.project, run.first)).nodes).toEqual([]);
     expect([...(await client.nodes()).values()].filter((node) => !isReady(node))).toEqual([]);
     await run.first.expectNoDiff();
   });

@@ -1,7 +1,14 @@
 import { hasBooted } from "../../runtime/cluster/boot";
 import { Cluster, type ClusterInput } from "../../runtime/cluster/cluster";
 import { CORDONED, isForced } from "../../runtime/cluster/drain";
-import { type HealthExpectations, isHealthy, isReady, isUp, runsApiServer } from "../../runtime/cluster/health";
+import {
+  type HealthExpectations,
+  isHealthy,
+  isReady,
+  isUp,
+  runsApiServer,
+  watchHeartbeats,
+} from "../../runtime/cluster/health";
 import type { KubernetesNode } from "../../runtime/cluster/kubernetes";
 import { listChangedNodes } from "../../runtime/cluster/lease";
 import { Lock } from "../../runtime/cluster/lock";
@@ -62,7 +69,7 @@ interface NodeTask {
 /**
  * Applies the cluster file to running nodes. Compares all nodes first, and fails before any change if one of them cannot get its
  * settings. Then changes control planes one at a time, workers pool by pool, then Kubernetes, and
- * manifests last. In the end, the pod network and the add-ons must run.
+ * manifests last. In the end, the pod network and the add-ons must run, and no node may have lost the API.
  */
 export async function rollOut(input: RolloutInput): Promise<void> {
   const { timeoutSeconds, maxUnavailable, kubernetes } = input;
@@ -113,7 +120,19 @@ export async function rollOut(input: RolloutInput): Promise<void> {
   await runConcurrently(changed, CONCURRENCY, ([node, expected]) => requireStillHealthy(rollout, node, expected));
   if (kubernetes !== "") await upgradeKubernetes(rollout, kubernetes, input.kubernetesImages);
   const manifests = await syncManifests(rollout);
+  // Any of these changes may have cut off any node. One that was down before, and needed no change, is not this rollout's concern.
+  const dueNames = new Set(due.map(({ node }) => node.name));
+  const watched = cluster.nodes.filter(
+    ({ name }) => dueNames.has(name) || isReady(objects.get(name), cluster.podNetwork),
+  );
+  // Begins here, so that the heartbeats arrive during the wait for the add-ons.
+  const areStillReady = await watchHeartbeats(cluster, watched);
   if (cluster.podNetwork) await requireAddons(rollout, manifests);
+  unwrap(
+    await waitFor(timeoutSeconds, "a heartbeat of every node", areStillReady),
+    (reason) =>
+      `not every node is still Ready after ${timeoutSeconds}s: ${reason}. See 'kubectl describe node'. Repair that, or revert the change, then apply again`,
+  );
 }
 
 const buildTasks = ({ roles, patches = [], changes }: RolloutInput, { nodes }: Cluster): readonly NodeTask[] =>

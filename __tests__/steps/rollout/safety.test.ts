@@ -221,16 +221,14 @@ describe("a change that breaks nodes", () => {
     ]);
   });
 
-  /** From its change on, w-1 does not renew its Lease for so many seconds. Kubernetes misses it after 50. */
-  const cutOffSecondWorker = (seconds: number) => {
-    const lease = JSON.stringify({ items: [{ metadata: { name: "w-1" }, spec: { renewTime: "before" } }] });
-    let isCutOff = false;
+  /** From the change of `cause` on, a node does not renew its Lease for so many seconds. Kubernetes misses it after 50. */
+  const cutOff = (name: string, cause: string, seconds = 100_000) => {
+    const node = cluster.node(name);
     cluster.rendered = CHANGED;
-    cluster.answers.push(["kube-node-lease", () => (isCutOff ? lease : undefined)]);
-    return trackTouchedNodes(cluster, (node) => {
-      if (node.name !== "w-1") return;
-      isCutOff = true;
-      cluster.later(seconds, () => (isCutOff = false));
+    return trackTouchedNodes(cluster, (touched) => {
+      if (touched.name !== cause) return;
+      node.lastHeartbeat = "before";
+      cluster.later(seconds, () => (node.lastHeartbeat = undefined));
       if (seconds > 50) cluster.later(50, () => (node.ready = ["Unknown"]));
     });
   };
@@ -238,7 +236,7 @@ describe("a change that breaks nodes", () => {
   test.each([[["w-0", "w-1"]], [WORKERS]])(
     "a rollout to %j stops at the second worker if it loses the API and is still reported as Ready",
     async (only) => {
-      const touched = cutOffSecondWorker(100_000);
+      const touched = cutOff("w-1", "w-1");
       const { failure, output } = await runRollout(cluster, { only });
       expect([failure, touched]).toEqual([expect.stringMatching(/^w-1 is not healthy/), ["w-0", "w-1"]]);
       expect(output).toContain("have sent no new heartbeat, among them w-1");
@@ -246,8 +244,33 @@ describe("a change that breaks nodes", () => {
   );
 
   test("a rollout continues once a worker that has lost the API sends a heartbeat again", async () => {
-    const touched = cutOffSecondWorker(45);
+    const touched = cutOff("w-1", "w-1", 45);
     expect([(await runRollout(cluster, { only: WORKERS })).failure, touched]).toEqual([undefined, WORKERS]);
+  });
+
+  test.each([
+    ["a changed worker loses the API while the last one is changed", "w-2", WORKERS],
+    ["the change of the last control plane cuts off an unchanged worker", "cp-2", ["cp-0", "cp-1", "cp-2"]],
+  ])("a rollout fails if %s, although the worker is still reported as Ready", async (_, cause, only) => {
+    const touched = cutOff("w-0", cause);
+    const { failure, output } = await runRollout(cluster, { only });
+    expect([failure, touched]).toEqual([
+      expect.stringMatching(/^not every node is still Ready after \d+s: .* w-0\. /),
+      only,
+    ]);
+    expect(output).toContain("have sent no new heartbeat, among them w-0");
+  });
+
+  test("a rollout succeeds if a changed worker loses the API later, and then sends a heartbeat again", async () => {
+    cutOff("w-0", "w-2", 45);
+    const { failure, output } = await runRollout(cluster, { only: WORKERS });
+    expect([failure, output]).toEqual([undefined, expect.stringContaining("no new heartbeat, among them w-0")]);
+  });
+
+  test("a rollout of the control planes does not wait for a worker that was down before it began", async () => {
+    cluster.rendered = CHANGED;
+    Object.assign(cluster.node("w-0"), { ready: ["Unknown"], lastHeartbeat: "before" });
+    expect((await runRollout(cluster, { only: ["cp-0", "cp-1", "cp-2"] })).failure).toBeUndefined();
   });
 
   test("a node that becomes unhealthy after its change has finished fails the apply and is locked again", async () => {
