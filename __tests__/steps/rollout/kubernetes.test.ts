@@ -244,3 +244,11 @@ describe("an edit in Kubernetes is reset only on request", () => {
     expect((await upgrade()).failure).toBeUndefined();
   });
 });
+
+test("an upgrade of Kubernetes fails if a worker reports the new version and then sends no heartbeat", async () => {
+  cluster.node("w-0").lastHeartbeat = "before";
+  expect([(await upgrade()).failure, listVersions()]).toEqual([
+    expect.stringMatching(/^not every node is still Ready .* no new heartbeat, among them w-0\. /),
+    new Set(["v1.36.4"]),
+  ]);
+});
