@@ -158,6 +158,30 @@ test.each([
   expect(listRotations().filter((one) => one === "--talos=false")).toHaveLength(count);
 });
 
+/** From the rotation of Kubernetes' CA on, a node does not renew its Lease for so many seconds. Kubernetes misses it after 50. */
+function cutOff(name: string, seconds: number) {
+  const node = cluster.node(name);
+  cluster.operator.before = (call) => {
+    if (!call.includes("--talos=false")) return;
+    node.lastHeartbeat = "before";
+    cluster.later(seconds, () => (node.lastHeartbeat = undefined));
+    if (seconds > 50) cluster.later(50, () => (node.ready = ["Unknown"]));
+  };
+}
+
+test("rotate fails if a worker loses the Kubernetes API and is still reported as Ready", async () => {
+  cutOff("w-1", 100_000);
+  const { output, failure } = await run();
+  expect(failure).toMatch(/^the CAs are rotated, .* not Ready, among them w-1\. Resolve that/);
+  expect(output).toContain("have sent no new heartbeat, among them w-1");
+  expect(output).not.toContain("done: ");
+});
+
+test("rotate waits for a worker that returns to the Kubernetes API late", async () => {
+  cutOff("w-1", 45);
+  expect([(await run()).failure, cluster.node("w-1").lastHeartbeat]).toEqual([undefined, undefined]);
+});
+
 describe("restarting add-ons", () => {
   const READY = { observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
   const ON_NODES = { observedGeneration: 1, desiredNumberScheduled: 6, updatedNumberScheduled: 6, numberAvailable: 6 };

@@ -1,6 +1,6 @@
 /** The last phase of a rotation: most programs read the CA of the Kubernetes API only when they start. */
 import type { Cluster } from "../../../runtime/cluster/cluster";
-import { areReady, servesApi } from "../../../runtime/cluster/health";
+import { servesApi, watchHeartbeats } from "../../../runtime/cluster/health";
 import { findCondition, type KubernetesObject, type Pod } from "../../../runtime/cluster/kubernetes";
 import { formatSelector, isRolledOut, type RollingWorkload } from "../../../runtime/cluster/rolled-out";
 import { sha256 } from "../../../runtime/common/text";
@@ -75,9 +75,8 @@ export async function restartInstalled(cluster: Cluster, ca: Certificates, witho
     // A DaemonSet replaces its pods one node after the other.
     await waitOrFail("the restarted pods", areRestarted, WAIT_TIMEOUT + 60 * nodes.length);
   }
-  await waitOrFail("the cluster to stay healthy", () =>
-    checkStable(() => checkAll(serves, () => areReady(cluster, nodes), areRestarted)),
-  );
+  const areReady = await watchHeartbeats(cluster, nodes);
+  await waitOrFail("the cluster to stay healthy", () => checkStable(() => checkAll(serves, areReady, areRestarted)));
 }
 
 const waitOrFail = async <T>(
