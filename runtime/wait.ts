@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "./log";
-import { type Result, unwrap } from "./result";
+import { type Check, checkAll, type Result, unwrap } from "./result";
 
 /** Clock, replaced in tests. */
 export const clock = {
@@ -26,16 +26,15 @@ export const clock = {
 const SECONDS_BETWEEN_PROBES = 2;
 const SECONDS_BETWEEN_LINES = 10;
 
-/** Repeats a check until it succeeds or the time limit is reached. Calls `onWait` before each pause. */
-export async function poll<T>(
-  timeoutSeconds: number,
+/** Repeats a probe until it succeeds or the clock reaches `end`; then returns its last failure. Calls `onWait` before each pause. */
+export async function pollUntil<T>(
+  end: number,
   probe: () => Promise<Result<T>>,
   onWait?: (reason: string) => void,
 ): Promise<Result<T>> {
-  const start = clock.now();
   for (;;) {
     const result = await probe();
-    if (result.ok || Math.floor(clock.now() - start) >= timeoutSeconds) return result;
+    if (result.ok || clock.now() >= end) return result;
     onWait?.(result.reason);
     await clock.sleep(SECONDS_BETWEEN_PROBES);
   }
@@ -51,7 +50,7 @@ export async function waitFor<T>(
   const getElapsed = () => Math.floor(clock.now() - start);
   const limit = timeoutSeconds === Infinity ? "" : ` of at most ${timeoutSeconds}s`;
   let lastLoggedAt = -SECONDS_BETWEEN_LINES;
-  const result = await poll(timeoutSeconds, probe, (reason) => {
+  const result = await pollUntil(start + timeoutSeconds, probe, (reason) => {
     if (getElapsed() - lastLoggedAt < SECONDS_BETWEEN_LINES) return;
     lastLoggedAt = getElapsed();
     log.info(`waiting for ${what}: ${lastLoggedAt}s${limit} (${reason})`);
@@ -59,6 +58,10 @@ export async function waitFor<T>(
   if (result.ok && lastLoggedAt >= 0) log.info(`${what}: done after ${getElapsed()}s`);
   return result;
 }
+
+/** Runs a check again after a pause, since a crashing pod is Ready for a moment after each start. */
+export const checkTwice = (pauseSeconds: number, check: () => Promise<Check>): Promise<Check> =>
+  checkAll(check, () => clock.sleep(pauseSeconds).then(check));
 
 /** Asks up to three times, since a busy or new API server may not answer at first. */
 export async function retryQuery<T>(query: () => Promise<Result<T>>, isOver = () => false): Promise<Result<T>> {

@@ -6,9 +6,9 @@ import type { ClusterNode } from "../runtime/cluster/nodes";
 import { log } from "../runtime/log";
 import { parseConfigDocuments } from "../runtime/node/differences";
 import { buildUnmountSpec } from "../runtime/node/without-volumes";
-import { Failure, ok, type Result, unwrap } from "../runtime/result";
+import { Failure, no, OK, ok, type Result, unwrap } from "../runtime/result";
 import { type Instance, listStateInstances } from "../runtime/tofu";
-import { clock, waitFor } from "../runtime/wait";
+import { clock, pollUntil, waitFor } from "../runtime/wait";
 import { isBeingDestroyed } from "./destroy-marker";
 import type { RolloutSettings } from "./rollout/context";
 import { changeNode } from "./rollout/node";
@@ -80,12 +80,11 @@ export async function unmountVolumes(input: UnmountInput): Promise<void> {
 const DESTROY_MARKER_TIMEOUT = 20;
 
 async function isDestroy({ cluster, clusterMarker }: UnmountInput, timeoutSeconds: number): Promise<boolean> {
-  for (const end = clock.now() + timeoutSeconds; ;) {
+  const noted = await pollUntil(clock.now() + timeoutSeconds, async () => {
     const result = await isBeingDestroyed(cluster, clusterMarker);
-    if (result.ok && result.value) return true;
-    if (clock.now() >= end) return false;
-    await clock.sleep(2);
-  }
+    return result.ok && result.value ? OK : no("no destroy is noted");
+  });
+  return noted.ok;
 }
 
 /** IDs of the volumes that are detached from servers that stay, by node. Other nodes leave the cluster first. */

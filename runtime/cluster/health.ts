@@ -1,5 +1,5 @@
 import { type Check, checkAll, no, OK, ok, type Result } from "../result";
-import { clock, poll } from "../wait";
+import { clock, pollUntil } from "../wait";
 import type { Cluster } from "./cluster";
 import { findCondition, type KubernetesNode, type KubernetesObject, type Pod, reportsReady } from "./kubernetes";
 import { type ClusterNode, isControlPlane } from "./nodes";
@@ -195,10 +195,12 @@ export async function staysHealthy(
   for (let passed = 0; ; passed += CHECK_INTERVAL) {
     const healthy = await isHealthy(cluster, node, expected);
     if (!healthy.ok) return healthy;
-    // Silent, since every node of a rollout has this wait.
-    if (passed >= seconds) return await poll(HEARTBEAT_TIMEOUT, await watchHeartbeats(cluster, [node]));
+    if (passed >= seconds) break;
     await clock.sleep(CHECK_INTERVAL);
   }
+  const hasHeartbeat = await watchHeartbeats(cluster, [node]);
+  // Silent, since every node of a rollout has this wait.
+  return await pollUntil(clock.now() + HEARTBEAT_TIMEOUT, hasHeartbeat);
 }
 
 /**

@@ -11,8 +11,8 @@ import { CONTROL_PLANE } from "../../runtime/cluster/node-labels";
 import { formatSelector, type RollingWorkload } from "../../runtime/cluster/rolled-out";
 import { findPodProblems } from "../../runtime/cluster/workloads";
 import { log } from "../../runtime/log";
-import { type Check, checkAll, no, OK, unwrap } from "../../runtime/result";
-import { clock, waitFor } from "../../runtime/wait";
+import { type Check, no, OK, unwrap } from "../../runtime/result";
+import { checkTwice, waitFor } from "../../runtime/wait";
 import type { Rollout } from "./context";
 
 const APPROVER = "kubelet-serving-cert-approver";
@@ -37,11 +37,7 @@ export async function requireAddons({ cluster, timeoutSeconds }: Rollout, manife
   };
   const requireDeployment = (name: string, namespace = "kube-system") =>
     requireRunning(name, namespace, () => runsDeployment(cluster, namespace, name));
-  const checkAgents = () => runsAgents(cluster);
-  // A crashing pod is Ready for a moment after each start.
-  await requireRunning("the pod network", "kube-system", () =>
-    checkAll(checkAgents, () => clock.sleep(5).then(checkAgents)),
-  );
+  await requireRunning("the pod network", "kube-system", () => checkTwice(5, () => runsAgents(cluster)));
   await requireDeployment("coredns");
   // metrics-server is ready only with the kubelets' certificates, and a larger stack may install its own approver later.
   if (!manifests.includes(APPROVER)) return;

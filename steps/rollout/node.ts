@@ -10,9 +10,9 @@ import { requireVolumes } from "../../runtime/cluster/volumes";
 import { log } from "../../runtime/log";
 import type { NodeSpec } from "../../runtime/node/spec";
 import { isUnmounting } from "../../runtime/node/without-volumes";
-import { type Check, checkAll, OK, unwrap } from "../../runtime/result";
+import { type Check, OK, unwrap } from "../../runtime/result";
 import { requireOpentofu } from "../../runtime/supervisor";
-import { clock, waitFor } from "../../runtime/wait";
+import { checkTwice, clock, waitFor } from "../../runtime/wait";
 import { applyConfig, type ConfigChange, diffNode, getVolumeNames, readNodeState } from "./compare";
 import { type NodeChange, queryTalos, type Rollout } from "./context";
 import type { Pool } from "./pool";
@@ -225,8 +225,7 @@ export async function checkUnchanged(rollout: Rollout, node: ClusterNode, desire
     await confirmConfig(rollout, node, undefined, () => requireOpentofu(node.name));
   }
   const checkUp = () => isUp(cluster, node);
-  if (!(await checkUp()).ok)
-    await requireHealthy(rollout, node, () => checkAll(checkUp, () => clock.sleep(10).then(checkUp)));
+  if (!(await checkUp()).ok) await requireHealthy(rollout, node, () => checkTwice(10, checkUp));
   // The apply that changed the config may have been killed before this step.
   await cleanUpManifests(rollout, node);
   await requireVolumes(cluster, node, getVolumeNames(desired), timeoutSeconds);

@@ -1,7 +1,7 @@
 import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import type { Kubernetes, KubernetesNode } from "../../../runtime/cluster/kubernetes";
 import { getMessage } from "../../../runtime/result";
-import { retryQuery } from "../../../runtime/wait";
+import { pollUntil, retryQuery } from "../../../runtime/wait";
 import { formatList } from "../cli/format";
 import {
   type CheckResult,
@@ -11,7 +11,7 @@ import {
   formatCheckTable,
 } from "../cluster/checks";
 import { checkLoadBalancers } from "./load-balancers";
-import { cleanUpOnSignal, pollUntil, TestNamespace } from "./namespace";
+import { cleanUpOnSignal, TestNamespace } from "./namespace";
 import { checkNetwork } from "./network";
 import { buildNodeObjects, waitForNodePods } from "./pods";
 import type { Targets } from "./targets";

@@ -5,11 +5,11 @@ import { type AddressPool, findFloatingIp, POOLS } from "../../../runtime/cluste
 import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
 import { send } from "../../../runtime/http";
 import { err, getMessage, ok, type Result } from "../../../runtime/result";
-import { clock } from "../../../runtime/wait";
+import { clock, pollUntil } from "../../../runtime/wait";
 import { formatList } from "../cli/format";
 import { listAllowedNetworks } from "../cluster/admitted";
 import { type CheckResult, createAttentionResult, createResult } from "../cluster/checks";
-import { pollUntil, type TestNamespace } from "./namespace";
+import type { TestNamespace } from "./namespace";
 import { LABELS, PORT } from "./pods";
 
 /** Seconds until a controller has begun to work on a Service, and until an address answers. */

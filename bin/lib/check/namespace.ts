@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { constants } from "node:os";
 import type { Kubernetes, KubernetesObject } from "../../../runtime/cluster/kubernetes";
 import { err, OK, ok, type Result, type Status } from "../../../runtime/result";
-import { clock, retryQuery } from "../../../runtime/wait";
+import { clock, pollUntil, retryQuery } from "../../../runtime/wait";
 
 const LABEL = "talos-openstack/check";
 
@@ -22,15 +22,6 @@ interface Volume extends KubernetesObject {
     readonly persistentVolumeReclaimPolicy?: string;
     readonly claimRef?: { readonly namespace: string };
   };
-}
-
-/** Repeats a probe until it succeeds or the clock reaches `end`; then returns its last failure. */
-export async function pollUntil<T>(end: number, probe: () => Promise<Result<T>>): Promise<Result<T>> {
-  for (;;) {
-    const result = await probe();
-    if (result.ok || clock.now() >= end) return result;
-    await clock.sleep(2);
-  }
 }
 
 /** A namespace with everything that one check creates. */

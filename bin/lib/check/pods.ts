@@ -7,9 +7,10 @@ import {
   reportsReady,
 } from "../../../runtime/cluster/kubernetes";
 import { err, ok } from "../../../runtime/result";
+import { pollUntil } from "../../../runtime/wait";
 import { formatList } from "../cli/format";
 import { type CheckResult, createAttentionResult, createResult, type Problem } from "../cluster/checks";
-import { pollUntil, type TestNamespace } from "./namespace";
+import type { TestNamespace } from "./namespace";
 
 /** Fields of a Pod that a check reads. */
 export interface TestPod extends KubernetesObject {

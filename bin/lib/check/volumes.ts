@@ -2,10 +2,10 @@ import type { ResolvedClusterConfig } from "../../../constructs/config/cluster";
 import { listPools } from "../../../constructs/config/nodes";
 import type { KubernetesObject } from "../../../runtime/cluster/kubernetes";
 import { err, ok, type Result } from "../../../runtime/result";
-import { retryQuery } from "../../../runtime/wait";
+import { pollUntil, retryQuery } from "../../../runtime/wait";
 import { formatList } from "../cli/format";
 import { type CheckResult, createAttentionResult, createResult } from "../cluster/checks";
-import { pollUntil, type TestNamespace } from "./namespace";
+import type { TestNamespace } from "./namespace";
 import { buildPodSpec, explainPodFailure, type TestPod } from "./pods";
 
 const DEFAULT = "storageclass.kubernetes.io/is-default-class";

@@ -6,7 +6,7 @@ import { formatSelector, isRolledOut, type RollingWorkload } from "../../../runt
 import { sha256 } from "../../../runtime/common/text";
 import { log } from "../../../runtime/log";
 import { type Check, checkAll, no, OK, type Result, unwrap } from "../../../runtime/result";
-import { clock, waitFor } from "../../../runtime/wait";
+import { checkTwice, waitFor } from "../../../runtime/wait";
 
 /** Add-ons that a cluster file can do without; workloads with their names then belong to the user. */
 export type Addon = "flannel" | "cilium" | "metrics-server" | "approver";
@@ -36,7 +36,7 @@ const OTHERS: readonly Workload[] = [
 /** Annotation of pods with a hash of the CA. Unlike `kubectl rollout restart`, setting it again restarts nothing. */
 const CA_ANNOTATION = "talos-openstack/ca";
 
-/** Time limit in seconds of each wait, and how long a check must stay true: a crashing pod is Ready for a moment after each start. */
+/** Time limit in seconds of each wait, and how long a check must stay true. */
 const [WAIT_TIMEOUT, STABLE_SECONDS] = [600, 15];
 
 /** Certificates of the Kubernetes API's CA before and after the rotation, as PEM. */
@@ -52,7 +52,7 @@ const describeWorkload = ([kind, namespace, name]: Workload) => `${kind} ${names
 export async function restartInstalled(cluster: Cluster, ca: Certificates, without: readonly Addon[]): Promise<void> {
   const { kubernetes, controlPlanes, nodes } = cluster;
   const serves = () => servesApi(cluster, controlPlanes);
-  await waitOrFail("the Kubernetes API", () => checkStable(serves));
+  await waitOrFail("the Kubernetes API", () => checkTwice(STABLE_SECONDS, serves));
   const patch = JSON.stringify({
     spec: { template: { metadata: { annotations: { [CA_ANNOTATION]: sha256(ca.now) } } } },
   });
@@ -76,7 +76,9 @@ export async function restartInstalled(cluster: Cluster, ca: Certificates, witho
     await waitOrFail("the restarted pods", areRestarted, WAIT_TIMEOUT + 60 * nodes.length);
   }
   const areReady = await watchHeartbeats(cluster, nodes);
-  await waitOrFail("the cluster to stay healthy", () => checkStable(() => checkAll(serves, areReady, areRestarted)));
+  await waitOrFail("the cluster to stay healthy", () =>
+    checkTwice(STABLE_SECONDS, () => checkAll(serves, areReady, areRestarted)),
+  );
 }
 
 const waitOrFail = async <T>(
@@ -89,12 +91,6 @@ const waitOrFail = async <T>(
     (reason) =>
       `the CAs are rotated, but the wait for ${what} timed out after ${timeoutSeconds}s: ${reason}. Resolve that, then run this again: it resumes here, and does not rotate again`,
   );
-
-const checkStable = (check: () => Promise<Check>): Promise<Check> =>
-  checkAll(check, async () => {
-    await clock.sleep(STABLE_SECONDS);
-    return await check();
-  });
 
 /** False if the cluster does not have this workload, or no node takes any of its pods, as when every pool has a taint. */
 async function isRunning({ kubernetes }: Cluster, one: Workload): Promise<boolean> {
