@@ -28,6 +28,7 @@ export const MUTATIONS: Readonly<Record<string, Readonly<Record<string, readonly
   },
   HEAD: {
     "no-boot-check": [{ file: "runtime/cluster/boot.ts", from: 'stage === "running"', to: "true" }],
+    "no-heartbeat-check": [{ file: "runtime/cluster/health.ts", from: "waiting.at(-1)", to: "undefined" }],
     "no-drain": [
       { file: "runtime/cluster/drain.ts", from: "if (await listOrFail(", to: "if (false && await listOrFail(" },
     ],

@@ -196,11 +196,12 @@ export class Promises {
     }
   }
 
-  #isUp({ isDown, services, ready, agent, isApiBroken, unmounted }: FakeNode): boolean {
+  #isUp({ isDown, services, ready, lastHeartbeat, agent, isApiBroken, unmounted }: FakeNode): boolean {
     return (
       !isDown &&
       services["kubelet"] === HEALTHY_SERVICE &&
       ready?.[0] === "True" &&
+      lastHeartbeat === undefined &&
       agent !== "crashes" &&
       !isApiBroken &&
       !("data" in unmounted)
@@ -211,6 +212,7 @@ export class Promises {
   #isHarmed(node: FakeNode): boolean {
     const { breaks } = findHarm(this.#edits, node.release[0], node.config) ?? {};
     if (breaks === "data volume") return "data" in node.unmounted;
+    if (breaks === "heartbeat") return node.machineType === "worker";
     if (breaks === "boot") return EXTENSION in node.services;
     return breaks !== undefined && (breaks !== "API server" || node.machineType === "controlplane");
   }

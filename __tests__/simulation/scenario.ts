@@ -2,7 +2,7 @@ import { Random } from "./random";
 
 /** What a bad change does to each node that gets it. */
 export interface Harm {
-  readonly breaks: "kubelet" | "pod network" | "API server" | "data volume" | "boot";
+  readonly breaks: "kubelet" | "pod network" | "API server" | "data volume" | "boot" | "heartbeat";
   readonly after: number;
 }
 
@@ -99,7 +99,7 @@ function drawEdits(random: Random, pools: Scenario["pools"]): readonly Edit[] {
       ? {}
       : {
           harm: {
-            breaks: random.pick(["kubelet", "pod network", "API server", "data volume", "boot"]),
+            breaks: random.pick(["kubelet", "pod network", "API server", "data volume", "boot", "heartbeat"]),
             after: random.pick([0, 0, 20, 45]),
           },
         };

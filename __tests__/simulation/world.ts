@@ -268,7 +268,9 @@ export class World {
       !node.config.includes('"patch":2');
     if (now?.breaks !== "boot" && !lacksConfig) Reflect.deleteProperty(node.services, EXTENSION);
     else if (hasBooted) node.services[EXTENSION] = UNCONFIGURED;
-    if (now?.breaks !== "kubelet" && (hasBooted || node.services["kubelet"] === UNHEALTHY_SERVICE))
+    const isReconnected = now?.breaks !== "heartbeat" && node.lastHeartbeat !== undefined;
+    if (isReconnected) node.lastHeartbeat = undefined;
+    if (now?.breaks !== "kubelet" && (hasBooted || isReconnected || node.services["kubelet"] === UNHEALTHY_SERVICE))
       this.#startKubelet(node);
     if (now === undefined) return;
     if (now.breaks === "kubelet" && hasBooted) this.#startKubelet(node);
@@ -276,6 +278,7 @@ export class World {
       if (harm() !== now) return;
       if (now.breaks === "pod network") node.agent = "crashes";
       if (now.breaks === "API server") node.isApiBroken = node.machineType === "controlplane";
+      if (now.breaks === "heartbeat" && node.machineType === "worker") this.#cutOff(node);
       if (now.breaks !== "kubelet") return;
       node.services["kubelet"] = UNHEALTHY_SERVICE;
       cluster.later(cluster.delays?.notReady(), () => {
@@ -284,12 +287,20 @@ export class World {
     });
   }
 
+  /** A worker loses the Kubernetes API. Talos still finds its kubelet healthy, since it asks only on localhost: services/kubelet.go. */
+  #cutOff(node: FakeNode): void {
+    node.lastHeartbeat = "before";
+    this.cluster.later(this.cluster.delays?.notReady(), () => {
+      if (node.lastHeartbeat !== undefined) this.cluster.miss(node);
+    });
+  }
+
   /** A kubelet registers its Node only when it starts, and tries until the API answers: `registerWithAPIServer` of Kubernetes. */
   #startKubelet(node: FakeNode): void {
     if (this.failures.has(node.name)) return;
     node.services["kubelet"] = HEALTHY_SERVICE;
     this.#retry(node, () => {
-      if (node.services["kubelet"] !== HEALTHY_SERVICE) return true;
+      if (node.services["kubelet"] !== HEALTHY_SERVICE || node.lastHeartbeat !== undefined) return true;
       if (this.cluster.servesApi) node.ready = ["True"];
       return this.cluster.servesApi;
     });

@@ -45,7 +45,8 @@ export class Workloads {
 
   /** Deletes a pod, for which its ReplicaSet makes another at once. False if no kubelet confirms its end. */
   public evict(pod: FakePod): boolean {
-    const hasEnded = pod.node?.isDown === false && pod.node.services["kubelet"]?.[1] === "OK";
+    const hasEnded =
+      pod.node?.isDown === false && pod.node.services["kubelet"]?.[1] === "OK" && pod.node.lastHeartbeat === undefined;
     const successor = pod.isTerminating ? [] : [this.#newPod()];
     pod.isTerminating = true;
     this.pods = [...this.pods.filter((other) => other !== pod || !hasEnded), ...successor];
