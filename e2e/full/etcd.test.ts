@@ -149,13 +149,18 @@ describe("a full etcd is reported and defragmented", () => {
     const { code, text } = await command("status");
     expect([code, text]).toEqual([2, expect.stringMatching(/etcd has the alarm NOSPACE.*npm run defragment/)]);
     const { cwd, args } = program("defragment");
-    const begun = run.project.commands.start("node", args, { cwd });
-    begun.stdout?.on("data", (chunk: Buffer) => {
-      if (chunk.toString().includes("defragmenting it")) begun.kill("SIGINT");
-    });
-    await new Promise((resolve) => begun.on("close", resolve));
-    expect(begun.killed).toBe(true);
-    // Again, after Ctrl-C.
+    // At the first member, and then at the second, when the first has shrunk and the alarm still stands.
+    for (const nth of [1, 2]) {
+      const begun = run.project.commands.start("node", args, { cwd });
+      let printed = "";
+      begun.stdout?.on("data", (chunk: Buffer) => {
+        printed += chunk.toString();
+        if (!begun.killed && printed.split("defragmenting it").length > nth) begun.kill("SIGINT");
+      });
+      await new Promise((resolve) => begun.on("close", resolve));
+      expect([begun.killed, printed.split(/the database has .* now/).length]).toEqual([true, nth]);
+      expect(printed).not.toContain("etcd accepts changes again");
+    }
     await defragmented(0, "etcd accepts changes again");
     expect((await etcd()).sizeBytes).toBeLessThan(QUOTA / 2);
     await add();
