@@ -278,20 +278,12 @@ export class World {
       if (harm() !== now) return;
       if (now.breaks === "pod network") node.agent = "crashes";
       if (now.breaks === "API server") node.isApiBroken = node.machineType === "controlplane";
-      if (now.breaks === "heartbeat" && node.machineType === "worker") this.#cutOff(node);
+      if (now.breaks === "heartbeat" && node.machineType === "worker") cluster.cutOff(node);
       if (now.breaks !== "kubelet") return;
       node.services["kubelet"] = UNHEALTHY_SERVICE;
       cluster.later(cluster.delays?.notReady(), () => {
         if (node.services["kubelet"] === UNHEALTHY_SERVICE) cluster.miss(node);
       });
-    });
-  }
-
-  /** A worker loses the Kubernetes API. Talos still finds its kubelet healthy, since it asks only on localhost: services/kubelet.go. */
-  #cutOff(node: FakeNode): void {
-    node.lastHeartbeat = "before";
-    this.cluster.later(this.cluster.delays?.notReady(), () => {
-      if (node.lastHeartbeat !== undefined) this.cluster.miss(node);
     });
   }
 

@@ -244,6 +244,18 @@ export class FakeCluster<Machine extends Host = Operator> {
     this.objects.push({ kind: "Event", metadata, reason: "NodeNotReady", involvedObject: { name: node.name } });
   }
 
+  /**
+   * A node stops renewing its Lease, for so many seconds or for good, and Kubernetes misses it after 50. Talos still finds its kubelet
+   * healthy, since it asks only on localhost: services/kubelet.go.
+   */
+  public cutOff(node: FakeNode, seconds?: number): void {
+    node.lastHeartbeat = "before";
+    if (seconds !== undefined) this.later(seconds, () => (node.lastHeartbeat = undefined));
+    this.later(this.delays?.notReady() ?? 50, () => {
+      if (node.lastHeartbeat !== undefined) this.miss(node);
+    });
+  }
+
   public reboot(node: FakeNode): void {
     const { delays } = this;
     if (delays !== undefined) this.shutDown(node);

@@ -158,19 +158,15 @@ test.each([
   expect(listRotations().filter((one) => one === "--talos=false")).toHaveLength(count);
 });
 
-/** From the rotation of Kubernetes' CA on, a node does not renew its Lease for so many seconds. Kubernetes misses it after 50. */
-function cutOff(name: string, seconds: number) {
-  const node = cluster.node(name);
+/** From the rotation of Kubernetes' CA on, a node is cut off. */
+function cutOff(name: string, seconds?: number) {
   cluster.operator.before = (call) => {
-    if (!call.includes("--talos=false")) return;
-    node.lastHeartbeat = "before";
-    cluster.later(seconds, () => (node.lastHeartbeat = undefined));
-    if (seconds > 50) cluster.later(50, () => (node.ready = ["Unknown"]));
+    if (call.includes("--talos=false")) cluster.cutOff(cluster.node(name), seconds);
   };
 }
 
 test("rotate fails if a worker loses the Kubernetes API and is still reported as Ready", async () => {
-  cutOff("w-1", 100_000);
+  cutOff("w-1");
   const { output, failure } = await run();
   expect(failure).toMatch(/^the CAs are rotated, .* not Ready, among them w-1\. Resolve that/);
   expect(output).toContain("have sent no new heartbeat, among them w-1");
@@ -334,4 +330,14 @@ test("a program with a log file runs in its own process group, out of reach of C
     "leads a group\nand complains\n",
     "600",
   ]);
+});
+
+test("rotate fails if a control plane stops sending heartbeats", async () => {
+  cutOff("cp-2");
+  expect((await run()).failure).toMatch(/^the CAs are rotated, .* not Ready, among them cp-2\. /);
+});
+
+test("rotate fails if the heartbeats cannot be read", async () => {
+  cluster.answers.unshift(["kube-node-lease", refusal("connection refused")]);
+  expect((await run()).failure).toMatch(/^the CAs are rotated, .*: connection refused\. /);
 });

@@ -221,15 +221,12 @@ describe("a change that breaks nodes", () => {
     ]);
   });
 
-  /** From the change of `cause` on, a node does not renew its Lease for so many seconds. Kubernetes misses it after 50. */
-  const cutOff = (name: string, cause: string, seconds = 100_000) => {
+  /** From the change of `cause` on, a node is cut off. */
+  const cutOff = (name: string, cause: string, seconds?: number) => {
     const node = cluster.node(name);
     cluster.rendered = CHANGED;
     return trackTouchedNodes(cluster, (touched) => {
-      if (touched.name !== cause) return;
-      node.lastHeartbeat = "before";
-      cluster.later(seconds, () => (node.lastHeartbeat = undefined));
-      if (seconds > 50) cluster.later(50, () => (node.ready = ["Unknown"]));
+      if (touched.name === cause) cluster.cutOff(node, seconds);
     });
   };
 
