@@ -81,6 +81,8 @@ class NodeRemoval {
     if (isControlPlane(node) && (await this.#isOnlyControlPlane())) return;
     await this.#protectData();
     if (this.#object === undefined && !isControlPlane(node)) {
+      // A worker that is still booting would register before its server is deleted.
+      if (!(await this.#isDown())) await this.#stop();
       await this.#lock.drop(node);
       log.info(`${name} is not in the cluster`);
       return;

@@ -273,9 +273,16 @@ describe("an unreachable node", () => {
 });
 
 test("removing a node that has already left the cluster changes nothing", async () => {
-  cluster.node("w-0").ready = undefined;
-  expect(await run()).toEqual({ output: "w-0 is not in the cluster\n", failure: undefined });
+  Object.assign(cluster.node("w-0"), { ready: undefined, isDown: true });
+  const { output, failure } = await run();
+  expect([output, failure]).toEqual([expect.stringMatching(/w-0 is not in the cluster\n$/), undefined]);
   expect(cluster.changes).toEqual([]);
+});
+
+test("a running worker that has not registered yet is shut down before its server is deleted", async () => {
+  cluster.node("w-0").ready = undefined;
+  expect((await run()).failure).toBeUndefined();
+  expect(cluster.node("w-0").isDown).toBe(true);
 });
 
 describe("a node that gets a new server", () => {
