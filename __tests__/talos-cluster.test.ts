@@ -73,6 +73,29 @@ test("the bootstrap looks for the control planes in the stored state, and only t
   expect(ready?.["depends_on"]).toContain(address);
 });
 
+test.each([
+  ["haproxy", []],
+  ["octavia", ["lb_listener", "lb_loadbalancer", "lb_members", "lb_monitor", "lb_pool"]],
+])("with %s, the bootstrap looks for what OpenStack would not create twice in the stored state", (kind, own) => {
+  const json = synthCluster(
+    buildFile({
+      network: { create: { externalNetwork: "public" } },
+      dns: { kind: "designate" },
+      ...(kind === "octavia" && { loadBalancer: { kind } }),
+    }),
+  );
+  const { resources = [] } = getStepInput(findOnly(json, "null_resource", "talos_bootstrap"), "bootstrap");
+  const common = ["dns_recordset", "networking_floatingip", "networking_router_interface", "networking_secgroup_rule"];
+  const types = [...common, ...own].map((type) => `openstack_${type}_v2`).sort();
+  const expected = listAddresses(json).filter((address) => types.includes(address.split(".")[0] ?? ""));
+  expect([...resources].sort()).toEqual(expected.sort());
+  expect([...new Set(resources.map((address) => address.split(".")[0]))].sort()).toEqual(types);
+  // Only a resource that ends later makes OpenTofu store the state.
+  expect(findOnly(json, "null_resource", "checkpoint")["depends_on"]).toEqual(
+    expect.arrayContaining(expected.filter((address) => /^openstack_(dns|lb_members)/.test(address))),
+  );
+});
+
 describe("two clusters in one stack", () => {
   let stack: TerraformStack;
   let json: StackJson;

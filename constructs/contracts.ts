@@ -176,7 +176,7 @@ export interface ILoadBalancer {
 
 /** Endpoint with its backends. */
 export interface ServedEndpoint {
-  /** Resources that take long to create, for a checkpoint of the state. */
+  /** The last resources in OpenStack, which the checkpoint of the state waits for. */
   readonly resources: readonly ITerraformDependable[];
   /**
    * Done when the load balancer is configured for this apply, as far as this can be checked before its backends serve.

@@ -9,6 +9,7 @@ import type { MachineType } from "./config/sections/pool";
 import type { INode, INodeNetwork } from "./contracts";
 import { ClusterDns } from "./dns";
 import { ClusterGuard } from "./guard";
+import { listConflictingResources } from "./guard/orphans";
 import { Cloud } from "./openstack/cloud";
 import { SecurityGroups } from "./openstack/firewall/groups";
 import { buildFirewallInputs } from "./openstack/firewall/inputs";
@@ -180,6 +181,7 @@ export function addBootstrap(context: Context, parts: Endpoint & Configs & Nodes
     timeouts: config.timeouts,
     whole: context.clusterMarker,
     stored: nodes.filter(({ machineType }) => machineType === "controlplane"),
+    storedResources: listConflictingResources(scope),
     dependsOn: [secrets.done, ...dns.done, served.done, ...created],
   });
   const { kubeconfigHours } = parts.configs;

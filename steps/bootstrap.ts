@@ -23,6 +23,8 @@ export interface BootstrapInput extends ClusterInput {
   readonly clusterMarker: string;
   /** Servers that the next apply must be able to find before they get data of etcd. */
   readonly servers?: readonly NewServer[];
+  /** State addresses of further resources that the stored state must have by then. */
+  readonly resources?: readonly string[];
   readonly talosApiSeconds: number;
   readonly kubernetesApiSeconds: number;
 }
@@ -40,7 +42,7 @@ export async function bootstrap(input: BootstrapInput): Promise<void> {
   const [first] = cluster.controlPlanes;
   if (first === undefined) throw new Failure("the cluster has no control plane");
   // First, since what the control planes report must be recent when etcd begins.
-  await awaitStored(input.servers ?? []);
+  await awaitStored(input.servers ?? [], input.resources ?? []);
   const member = await findMember(cluster, input);
   let warning: string | undefined;
   if (member !== undefined) {

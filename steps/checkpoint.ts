@@ -43,19 +43,21 @@ function isFound(stored: readonly Instance[], { name, id, portId }: NewServer): 
   );
 }
 
-/** Waits until the next apply would find these servers, even if this one were killed now. */
-export async function awaitStored(servers: readonly NewServer[]): Promise<void> {
-  if (servers.length === 0) return;
+/** Waits until the next apply would find these servers and the resources at these addresses, even if this one were killed now. */
+export async function awaitStored(servers: readonly NewServer[], addresses: readonly string[]): Promise<void> {
+  if (servers.length + addresses.length === 0) return;
   const found = await waitFor(STORE_TIMEOUT, "OpenTofu to store the state", async () => {
     const stored = await listStateInstances();
     if (!stored.ok) return stored;
-    const missing = servers.find((server) => !isFound(stored.value, server));
-    return missing === undefined ? OK : no(`the stored state lacks ${missing.name}`);
+    const missing =
+      servers.find((server) => !isFound(stored.value, server))?.name ??
+      addresses.find((address) => !stored.value.some((one) => one.address === address));
+    return missing === undefined ? OK : no(`the stored state lacks ${missing}`);
   });
   // With a long TF_STATE_PERSIST_INTERVAL, no wait would help, and the apply can still succeed.
   if (!found.ok) {
     log.info(
-      `warning: the control planes may not be in the stored state yet: ${found.reason}. If this apply is killed, run npm run adopt before the next one`,
+      `warning: new resources may not be in the stored state yet: ${found.reason}. If this apply is killed, run npm run adopt before the next one`,
     );
   }
 }

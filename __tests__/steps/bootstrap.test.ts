@@ -67,13 +67,14 @@ describe("the stored state", () => {
   const servers = [0, 1].map((index) => ({ name: `cp-${index}`, id: `server-${index}`, portId: `port-${index}` }));
   const PORTS = servers.map(({ name, portId }) => ["openstack_networking_port_v2", name, portId] as const);
   const SERVERS = servers.map(({ name, id }) => ["openstack_compute_instance_v2", name, id] as const);
+  const RECORD = ["openstack_dns_recordset_v2", "api", "zone/record"] as const;
   type Stored = readonly (readonly [type: string, name: string, id: string])[];
 
   /** Lets the state have these resources, and from a later second on all of them. Returns the second at which etcd begins. */
   const runWith = async (first: Stored, completeAt: number) => {
     const { operator } = cluster;
     operator.install("tofu", () => {
-      const stored = operator.seconds < completeAt ? first : [...PORTS, ...SERVERS];
+      const stored = operator.seconds < completeAt ? first : [...PORTS, ...SERVERS, RECORD];
       const resources = stored.map(([type, name, id]) => ({
         mode: "managed",
         type,
@@ -86,23 +87,27 @@ describe("the stored state", () => {
     operator.before = (call) => {
       if (call.endsWith(" bootstrap")) begins = operator.seconds;
     };
-    return { ...(await run({ servers })), begins };
+    return { ...(await run({ servers, resources: ["openstack_dns_recordset_v2.api"] })), begins };
   };
 
   test.each<[string, Stored]>([
-    ["their servers", [...PORTS, ...SERVERS]],
-    ["only their ports, from which a plan imports the servers", PORTS],
+    ["their servers", [...PORTS, ...SERVERS, RECORD]],
+    ["only their ports, from which a plan imports the servers", [...PORTS, RECORD]],
   ])("etcd begins at once if the stored state of the control planes has %s", async (_, stored) => {
     expect(await runWith(stored, Infinity)).toMatchObject({ failure: undefined, begins: 0 });
   });
 
   test.each<[string, Stored]>([
-    ["lacks the port of a control plane", PORTS.slice(0, 1)],
+    ["lacks the DNS record, which the next apply could not create again", [...PORTS, ...SERVERS]],
+    ["lacks the port of a control plane", [...PORTS.slice(0, 1), RECORD]],
     [
       "has another port for a control plane",
-      [...PORTS.slice(0, 1), ["openstack_networking_port_v2", "cp-1", "port-10"]],
+      [...PORTS.slice(0, 1), ["openstack_networking_port_v2", "cp-1", "port-10"], RECORD],
     ],
-    ["has an earlier server of a control plane", [...PORTS, ["openstack_compute_instance_v2", "cp-1", "server-10"]]],
+    [
+      "has an earlier server of a control plane",
+      [...PORTS, ["openstack_compute_instance_v2", "cp-1", "server-10"], RECORD],
+    ],
   ])("etcd does not begin while the stored state %s", async (_, stored) => {
     const { output, ...result } = await runWith(stored, 22);
     expect(result).toEqual({ failure: undefined, begins: 22 });
@@ -112,9 +117,7 @@ describe("the stored state", () => {
   test("etcd begins with a warning if OpenTofu stores no state during the apply", async () => {
     const { output, ...result } = await runWith([], Infinity);
     expect(result).toEqual({ failure: undefined, begins: 30 });
-    expect(output).toContain(
-      "warning: the control planes may not be in the stored state yet: the stored state lacks cp-0",
-    );
+    expect(output).toContain("warning: new resources may not be in the stored state yet: the stored state lacks cp-0");
   });
 });
 

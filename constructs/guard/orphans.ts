@@ -132,6 +132,18 @@ const UNLISTABLE_TYPES: readonly string[] = [
   BlockstorageVolumeV3,
 ].map(({ tfResourceType }) => tfResourceType);
 
+/** Types that no plan can find outside the state, and that OpenStack refuses to create twice; not those that each node has. */
+const CONFLICTING_TYPE = /^openstack_(networking_(floatingip|router_interface|secgroup_rule)|dns_recordset|lb_\w+)_v2$/;
+
+/** State addresses of the resources in a scope that make the next apply fail if a killed one has not stored them. */
+export const listConflictingResources = (scope: IConstruct): readonly string[] =>
+  scope.node
+    .findAll()
+    .filter((node) => TerraformResource.isTerraformResource(node))
+    .filter(({ terraformResourceType }) => CONFLICTING_TYPE.test(terraformResourceType))
+    .sort((a, b) => (a.node.path < b.node.path ? -1 : 1))
+    .map((resource) => getStateAddress(resource.terraformResourceType, resource));
+
 /** Compares the type, since a program may have another copy of the class. */
 const isResourceType = <R extends TerraformResource>(
   node: TerraformResource,

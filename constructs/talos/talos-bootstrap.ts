@@ -29,6 +29,12 @@ export interface TalosBootstrapProps {
    * @default - etcd begins without a look at the state
    */
   readonly stored?: readonly INode[];
+  /**
+   * State addresses of further resources that the stored state must have before etcd begins.
+   *
+   * @default - none
+   */
+  readonly storedResources?: readonly string[];
   /** The secrets, the DNS gate, the load balancer's configuration and the servers. */
   readonly dependsOn: readonly ITerraformDependable[];
 }
@@ -56,6 +62,7 @@ export class TalosBootstrap extends Construct {
           talosconfig: props.talosconfigPath,
           clusterMarker: props.whole ?? "",
           servers: (props.stored ?? []).map(({ name, serverId, portId }) => ({ name, id: serverId, portId })),
+          resources: props.storedResources ?? [],
           talosApiSeconds: timeouts.talosApi,
           kubernetesApiSeconds: timeouts.kubernetesApi,
         }),

@@ -83,7 +83,7 @@ function serve(
     ],
     dependsOn: [...members, ...(backends.servers ?? [])],
   });
-  return { resources: [balancer], done, octaviaId: balancer.id, known: { load_balancer: done } };
+  return { resources: [balancer, ...members], done, octaviaId: balancer.id, known: { load_balancer: done } };
 }
 
 /** Creates a listener with its own pool and health check, and returns the last resource. */
