@@ -193,6 +193,20 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     await row("a pool renamed", applied, "the new node comes, the old one leaves");
   });
 
+  step("a running worker without a Node object is shut down before its server is replaced", async () => {
+    const name = `${CLUSTER}-renamed-0`;
+    const { renamed } = file.workers ?? {};
+    if (renamed === undefined) throw new Error("the cluster has no pool renamed");
+    // A kubelet registers only when it starts, so the node is now like one that is still booting.
+    await client.kubectl("delete", "node", name);
+    file = { ...file, workers: { renamed: { ...renamed, replace: { all: 1 } } } };
+    await run.first.synth(file);
+    const { text } = await expectApply(run.project, run.first);
+    expect(text).toMatch(new RegExp(`${name} to shut down[^]*${name} is not in the cluster`));
+    expect(text).not.toContain("has not shut down");
+    await expectNodes([...nameControlPlanes(1, 2, 3), name], [name]);
+  });
+
   step("a destroy with all control planes down leaves nothing behind", async () => {
     for (const name of nameControlPlanes(1, 2, 3)) await setPower(run.project.cloud, name, "stop");
     const start = Date.now();
