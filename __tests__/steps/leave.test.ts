@@ -274,8 +274,11 @@ describe("an unreachable node", () => {
 
 test("removing a node that has already left the cluster changes nothing", async () => {
   Object.assign(cluster.node("w-0"), { ready: undefined, isDown: true });
-  const { output, failure } = await run();
-  expect([output, failure]).toEqual([expect.stringMatching(/w-0 is not in the cluster\n$/), undefined]);
+  const waits = [0, 10, 20, 30, 40, 50].map(
+    (seconds) =>
+      `waiting for the Talos API of w-0: ${seconds}s of at most 60s (rpc error: code = Unavailable desc = "no route to host")\n`,
+  );
+  expect(await run()).toEqual({ output: `${waits.join("")}w-0 is not in the cluster\n`, failure: undefined });
   expect(cluster.changes).toEqual([]);
 });
 
