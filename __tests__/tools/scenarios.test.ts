@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { INPUTS, listSources } from "../../e2e/results/hashes";
 import { getPageCode, listPageScenarios, PAGE, renderPage } from "../../e2e/results/page";
-import { getStatuses, listScenarios } from "../../e2e/results/record";
+import { getStatuses, listScenarios, readResults } from "../../e2e/results/record";
 import { type FileResult, ResultReporter } from "../../e2e/results/reporter";
 import packageJson from "../../package.json";
 import { ROOT } from "../support/root";
@@ -87,6 +87,14 @@ test.each([
   run(SHORT);
   expect(runJest().signal).toBe("SIGKILL");
   expect(listStatuses()).toEqual([status, "not run"]);
+});
+
+test("the record names the first test that failed, also after a run of another scenario", () => {
+  write(SHORT, 'test("a", () => {}); for (const title of ["b |\\n c", "d"]) test(title, () => expect(1).toBe(2));');
+  runJest();
+  run(LONG);
+  expect(listStatuses()).toEqual(["failed", "passed"]);
+  expect([...readResults(root).values()].map(({ failedTest }) => failedTest)).toEqual(["b c", undefined]);
 });
 
 test("a step that fails when -t runs it alone leaves an earlier pass in the record", () => {

@@ -11,6 +11,8 @@ export const RECORD = "e2e/results.md";
 /** The last run of a scenario that was complete or had a failure. */
 export interface Result {
   readonly outcome: "passed" | "failed";
+  /** Title of the first test that failed: the output of an unattended run may be gone when somebody reads its result. */
+  readonly failedTest?: string | undefined;
   readonly minutes: number;
   /** Hash of the program. */
   readonly code: string;
@@ -32,12 +34,12 @@ export const listScenarios = (root: string): readonly string[] =>
 /** The recorded results, by the scenario's file. */
 export function readResults(root: string): ReadonlyMap<string, Result> {
   const rows = (readIfExists(join(root, RECORD)) ?? "").matchAll(
-    /^\| `(\S+)` \| (passed|failed) \| ([\d.]+) \| (\w+) \| (\w+) \|\r?$/gm,
+    /^\| `(\S+)` \| (passed|failed)(?:: ([^|]+))? \| ([\d.]+) \| (\w+) \| (\w+) \|\r?$/gm,
   );
   return new Map(
-    Array.from(rows, ([, scenario = "", outcome, minutes, code = "", test = ""]) => [
+    Array.from(rows, ([, scenario = "", outcome, failedTest, minutes, code = "", test = ""]) => [
       scenario,
-      { outcome: outcome === "passed" ? "passed" : "failed", minutes: Number(minutes), code, test },
+      { outcome: outcome === "passed" ? "passed" : "failed", failedTest, minutes: Number(minutes), code, test },
     ]),
   );
 }
@@ -48,7 +50,7 @@ export function writeResult(root: string, scenario: string, result: Result): voi
   const rows = listScenarios(root).map((file) => {
     const one = results.get(file);
     const cells =
-      one === undefined ? ["not run", "", "", ""] : [one.outcome, one.minutes.toFixed(1), one.code, one.test];
+      one === undefined ? ["not run", "", "", ""] : [formatOutcome(one), one.minutes.toFixed(1), one.code, one.test];
     return `| \`${file}\` | ${cells.join(" | ")} |`;
   });
   const file = join(root, RECORD);
@@ -56,6 +58,9 @@ export function writeResult(root: string, scenario: string, result: Result): voi
   writeFileSync(`${file}.new`, `${PREFACE}\n${rows.join("\n")}\n`);
   renameSync(`${file}.new`, file);
 }
+
+const formatOutcome = ({ outcome, failedTest }: Result): string =>
+  failedTest === undefined ? outcome : `${outcome}: ${failedTest.replace(/[|\s]+/g, " ")}`;
 
 /** What the record says of each scenario as it is now, for one hash of the program. */
 export function getStatuses(root: string, code = hashProgram(root)): ReadonlyMap<string, Status> {

@@ -18,7 +18,8 @@ export class ResultReporter {
   /** A part of a scenario, chosen by -t, may fail for lack of the rest. */
   private readonly isFiltered: boolean;
   private readonly started = new Map<string, { time: number; code: string; test: string }>();
-  private readonly failed = new Set<string>();
+  /** Title of the first test that failed, by the scenario's path. */
+  private readonly failed = new Map<string, string>();
 
   public constructor({ rootDir, testNamePattern }: { readonly rootDir: string; readonly testNamePattern?: string }) {
     this.root = rootDir;
@@ -30,9 +31,12 @@ export class ResultReporter {
   }
 
   /** People stop a run when they see it fail, and that must not leave an earlier pass in the record. */
-  public onTestCaseResult({ path }: { readonly path: string }, { status }: { readonly status: string }): void {
+  public onTestCaseResult(
+    { path }: { readonly path: string },
+    { status, title }: { readonly status: string; readonly title: string },
+  ): void {
     if (status !== "failed" || this.isFiltered || this.failed.has(path)) return;
-    this.failed.add(path);
+    this.failed.set(path, title);
     this.record(path, "failed");
   }
 
@@ -48,7 +52,7 @@ export class ResultReporter {
     // After an edit during the run, nobody knows which code has run.
     if (start?.code !== end.code || start.test !== end.test) return;
     const minutes = (performance.now() - start.time) / 60_000;
-    writeResult(this.root, relative(this.root, path), { outcome, minutes, ...end });
+    writeResult(this.root, relative(this.root, path), { outcome, failedTest: this.failed.get(path), minutes, ...end });
     writePage(this.root, end.code);
   }
 
