@@ -73,6 +73,17 @@ test("every Octavia resource gets the configured timeout", () => {
   );
 });
 
+// Octavia Zed answered a monitor's creation beside a change of members with "TCP is not a valid option for type".
+test("the members of every pool wait for the monitors of all pools, so that Octavia cannot deadlock", () => {
+  const json = build({ ingress: INGRESS });
+  const monitors = Object.keys(findAll(json, "openstack_lb_monitor_v2")).map(
+    (name) => `openstack_lb_monitor_v2.${name}`,
+  );
+  const members = Object.values(findAll(json, "openstack_lb_members_v2"));
+  expect([monitors.length, members.length]).toEqual([4, 4]);
+  for (const one of members) expect(one["depends_on"]).toEqual(expect.arrayContaining(monitors));
+});
+
 test("Octavia's flavor and zone are set only if the cluster file has them", () => {
   const flavor = "5f1c0000-0000-4000-8000-000000000000";
   expect(findOnly(build({ flavor, zone: "az1" }), BALANCER)).toMatchObject({

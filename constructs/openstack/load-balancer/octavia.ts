@@ -68,8 +68,25 @@ function serve(
     timeouts: buildTimeouts(inputs),
     dependsOn: [...endpoint.ready],
   });
-  const members = listRoutes(backends).map((route) =>
-    addRoute(new Construct(scope, route.name), settings, inputs, balancer, route),
+  const pools = listRoutes(backends).map((route) => {
+    const routeScope = new Construct(scope, route.name);
+    return { route, routeScope, ...addRoute(routeScope, settings, inputs, balancer, route) };
+  });
+  const members = pools.map(
+    ({ route, routeScope, pool }) =>
+      new LbMembersV2(routeScope, "members", {
+        poolId: pool.id,
+        member: route.nodes.map((node) => ({
+          name: node.name,
+          address: node.address,
+          protocolPort: route.to,
+          subnetId: balancer.vipSubnetId,
+        })),
+        timeouts: buildTimeouts(inputs),
+        // Octavia locks the load balancer before the quota when it sets members, and after it when it creates a
+        // listener, pool or monitor. Both at once can deadlock, which it may report as a 400 that nobody retries.
+        dependsOn: pools.map(({ monitor }) => monitor),
+      }),
   );
   const done = new Resource(scope, "served", {
     triggers: { balancer: balancer.id },
@@ -86,14 +103,14 @@ function serve(
   return { resources: [balancer, ...members], done, octaviaId: balancer.id, known: { load_balancer: done } };
 }
 
-/** Creates a listener with its own pool and health check, and returns the last resource. */
+/** Creates a listener with its own pool and health check. */
 function addRoute(
   scope: Construct,
   settings: Settings,
   inputs: LoadBalancerInputs,
   balancer: LbLoadbalancerV2,
   route: Route,
-): LbMembersV2 {
+): { readonly pool: LbPoolV2; readonly monitor: LbMonitorV2 } {
   const name = `${settings.name}-${route.name}`;
   const timeouts = buildTimeouts(inputs);
   const limits = isIngress(route) ? getIngressLimits(settings.ingress) : API_LIMITS;
@@ -125,18 +142,7 @@ function addRoute(
   // Version 1.54 of the provider does not support tags of pools; the load balancer has them.
   pool.addOverride("tags", undefined);
   const check = isAmphora && route.name === "kubernetes-api" ? READYZ : TCP;
-  const monitor = new LbMonitorV2(scope, "monitor", { name, poolId: pool.id, ...check, timeouts });
-  return new LbMembersV2(scope, "members", {
-    poolId: pool.id,
-    member: route.nodes.map((node) => ({
-      name: node.name,
-      address: node.address,
-      protocolPort: route.to,
-      subnetId: balancer.vipSubnetId,
-    })),
-    timeouts,
-    dependsOn: [monitor],
-  });
+  return { pool, monitor: new LbMonitorV2(scope, "monitor", { name, poolId: pool.id, ...check, timeouts }) };
 }
 
 /** Networks that may use a port. Nodes use the Kubernetes API through the load balancer, too. */
