@@ -12,7 +12,7 @@ import { waitUntil } from "../support/wait";
 import { findAddress } from "./support/addresses";
 import { expectApply, measureStep } from "./support/apply";
 import { expectNodes } from "./support/expect-nodes";
-import { interruptApply, type Interruption } from "./support/interrupt";
+import { interruptApply, type Interruption, MissedStepError } from "./support/interrupt";
 import { unlock } from "./support/kill";
 import { report } from "./support/report";
 import * as neutron from "../support/neutron";
@@ -33,6 +33,16 @@ const MOMENTS: readonly (readonly [what: string, resource: RegExp, ...fractions:
 const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY|LS0tLS1CRUdJTiB(FQyBQ|FRDI1NTE5IFBSSV|SU0EgUFJJV|QUklWQVRF)/;
 
 const holdsKey = (path: string) => statSync(path).size < 10_000_000 && PRIVATE_KEY.test(readFileSync(path, "latin1"));
+
+/** A step that waits for heartbeats can be up to ten seconds faster than its measured run. It still has to be interrupted. */
+async function retryEarlier(attempt: (later: number) => Promise<void>, later: number, retries = 2): Promise<void> {
+  try {
+    await attempt(later);
+  } catch (error) {
+    if (!(error instanceof MissedStepError) || retries === 0) throw error;
+    await retryEarlier(attempt, later / 2, retries - 1);
+  }
+}
 
 describe("no key leaks into files, logs or pods", () => {
   const scenario = createScenario();
@@ -66,7 +76,10 @@ describe("no key leaks into files, logs or pods", () => {
       const options = [`-replace=${address}`];
       const duration = measureStep(await expectApply(run.project, run.first, options), address);
       for (const how of ["Ctrl-C", "SIGKILL"] as const) {
-        for (const fraction of fractions) await interrupt(what, address, Math.round(fraction * duration), how, options);
+        for (const fraction of fractions) {
+          const attempt = (later: number) => interrupt(what, address, Math.round(later), how, options);
+          await retryEarlier(attempt, fraction * duration);
+        }
       }
     });
   }

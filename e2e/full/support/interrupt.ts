@@ -15,6 +15,9 @@ export interface Interrupted {
   readonly gone: number;
 }
 
+/** The step was complete before the signal was due, so none was sent. */
+export class MissedStepError extends Error {}
+
 /** OpenTofu's plugins stay when it is killed; they are its own, and what a script does has no hold on them. */
 const isProvider = (pid: number): boolean => {
   try {
@@ -37,6 +40,9 @@ function listApplyProcesses(session: number, { stack }: Checkout): number[] {
   return [...new Set([...listSessionProcesses(session), ...inStack.map(Number)])];
 }
 
+/** The resource whose step printed a line; empty for a line of OpenTofu's own. */
+const getAddress = (line: string): string => /^(\S+) \(local-exec\): /.exec(line)?.[1] ?? "";
+
 const split = <T>(all: readonly T[], isFirst: (one: T) => boolean): [T[], T[]] => [
   all.filter(isFirst),
   all.filter((one) => !isFirst(one)),
@@ -48,7 +54,8 @@ const EXIT_TIMEOUT_SECONDS = 10;
 /**
  * Applies, interrupts it so many milliseconds after the first line that looks like this, and waits until nothing runs that it has started.
  *
- * @throws Error if the line never comes, the step that printed it completes, or something still runs at the bound.
+ * @throws MissedStepError if the step that printed the line completes before the signal.
+ * @throws Error if the line never comes, the step completes despite the signal, or something still runs at the bound.
  */
 export async function interruptApply(
   project: LabProject,
@@ -63,9 +70,11 @@ export async function interruptApply(
   let session = 0;
   let timer: NodeJS.Timeout | undefined;
   const { text } = await apply(project, checkout, options, (seen, { pid }) => {
-    if (pid === undefined || !moment.test(seen.text)) return;
-    timer ??= setTimeout(() => {
-      [line, at, session] = [seen.text, Date.now(), pid];
+    if (line !== undefined && seen.text.startsWith(getAddress(line) + CREATED)) clearTimeout(timer);
+    if (line !== undefined || pid === undefined || !moment.test(seen.text)) return;
+    line = seen.text;
+    timer = setTimeout(() => {
+      [at, session] = [Date.now(), pid];
       if (how === "Ctrl-C") process.kill(-session, "SIGINT");
       else process.kill(session, "SIGKILL");
     }, later);
@@ -73,8 +82,12 @@ export async function interruptApply(
   clearTimeout(timer);
   if (line === undefined) throw new Error(`this apply ended before its moment:\n${text}`);
   // An interruption after the end of the step would prove nothing about it.
-  const address = /^(\S+) \(local-exec\): /.exec(line)?.[1];
-  if (address === undefined) throw new Error(`no step printed this line: ${line}`);
+  const address = getAddress(line);
+  if (address === "") throw new Error(`no step printed this line: ${line}`);
+  if (at === 0) {
+    const message = `${address} ended within ${later} ms:\n${text}`;
+    throw text.includes(address + CREATED) ? new MissedStepError(message) : new Error(message);
+  }
   if (text.includes(address + CREATED))
     throw new Error(`${address} completed despite ${how} after ${later} ms:\n${text}`);
   for (;;) {
