@@ -11,10 +11,16 @@ import { waitUntil } from "../support/wait";
 import { expectApply } from "./support/apply";
 import { deleteServer, switchOff, switchOn } from "./support/machines";
 import { report, secondsSince } from "./support/report";
-import { sendRequestsDuring, waitForAnswers } from "./support/steady-requests";
+import { callDuring, RESOLUTION } from "./support/steady-calls";
+import { waitForAnswers } from "./support/steady-requests";
 
 const IMAGE = "docker.io/library/busybox:1";
 const ADDRESSES = 2;
+/**
+ * Seconds without an answer that docs/cloud-provider.md promises at most. Cilium's agents read the Lease every 2 to 4.4 seconds.
+ * They take a released one at the next reading; a lost worker's lasts 15 seconds from the reading that showed its last renewal.
+ */
+const MAX_OUTAGE = { shutdown: 5, loss: 25 };
 
 interface Reserved {
   readonly address: string;
@@ -55,11 +61,16 @@ describe("Services get addresses on a cloud without Octavia", () => {
     return /^cilium-l2announce-default\S*web (\S+)$/m.exec(leases)?.[1];
   };
   const answers = () => waitForAnswers(outside, 120);
+  const call = () =>
+    fetch(`http://${outside}`, { method: "HEAD", signal: AbortSignal.timeout(5000) }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
   /** Asks the Service while the worker that answers for it goes, until another one does. */
-  const takeOver = async (what: string, go: (worker: string) => Promise<void>) => {
+  const takeOver = async (what: string, maxOutage: number, go: (worker: string) => Promise<void>) => {
     const before = (await holder()) ?? "";
     expect(WORKERS).toContain(before);
-    const { calls, failed } = await sendRequestsDuring(outside, async () => {
+    const { calls, failed, longestOutage } = await callDuring({ call }, async () => {
       await go(before);
       const now = await waitUntil("another worker to answer", 120, async () => {
         const found = await holder();
@@ -68,8 +79,8 @@ describe("Services get addresses on a cloud without Octavia", () => {
       expect(WORKERS).toContain(now);
       await answers();
     });
-    rows.push([what, "-", `${failed.length} of ${calls}`]);
-    process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n${failed.join("\n")}\n`);
+    rows.push([what, `${longestOutage} without an answer`, `${failed} of ${calls}`]);
+    expect(longestOutage).toBeLessThanOrEqual(maxOutage + RESOLUTION);
     return before;
   };
 
@@ -159,13 +170,15 @@ describe("Services get addresses on a cloud without Octavia", () => {
   });
 
   step("a Service's address fails over to another worker when its worker shuts down", async () => {
-    const worker = await takeOver("the worker that answers shuts down", (name) => switchOff(run.project.cloud, name));
+    const worker = await takeOver("the worker that answers shuts down", MAX_OUTAGE.shutdown, (name) =>
+      switchOff(run.project.cloud, name),
+    );
     await switchOn(run.project.cloud, worker);
     await client.wait(300, "--for=condition=Ready", `node/${worker}`);
   });
 
   step("a Service's address fails over when its worker is deleted, and still works after the next apply", async () => {
-    await takeOver("the worker that answers is lost", (name) => deleteServer(run.project.cloud, name));
+    await takeOver("the worker that answers is lost", MAX_OUTAGE.loss, (name) => deleteServer(run.project.cloud, name));
     const { seconds } = await expectApply(run.project, run.first);
     rows.push(["the lost worker gets another server", seconds, "-"]);
     await answers();
@@ -196,7 +209,7 @@ describe("Services get addresses on a cloud without Octavia", () => {
     report(
       "service-addresses",
       file,
-      "One control plane with a pod, and two workers. A Service of type LoadBalancer is asked five times a second from outside.",
+      "One control plane with a pod, and two workers. A Service of type LoadBalancer is asked 200 times a minute from outside.",
       { head: ["what", "seconds", "failed requests"], rows },
     );
   });

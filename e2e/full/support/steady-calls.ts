@@ -1,6 +1,9 @@
-import type { ApiCalls } from "./api-calls";
+/** Makes a call, and says whether it succeeded. */
+interface Client {
+  readonly call: () => Promise<boolean>;
+}
 
-/** A call of the API: when it began and how it ended. */
+/** When a call began, and how it ended. */
 interface Call {
   readonly began: number;
   readonly ended: number;
@@ -20,16 +23,19 @@ export interface CallStats {
 /** 200 calls a minute, each over a connection of its own, whatever becomes of the ones before it. */
 const EVERY_MS = 300;
 
-/** Calls of the API that go on while something else happens. */
+/** Seconds by which `longestOutage` may exceed the real one: it begins with the call before, and ends with the call after. */
+export const RESOLUTION = (2 * EVERY_MS) / 1000;
+
+/** Calls that go on while something else happens. */
 export class SteadyCalls {
   private readonly began = Date.now();
   private readonly calls: Promise<Call>[] = [];
   private readonly timer: NodeJS.Timeout;
 
-  public constructor(api: ApiCalls) {
+  public constructor(client: Client) {
     const call = async (): Promise<Call> => {
       const began = Date.now();
-      const good = await api.call();
+      const good = await client.call();
       return { began, good, ended: Date.now() };
     };
     this.timer = setInterval(() => this.calls.push(call()), EVERY_MS);
@@ -49,4 +55,14 @@ export class SteadyCalls {
       longestOutage: seconds(answers.slice(1).map((at, i) => at - (answers[i] ?? at))),
     };
   }
+}
+
+/** Calls until the action has ended or failed. */
+export async function callDuring(client: Client, action: () => Promise<void>): Promise<CallStats> {
+  const steady = new SteadyCalls(client);
+  await action().catch(async (error: unknown) => {
+    await steady.end();
+    throw error;
+  });
+  return steady.end();
 }
