@@ -11,10 +11,17 @@ import { waitUntil } from "../support/wait";
 import { ApiCalls } from "./support/api-calls";
 import { expectApply } from "./support/apply";
 import { createExistingNetwork, type ExistingNetwork } from "./support/existing-network";
-import { switchOff, switchOn } from "./support/machines";
+import { deleteServer, switchOff, switchOn } from "./support/machines";
 import { addPrivateRoute } from "./support/private-route";
 import { report } from "./support/report";
+import { callDuring, RESOLUTION } from "./support/steady-calls";
 import * as neutron from "../support/neutron";
+
+/**
+ * Seconds without an answer that docs/load-balancer.md promises at most. A lost holder's lease in etcd lasts 60 seconds, which begin
+ * anew if etcd has to elect a leader.
+ */
+const MAX_OUTAGE = { shutdown: 5, loss: 70 };
 
 describe("control planes share a virtual address, without a load balancer", () => {
   const scenario = createScenario();
@@ -25,13 +32,27 @@ describe("control planes share a virtual address, without a load balancer", () =
   let file: ClusterFile;
   let client: ClusterClient;
   let seconds: number;
-  let outageSeconds: number;
+  const outages: (string | number)[][] = [];
 
   /** The control plane that has the address now; undefined while none has it. */
   const holder = async () => {
     const shared = neutron.getPortAddress((await neutron.listPorts(run.project.cloud)).get(`${CLUSTER}-lb`));
     const all = await listServers(run.project.cloud);
     return CONTROL_PLANES.find((name) => hasAddress(all.get(name)?.id ?? "", shared));
+  };
+  /** Calls the API while the holder goes, until another control plane answers; returns the one that went. */
+  const takeOver = async (what: string, maxOutage: number, go: typeof switchOff) => {
+    const before = (await holder()) ?? "";
+    expect(CONTROL_PLANES).toContain(before);
+    const calls = new ApiCalls(await neutron.getFloatingIp(run.project.cloud), client.kubeconfig);
+    const { longestOutage } = await callDuring(calls, async () => {
+      await go(run.project.cloud, before);
+      expect(await waitUntil("another control plane to have the address", 180, holder)).not.toBe(before);
+      await waitUntil("the API to answer again", 60, async () => (await calls.call()) || undefined);
+    });
+    outages.push([what, longestOutage]);
+    expect(longestOutage).toBeLessThanOrEqual(maxOutage + RESOLUTION);
+    return before;
   };
 
   step("the lab is set up with an existing network that is routed from the operator's machine", async () => {
@@ -58,18 +79,20 @@ describe("control planes share a virtual address, without a load balancer", () =
   });
 
   step("the virtual address moves to another control plane when its holder is switched off", async () => {
-    const before = (await holder()) ?? "";
-    const calls = new ApiCalls(await neutron.getFloatingIp(run.project.cloud), client.kubeconfig);
-    let over = false;
-    const watching = calls.measureOutage(() => over);
-    await switchOff(run.project.cloud, before);
-    await waitUntil("another control plane to have the address", 180, holder);
-    await waitUntil("the API to answer again", 60, async () => (await calls.call()) || undefined);
-    over = true;
-    outageSeconds = Math.ceil(await watching);
-    expect(await holder()).not.toBe(before);
+    const before = await takeOver("shuts down", MAX_OUTAGE.shutdown, switchOff);
     await switchOn(run.project.cloud, before);
     await client.wait(300, "--for=condition=Ready", `node/${before}`);
+    // The next step needs this member for the majority.
+    const address = neutron.getPortAddress((await neutron.listPorts(run.project.cloud)).get(before));
+    await waitUntil(
+      `etcd of ${before} to be healthy`,
+      300,
+      async () => /^HEALTH +OK/m.test(await client.talosctl("-n", address, "service", "etcd")) || undefined,
+    );
+  });
+
+  step("the virtual address moves to another control plane when its holder is lost", async () => {
+    await takeOver("is lost", MAX_OUTAGE.loss, deleteServer);
   });
 
   step("a destroy leaves only the existing network behind", async () => {
@@ -79,11 +102,12 @@ describe("control planes share a virtual address, without a load balancer", () =
     report(
       "shared-address",
       file,
-      "Three control planes in a network that exists, with a floating IP on the address that they share. Nova presses the power button of the one that has it; calls of the Kubernetes API go on meanwhile, each over a connection of its own.",
+      "Three control planes in a network that exists, with a floating IP on the address that they share. Nova presses the power button of the one that has it, and later deletes the next one; calls of the Kubernetes API go on meanwhile, each over a connection of its own.",
       {
-        head: ["cluster", "nodes", "apply, in seconds", "its holder goes: longest time without an answer, in seconds"],
-        rows: [["`loadBalancer.kind: none`, `virtualAddress`", "Ready", seconds, outageSeconds]],
+        head: ["cluster", "nodes", "apply, in seconds"],
+        rows: [["`loadBalancer.kind: none`, `virtualAddress`", "Ready", seconds]],
       },
+      { head: ["the holder of the address", "longest time without an answer, in seconds"], rows: outages },
     );
   });
 

@@ -10,6 +10,7 @@ import { expectApply } from "./support/apply";
 import { AvailabilityMonitor, IN_FLIGHT } from "./support/availability-monitor";
 import { deleteServer, runOnLoadBalancer } from "./support/machines";
 import { report } from "./support/report";
+import { RESOLUTION } from "./support/steady-calls";
 import * as neutron from "../support/neutron";
 
 const WORKER = `${CLUSTER}-general-0`;
@@ -17,6 +18,8 @@ const NODES = [`${CLUSTER}-control-plane-0`, WORKER];
 const BALANCERS = [`${CLUSTER}-lb-a`, `${CLUSTER}-lb-b`];
 /** A kubelet renews its lease every ten seconds, and the monitor looks on for 15 after a failover. */
 const MAX_LEASE_AGE_MS = 15_000;
+/** Seconds without an answer that docs/load-balancer.md promises at most. */
+const MAX_OUTAGE = { failover: 4, secondServer: 120 };
 
 describe("two load balancers share a virtual address", () => {
   const scenario = createScenario();
@@ -42,6 +45,7 @@ describe("two load balancers share a virtual address", () => {
   const observeFailover = async (event: string, happens: () => Promise<unknown>) => {
     const observation = await monitor.observe(event, happens);
     leaseAges.push({ event, age: await readLeaseAge() });
+    expect(observation.longestOutage).toBeLessThanOrEqual(MAX_OUTAGE.failover + RESOLUTION);
     return observation;
   };
 
@@ -62,11 +66,12 @@ describe("two load balancers share a virtual address", () => {
     const before = await nodeIds();
     file = { ...single, loadBalancer: { ...run.file.loadBalancer, count: 2, virtualAddress: true } };
     await run.first.synth(file);
-    await monitor.observe("1 → 2, an apply", async () => {
+    const { longestOutage } = await monitor.observe("1 → 2, an apply", async () => {
       await expectApply(run.project, run.first);
       // The worker has lost the API with the old server, and the apply must not end before it is back.
       expect(await readLeaseAge()).toBeLessThanOrEqual(MAX_LEASE_AGE_MS);
     });
+    expect(longestOutage).toBeLessThanOrEqual(MAX_OUTAGE.secondServer);
     expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
     expect(await nodeIds()).toEqual(before);
     expect([...(await listServers(run.project.cloud)).keys()].sort()).toEqual([...NODES, ...BALANCERS].sort());

@@ -15,6 +15,8 @@ export const IN_FLIGHT = 4;
 /** What was noticed of an event. */
 export interface Observation {
   readonly failed: number;
+  /** Seconds of the longest time without an answer. */
+  readonly longestOutage: number;
   /** Seconds from its end until the watch showed what was made after it. */
   readonly watched: number;
 }
@@ -47,7 +49,7 @@ export class AvailabilityMonitor {
     await sleep(15_000);
     const { calls, failed, slowest, longestOutage } = await steady.end();
     this.rows.push([event, `${failed} of ${calls}`, slowest, longestOutage, watched]);
-    return { failed, watched };
+    return { failed, longestOutage, watched };
   }
 
   public end(): void {
