@@ -13,10 +13,13 @@ import { expectApply } from "./support/apply";
 import { addFloatingIp } from "./support/existing-network";
 import { expectOperatorInHeader, HEADER_POD, renderHeaderService } from "./support/proxy-protocol";
 import { report } from "./support/report";
+import { callDuring } from "./support/steady-calls";
 import * as neutron from "../support/neutron";
 
 const INGRESS = { pool: "general", httpNodePort: 30081, httpsNodePort: 30444, proxyProtocol: true };
 const NODES = [`${CLUSTER}-control-plane-0`, `${CLUSTER}-general-0`];
+/** Seconds without an answer that docs/load-balancer.md gives at most for a switch of the kind. */
+const MAX_OUTAGE = 120;
 
 describe("the APIs work behind Octavia, behind HAProxy, and without a load balancer", () => {
   const scenario = createScenario();
@@ -40,6 +43,13 @@ describe("the APIs work behind Octavia, behind HAProxy, and without a load balan
   const idsOfNodes = async () => {
     const found = await listServers(run.project.cloud);
     return NODES.map((name) => found.get(name)?.id);
+  };
+  const listListenerPorts = async () => {
+    const { listeners } = await run.project.cloud.get<{ listeners: { protocol_port: number }[] }>(
+      "load-balancer",
+      "/v2/lbaas/listeners",
+    );
+    return listeners.map(({ protocol_port: port }) => port).sort((a, b) => a - b);
   };
 
   step("one apply brings up one control plane and one worker behind Octavia", async () => {
@@ -65,6 +75,26 @@ describe("the APIs work behind Octavia, behind HAProxy, and without a load balan
     writeFileSync(path, [HEADER_POD, renderHeaderService(INGRESS.httpNodePort, INGRESS.httpsNodePort)].join("---"));
     await client.kubectl("apply", "-f", path);
     await client.wait(120, "--for=condition=Ready", "pod/header");
+    await expectOperatorInHeader(address);
+  });
+
+  step("removing ingress from a running Octavia and adding it again fails no API call", async () => {
+    const withoutIngress: ClusterFile = {
+      ...file,
+      loadBalancer: { kind: "octavia", floatingIpPool: "external" },
+      access: run.file.access,
+    };
+    for (const [desired, ports] of [
+      [withoutIngress, [6443, 50000]],
+      [file, [80, 443, 6443, 50000]],
+    ] as const) {
+      await run.first.synth(desired);
+      const { failed } = await callDuring(new ApiCalls(address, client.kubeconfig), async () => {
+        await expectApply(run.project, run.first);
+      });
+      expect([failed, await listListenerPorts()]).toEqual([0, ports]);
+      await expectReady(NODES);
+    }
     await expectOperatorInHeader(address);
   });
 
@@ -119,7 +149,9 @@ describe("the APIs work behind Octavia, behind HAProxy, and without a load balan
     const watching = calls.measureOutage(() => over);
     const { seconds } = await expectApply(run.project, run.first);
     over = true;
-    switched.push([what, seconds, Math.ceil(await watching)]);
+    const outage = await watching;
+    switched.push([what, seconds, Math.ceil(outage)]);
+    expect(outage).toBeLessThan(MAX_OUTAGE);
     expect(await calls.call()).toBe(true);
     expect(await neutron.getFloatingIp(run.project.cloud)).toBe(address);
     expect(await idsOfNodes()).toEqual(nodeIds);
