@@ -142,7 +142,7 @@ describe("two load balancers share a virtual address", () => {
     report(
       "two-balancers",
       file,
-      "One control plane and one worker. 200 calls a minute go through the floating IP meanwhile, each over a new connection. A watch begins anew when its connection ends; its seconds are those until it shows what was made after the event. A server is deleted in Nova, which ends its connections; those to a machine that loses its power end when the client asks for a sign of life, with kubectl after 30 seconds of silence.",
+      "One control plane and one worker. 200 calls a minute go through the floating IP meanwhile, each over a new connection. A watch begins anew when its connection ends; its seconds are those until it shows what was made after the event. A server that is deleted does not close its connections. They end when the client next sends something, which kubectl does after 30 seconds of silence.",
       monitor.table,
     );
   });

@@ -18,12 +18,12 @@ import routers
 import vm
 import vm_disks
 import volumes
-from common import FABRIC, OPERATOR, STATE, UPLINK, delete_namespace, ip_json, log, log_once, reset_log, run
+from common import FABRIC, OPERATOR, STATE, UPLINK, delete_namespace, log, log_once, reset_log, run
 from fabric import Fabric
 from filters import port_addresses
 from machine import POWERED_OFF, REBOOTED, Machine
 from metadata import Proxies, config_drive
-from ports import plug_all
+from ports import links_by_name, plug_all
 from world import Cloud, volumes_of
 
 SERVERS = os.path.join(STATE, "servers")
@@ -113,9 +113,7 @@ class Hypervisor:
             machine.shutdown()
         ports = ports_of(server, world)
         if machine.alive():
-            plug_all(
-                self.fabric, machine.namespace, ports, {l["ifname"]: l for l in ip_json("-n", FABRIC, "link", "show")}
-            )
+            plug_all(self.fabric, machine.namespace, ports, links_by_name())
             machine.note_ready()
             if machine.info["kind"] != "talosvm":
                 volumes.apply(machine, volumes_of(server), lambda uuid: self.cloud.volume(uuid, server))

@@ -7,6 +7,8 @@ from common import FABRIC, addresses_of, ip, ip_json, nft, run
 from fabric import short_hash
 from filters import DISCOVERY, allowed_pairs, bridge_of, is_v4, one_set, own_addresses, port_addresses
 
+GROUP_BIT = "01:00:00:00:00:00"  # of multicast and broadcast
+
 
 def plug_all(fabric, namespace, ports, links):
     """Makes the namespace's interfaces those of the ports, in order; links: the fabric's links by name."""
@@ -27,6 +29,14 @@ def plug_all(fabric, namespace, ports, links):
         elif mine[name][3] != guard_key(fabric, port):
             give_ipv6(fabric, namespace, mine[name][1], port)
             guard(fabric, namespace, name, mine[name][1], port)
+
+
+def unplug_all(namespace):
+    plug_all(None, namespace, [], links_by_name())
+
+
+def links_by_name():
+    return {link["ifname"]: link for link in ip_json("-n", FABRIC, "link", "show")}
 
 
 def plug(fabric, namespace, name, index, port):
@@ -74,21 +84,23 @@ def guard_key(fabric, port):
 
 
 def guard(fabric, namespace, name, interface, port):
-    """Only the port's own and its allowed addresses may leave the machine, and only allowed multicast enters it."""
+    """Only the port's addresses may leave the machine, and only its own frames and allowed multicast enter it."""
     table = f"table netdev {name.replace('-', '_')}"
     lines = [table, "delete " + table]
     if port["port_security_enabled"]:
         own = own_addresses(port, "ip")
-        macs = {port["mac_address"]} | {pair["mac_address"] for pair in allowed_pairs(port)}
+        macs = ", ".join(sorted({port["mac_address"]} | {pair["mac_address"] for pair in allowed_pairs(port)}))
         lines += [table + " {", "chain in {", f'type filter hook ingress device "{name}" priority 0;']
         lines += [
-            f"ether saddr != {{ {', '.join(sorted(macs))} }} counter drop",
+            f"ether saddr != {{ {macs} }} counter drop",
             f"ip saddr != {one_set(own)} counter drop",
         ]
         lines += [f"arp saddr ip != {one_set([*own, '0.0.0.0/32'])} counter drop"]
         lines += [f"ip6 saddr != {one_set([*own_addresses(port, 'ip6'), '::'])} counter drop"]
         lines += ["icmpv6 type nd-router-advert counter drop", "}"]
         lines += ["chain out {", f'type filter hook egress device "{name}" priority 0;']
+        # A bridge sends frames for a lost machine to all others, and Cilium answers them whatever their MAC address.
+        lines += [f"ether daddr & {GROUP_BIT} != {GROUP_BIT} ether daddr != {{ {macs} }} counter drop"]
         lines += [f"{DISCOVERY} accept"]
         for family, groups in (("ip", "224.0.0.0/4"), ("ip6", "ff00::/8")):
             lines += [f"{family} daddr {groups} {match} accept" for match in fabric.filters.multicast(port, family)]

@@ -6,6 +6,8 @@ About five minutes. Makes two projects, and removes both with all that is in the
 
 import base64
 import os
+import select
+import socket
 import subprocess
 import sys
 import tempfile
@@ -50,7 +52,7 @@ def output(*command):
 
 
 class Project:
-    """A project with a network, a router and two servers, of which the first has a floating IP."""
+    """A project with a network, a router and two servers, each with a floating IP."""
 
     def __init__(self, name, folder):
         self.name, self.key = name, os.path.join(folder, name)
@@ -75,7 +77,7 @@ class Project:
         self.allow(protocol="icmp", remote_group_id=self.group.id)
         self.ports = [self.port(FIRST), self.port(NEIGHBOUR)]
         self.servers = [self.server(index) for index in range(2)]
-        self.outside = self.floating_ip(self.ports[0].id)
+        self.outside, self.second = (self.floating_ip(port.id) for port in self.ports)
 
     def allow(self, ethertype="IPv4", **rule):
         return self.cloud.network.create_security_group_rule(
@@ -147,6 +149,16 @@ def pairs(project):
     check("... and passes as allowed address pair", until(lambda: project.ssh(take) == "y", 20))
 
 
+def stray_frames(project):
+    def received():
+        return int(project.ssh("cat /sys/class/net/eth0/statistics/rx_bytes", address=project.second))
+
+    before = received()
+    lost = "sudo ip neighbour replace 10.77.0.99 lladdr fa:16:3e:00:00:01 dev eth0"
+    sent = project.ssh(f"{lost} && sudo ping -q -c100 -i0.01 -W1 -s1000 10.77.0.99")
+    check("frames for a lost machine reach no other", "100 packets transmitted" in sent and received() - before < 50000)
+
+
 def names(project):
     zone = project.cloud.dns.create_zone(name=project.name + ".test.", email="x@example.org")
     project.cloud.dns.create_recordset(zone, name=f"www.{project.name}.test.", type="A", records=["10.9.8.7"])
@@ -156,7 +168,7 @@ def names(project):
 
 
 def volumes(project):
-    cloud, second = project.cloud, project.floating_ip(project.ports[1].id)
+    cloud, second = project.cloud, project.second
 
     def attach(volume, server):
         cloud.compute.create_volume_attachment(project.servers[server], volume_id=volume.id)
@@ -278,6 +290,15 @@ def ipv6_of_a_provider(project):
         project.cloud.compute.delete_server(server)
 
 
+def loss(project):
+    server = project.servers[0]
+    with socket.create_connection((project.outside, 22), timeout=10) as connection:
+        check("a server accepts a connection", connection.recv(1024).startswith(b"SSH-"))
+        project.cloud.compute.delete_server(server)
+        check("... goes when it is deleted", until(lambda: not os.path.exists("/run/netns/lab-" + server.id[:8])))
+        check("... and does not close the connection", not select.select([connection], [], [], 3)[0])
+
+
 def main():
     projects = []
     with tempfile.TemporaryDirectory() as folder:
@@ -286,11 +307,13 @@ def main():
                 projects.append(Project(f"selftest-{name}", folder))
             same_addresses(*projects)
             pairs(projects[0])
+            stray_frames(projects[0])
             names(projects[1])
             volumes(projects[0])
             balancer(projects[1])
             ipv6_behind_a_router(projects[1])
             ipv6_of_a_provider(projects[1])
+            loss(projects[0])
         finally:
             for name in ("one", "two"):
                 subprocess.run([LAB + "/openstack/project.sh", "delete", f"selftest-{name}"], check=False)
