@@ -12,7 +12,7 @@ import { expectApply } from "./support/apply";
 import { deleteServer, switchOff, switchOn } from "./support/machines";
 import { report, secondsSince } from "./support/report";
 import { callDuring, RESOLUTION } from "./support/steady-calls";
-import { waitForAnswers } from "./support/steady-requests";
+import { request, waitForAnswers } from "./support/steady-requests";
 
 const IMAGE = "docker.io/library/busybox:1";
 const ADDRESSES = 2;
@@ -21,6 +21,8 @@ const ADDRESSES = 2;
  * They take a released one at the next reading; a lost worker's lasts 15 seconds from the reading that showed its last renewal.
  */
 const MAX_OUTAGE = { shutdown: 5, loss: 25 };
+/** No worker may take a Lease that still holds. After a shorter outage, something other than its holder has answered. */
+const MIN_OUTAGE_AFTER_LOSS = 10;
 
 interface Reserved {
   readonly address: string;
@@ -61,11 +63,11 @@ describe("Services get addresses on a cloud without Octavia", () => {
     return /^cilium-l2announce-default\S*web (\S+)$/m.exec(leases)?.[1];
   };
   const answers = () => waitForAnswers(outside, 120);
-  const call = () =>
-    fetch(`http://${outside}`, { method: "HEAD", signal: AbortSignal.timeout(5000) }).then(
-      ({ ok }) => ok,
-      () => false,
-    );
+  const call = async () => {
+    const failure = await request(outside);
+    if (failure !== undefined) process.stderr.write(`${failure}\n`);
+    return failure === undefined;
+  };
   /** Asks the Service while the worker that answers for it goes, until another one does. */
   const takeOver = async (what: string, maxOutage: number, go: (worker: string) => Promise<void>) => {
     const before = (await holder()) ?? "";
@@ -81,7 +83,7 @@ describe("Services get addresses on a cloud without Octavia", () => {
     });
     rows.push([what, `${longestOutage} without an answer`, `${failed} of ${calls}`]);
     expect(longestOutage).toBeLessThanOrEqual(maxOutage + RESOLUTION);
-    return before;
+    return { worker: before, longestOutage };
   };
 
   step("one apply brings up a cluster", async () => {
@@ -170,15 +172,26 @@ describe("Services get addresses on a cloud without Octavia", () => {
   });
 
   step("a Service's address fails over to another worker when its worker shuts down", async () => {
-    const worker = await takeOver("the worker that answers shuts down", MAX_OUTAGE.shutdown, (name) =>
+    const { worker } = await takeOver("the worker that answers shuts down", MAX_OUTAGE.shutdown, (name) =>
       switchOff(run.project.cloud, name),
     );
+    const stopped = Date.now();
     await switchOn(run.project.cloud, worker);
-    await client.wait(300, "--for=condition=Ready", `node/${worker}`);
+    // The next step needs this worker's agent. After so short a stop, its Node has never ceased to be Ready.
+    await waitUntil(`Cilium to be ready again on ${worker}`, 300, async () => {
+      const started = await client.kubectl(
+        ...["-n", "kube-system", "get", "pods", "-l", "k8s-app=cilium", `--field-selector=spec.nodeName=${worker}`],
+        "-o=jsonpath={.items[*].status.containerStatuses[?(@.ready==true)].state.running.startedAt}",
+      );
+      return Date.parse(started) > stopped || undefined;
+    });
   });
 
   step("a Service's address fails over when its worker is deleted, and still works after the next apply", async () => {
-    await takeOver("the worker that answers is lost", MAX_OUTAGE.loss, (name) => deleteServer(run.project.cloud, name));
+    const { longestOutage } = await takeOver("the worker that answers is lost", MAX_OUTAGE.loss, (name) =>
+      deleteServer(run.project.cloud, name),
+    );
+    expect(longestOutage).toBeGreaterThan(MIN_OUTAGE_AFTER_LOSS);
     const { seconds } = await expectApply(run.project, run.first);
     rows.push(["the lost worker gets another server", seconds, "-"]);
     await answers();

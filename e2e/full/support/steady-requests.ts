@@ -32,8 +32,8 @@ export async function waitForAnswers(address: string, timeoutSeconds: number): P
   });
 }
 
-/** The reason of a failure, with its time. */
-const request = (host: string): Promise<string | undefined> =>
+/** Sends a request over a new connection. If it fails, returns the time and the reason. */
+export const request = (host: string): Promise<string | undefined> =>
   new Promise((resolve) => {
     const began = new Date().toISOString();
     const asked = get({ host, port: 80, agent: false, timeout: SECONDS * 1000 }, (response) => {
