@@ -10,7 +10,7 @@ import { waitUntil } from "../support/wait";
 import { ApiCalls } from "./support/api-calls";
 import { expectApply } from "./support/apply";
 import { AvailabilityMonitor, IN_FLIGHT } from "./support/availability-monitor";
-import { switchOff, switchOn } from "./support/machines";
+import { deleteServer, switchOff, switchOn } from "./support/machines";
 import { report } from "./support/report";
 import * as neutron from "../support/neutron";
 
@@ -46,6 +46,20 @@ describe("a cluster survives the loss of any one machine, behind each kind of lo
     );
   });
 
+  step("the API stays available when etcd's leader is lost without a shutdown, and an apply replaces it", async () => {
+    const leader = await findLeader();
+    const { failed, watched } = await monitor.observe(`**one HAProxy**: ${leader}, etcd's leader, is lost`, () =>
+      deleteServer(run.project.cloud, leader),
+    );
+    process.stderr.write(`${monitor.table.rows.at(-1)?.join(" | ") ?? ""}\n`);
+    expect(failed).toBeLessThanOrEqual(IN_FLIGHT);
+    expect(watched).toBeLessThan(30);
+    const replacement = await monitor.observe("… and replaced, an apply", () => expectApply(run.project, run.first));
+    expect(replacement.failed).toBe(0);
+    await waitForAllMachines();
+    await run.first.expectNoDiff();
+  });
+
   describe.each(kinds)("$name", ({ name, choose }) => {
     step(
       "one apply switches the cluster to another kind of load balancer, and the next plan shows no changes",
@@ -75,10 +89,18 @@ describe("a cluster survives the loss of any one machine, behind each kind of lo
     report(
       "machine-loss",
       file,
-      "Three control planes. 200 calls a minute go through the cluster's name meanwhile, each over a new connection that tries one address after the other, as kubectl does. A watch begins anew when its connection ends; its seconds are those until it shows what was made after the event. Nova presses the power button of a machine, which may end its services before it goes. Octavia of the lab is a HAProxy that nobody can switch off.",
+      "Three control planes. 200 calls a minute go through the cluster's name meanwhile, each over a new connection that tries one address after the other, as kubectl does. A watch begins anew when its connection ends; its seconds are those until it shows what was made after the event. A machine that is lost closes no connection. One that is switched off may end its services first. Octavia of the lab is a HAProxy that nobody can switch off.",
       monitor.table,
     );
   });
+
+  const findLeader = async () => {
+    for (const [name, address] of Object.entries(await neutron.getNodeAddresses(run.project.cloud, CONTROL_PLANES))) {
+      // The leader's row has the same ID in the columns MEMBER and LEADER.
+      if (/ ([0-9a-f]{16}) .* \1 /.test(await client.talosctl("-n", address, "etcd", "status"))) return name;
+    }
+    throw new Error("etcd has no leader");
+  };
 
   /** Every machine serves the API: load balancers, and control planes, which do so with their own member of etcd only. */
   const waitForAllMachines = () =>
