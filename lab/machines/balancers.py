@@ -10,14 +10,12 @@ import subprocess
 import time
 
 from common import (
-    FABRIC,
     LOGS,
     PREFIX,
     STATE,
     alive,
     delete_namespace,
     ip,
-    ip_json,
     log,
     log_once,
     read,
@@ -26,7 +24,7 @@ from common import (
     start_time,
 )
 from haproxy_config import config
-from ports import plug_all
+from ports import links_by_name, plug_all
 
 FOLDER = os.path.join(STATE, "lbs")
 
@@ -107,7 +105,7 @@ class Balancers:
         if not os.path.exists("/run/netns/" + namespace):
             run("ip", "netns", "add", namespace)
             ip(namespace, "link set lo up")
-        links = {link["ifname"]: link for link in ip_json("-n", FABRIC, "link", "show")}
+        links = links_by_name()
         plug_all(self.fabric, namespace, [port], links)
         path, record = os.path.join(folder, "haproxy.cfg"), os.path.join(folder, "pid")
         text = config(balancer, self.trees[balancer["id"]], os.path.join(folder, "sock"))
