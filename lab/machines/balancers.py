@@ -24,7 +24,7 @@ from common import (
     start_time,
 )
 from haproxy_config import config
-from ports import links_by_name, plug_all
+from ports import links_by_name, plug_all, unplug_all
 
 FOLDER = os.path.join(STATE, "lbs")
 
@@ -34,6 +34,7 @@ def namespace_of(balancer):
 
 
 def stop(balancer):
+    unplug_all(namespace_of(balancer))
     for pid in run("ip", "netns", "pids", namespace_of(balancer), may_fail=True).split():
         try:
             os.kill(int(pid), signal.SIGKILL)
