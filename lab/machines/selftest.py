@@ -219,9 +219,18 @@ def balancer(project):
     api = project.cloud.load_balancer
     made = api.post("/lbaas/loadbalancers", json={"loadbalancer": body}).json()["loadbalancer"]
     made = api.wait_for_load_balancer(made["id"], interval=1, wait=120)
-    outside = f"http://{project.floating_ip(made.vip_port_id)}:8080"
+    address = project.floating_ip(made.vip_port_id)
+    outside = f"http://{address}:8080"
     check("a load balancer serves", until(lambda: output("curl", "-s", "-m", "2", outside) == project.name))
     check("... whom it allows", project.ssh("curl -s -m 2 " + outside) == "")
+    with socket.create_connection((address, 8080), timeout=10) as connection:
+        api.delete_load_balancer(made, cascade=True)
+        check_silent_end("lab-lb-" + made.id[:8], connection)
+
+
+def check_silent_end(namespace, connection):
+    check("... goes when it is deleted", until(lambda: not os.path.exists("/run/netns/" + namespace)))
+    check("... and does not close the connection", not select.select([connection], [], [], 3)[0])
 
 
 def page(address, source=OPERATOR6):
@@ -295,8 +304,7 @@ def loss(project):
     with socket.create_connection((project.outside, 22), timeout=10) as connection:
         check("a server accepts a connection", connection.recv(1024).startswith(b"SSH-"))
         project.cloud.compute.delete_server(server)
-        check("... goes when it is deleted", until(lambda: not os.path.exists("/run/netns/lab-" + server.id[:8])))
-        check("... and does not close the connection", not select.select([connection], [], [], 3)[0])
+        check_silent_end("lab-" + server.id[:8], connection)
 
 
 def main():
