@@ -73,6 +73,7 @@ def empty(cloud, project):
     each("server group", compute.server_groups(), compute.delete_server_group)
     each("key pair", compute.keypairs(), compute.delete_keypair)
     each("snapshot", volumes.snapshots(), volumes.delete_snapshot)
+    until_gone(volumes.snapshots)
     each("volume", volumes.volumes(), volumes.delete_volume)
     each("floating IP", network.ips(project_id=project), network.delete_ip)
     for router in list(network.routers(project_id=project)):
