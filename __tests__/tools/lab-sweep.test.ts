@@ -19,8 +19,8 @@ function addRun(name: string, pid: string) {
   write(`clouds.d/${name}.yaml`, "");
 }
 
-function sweep() {
-  const script = 'set -euo pipefail; . "$0"; sweep';
+function sweep({ isUp = true } = {}) {
+  const script = `set -euo pipefail; alive() { ${String(isUp)}; }; . "$0"; sweep`;
   const env = { ...process.env, LAB_DIR: lab };
   const result = spawnSync("bash", ["-c", script, join(ROOT, "lab/lib/runs.sh")], { env, encoding: "utf8" });
   expect(result.status).toBe(0);
@@ -61,6 +61,13 @@ test("the lab's sweep warns of a project that it cannot delete, keeps its run, a
   const result = sweep();
   expect(result).toMatchObject({ runs: ["busy"], projects: ["busy.yaml"] });
   expect(result.stderr).toContain("the project busy");
+});
+
+test("the lab's sweep does not call a lab that is down, and keeps the run for the next sweep", () => {
+  addRun("killed", ENDED);
+  const result = sweep({ isUp: false });
+  expect(result).toMatchObject({ runs: ["killed"], projects: ["killed.yaml"] });
+  expect(result.stderr).toContain("the project killed");
 });
 
 test("the lab's sweep says nothing when no test has run", () => {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The test runs that use the lab. Each has a project, and a directory of the same name in LAB_DIR/runs. Sourced.
+# The test runs that use the lab. Each has a project, and a directory of the same name in LAB_DIR/runs. Sourced after daemons.sh.
 
 # A file that is still empty belongs to a run that has just begun.
 is_running() { # PID-FILE
@@ -15,13 +15,18 @@ nobody_tests() {
   done
 }
 
+# While the lab is down, its address is not this machine's: a call would leave by the default route, and might never end.
+delete_project() { # NAME
+  alive shared-address && "$LAB_DIR/sources/openstack/project.sh" delete "$1"
+}
+
 # The servers of a killed run go on, also after "down" and "up", and slow down everything else on this machine.
 sweep() {
   local record name
   for record in "$LAB_DIR"/runs/*/pid; do
     if is_running "$record"; then continue; fi
     name=$(basename "$(dirname "$record")")
-    if [ ! -e "$LAB_DIR/clouds.d/$name.yaml" ] || "$LAB_DIR/sources/openstack/project.sh" delete "$name"; then
+    if [ ! -e "$LAB_DIR/clouds.d/$name.yaml" ] || delete_project "$name"; then
       rm -rf "$LAB_DIR/runs/${name:?}"
       printf 'lab: deleted what the test run %s left\n' "$name"
     else
