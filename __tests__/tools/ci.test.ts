@@ -6,10 +6,12 @@ import { ROOT } from "../support/root";
 
 const TOOLS = "npm npx git shellcheck ssh ssh-keygen python3 unshare setsid curl getent".split(" ");
 const SCRIPTS = [".ci/release.sh", ".ci/keeps-other-clusters.sh", "lab/lab.sh", "node_modules/.bin/jest"];
-/** Logs its call when it ends. It is late if SLOW names the call, and fails if FAILING does. */
+/** Logs its call when it ends. The call that a variable names is slow, hangs, leaves a process behind, or fails. */
 const STUB = `#!/bin/sh
 call="\${0##*/} $*"
 [ "$call" != "$SLOW" ] || sleep 0.3
+[ "$call" != "$HANGING" ] || sleep 600
+[ "$call" != "$LEAKING" ] || sleep 600 &
 echo "$call" >>calls
 [ "$call" != "$FAILING" ]
 `;
@@ -22,9 +24,11 @@ function write(file: string, text: string) {
 
 function run(command: string, variables = {}) {
   const env = { PATH: `${root}/bin:${process.env["PATH"] ?? ""}`, ...variables };
-  const { status, stdout } = spawnSync("bash", command.split(" "), { cwd: root, env, encoding: "utf8" });
+  const options = { cwd: root, env, encoding: "utf8", timeout: 60_000 } as const;
+  const { status, stdout, error } = spawnSync("bash", command.split(" "), options);
+  if (error !== undefined) throw error;
   const calls = readFileSync(join(root, "calls"), "utf8").split("\n");
-  return { status, summary: stdout.trim().split("\n").at(-1), calls };
+  return { status, summary: stdout.trim().split("\n").at(-1), calls, stdout };
 }
 
 beforeEach(() => {
@@ -42,16 +46,31 @@ test.each(["release.sh --dry-run", "npm run build", "npm run e2e -- patches host
   "CI waits for the background step %s before it starts the cloud, and fails with it",
   (call) => {
     const { calls, ...result } = run(".ci/run", { SLOW: call, FAILING: call });
-    expect(result).toEqual({ status: 1, summary: "16 passed, 1 failed, 0 skipped" });
+    expect(result).toMatchObject({ status: 1, summary: "16 passed, 1 failed, 0 skipped" });
     expect(calls.indexOf(call)).toBeLessThan(calls.indexOf("npm run e2e -- foundation"));
   },
 );
 
-test("CI waits for the early start of the lab, and leaves it to the first scenario to try again", () => {
-  const { calls, ...result } = run(".ci/run", { SLOW: "lab.sh up", FAILING: "lab.sh up" });
-  expect(result).toEqual({ status: 0, summary: "17 passed, 0 failed, 0 skipped" });
-  const expected = ["npm run e2e -- hcl", "lab.sh up", "npm run e2e -- foundation"];
-  expect(calls.filter((call) => expected.includes(call))).toEqual(expected);
+test("CI leaves the start of a lab that is built to the first scenario, after the checks", () => {
+  const { calls, ...result } = run(".ci/run");
+  expect(result).toMatchObject({ status: 0, summary: "17 passed, 0 failed, 0 skipped" });
+  expect(calls).not.toContain("lab.sh up");
+  expect(calls.indexOf("npm run test:install")).toBeLessThan(calls.indexOf("npm run e2e -- foundation"));
+});
+
+test.each(["npm test", "npm run e2e -- hcl"])("CI fails %s if it hangs, lists its processes, and goes on", (call) => {
+  const { stdout, ...result } = run(".ci/run", { HANGING: call, STEP_TIMEOUT: "3" });
+  expect(result).toMatchObject({ status: 1, summary: "16 passed, 1 failed, 0 skipped" });
+  const failure = stdout.slice(stdout.lastIndexOf("==> FAILED"));
+  expect(failure).toContain(`: ${call}\nerror: timed out after 3s`);
+  expect(failure).toMatch(/ sleep 600$/m);
+});
+
+test("CI does not wait for a process that a step has left behind", () => {
+  expect(run(".ci/run", { LEAKING: "npm test" })).toMatchObject({
+    status: 0,
+    summary: "17 passed, 0 failed, 0 skipped",
+  });
 });
 
 test("CI counts the steps that it skips while it builds the lab", () => {
@@ -61,7 +80,7 @@ test("CI counts the steps that it skips while it builds the lab", () => {
 
 test("CI's checks alone do not touch the lab", () => {
   const { calls, ...result } = run(".ci/run checks");
-  expect(result).toEqual({ status: 0, summary: "12 passed, 0 failed, 0 skipped" });
+  expect(result).toMatchObject({ status: 0, summary: "12 passed, 0 failed, 0 skipped" });
   expect(calls.filter((call) => /lab|e2e/.test(call))).toEqual([]);
 });
 
