@@ -22,13 +22,18 @@ function write(file: string, text: string) {
   writeFileSync(join(root, file), text, { mode: 0o700 });
 }
 
-function run(command: string, variables = {}) {
+function runWithOutput(command: string, variables = {}) {
   const env = { PATH: `${root}/bin:${process.env["PATH"] ?? ""}`, ...variables };
   const options = { cwd: root, env, encoding: "utf8", timeout: 60_000 } as const;
   const { status, stdout, error } = spawnSync("bash", command.split(" "), options);
   if (error !== undefined) throw error;
   const calls = readFileSync(join(root, "calls"), "utf8").split("\n");
   return { status, summary: stdout.trim().split("\n").at(-1), calls, stdout };
+}
+
+function run(command: string, variables = {}) {
+  const { status, summary, calls } = runWithOutput(command, variables);
+  return { status, summary, calls };
 }
 
 beforeEach(() => {
@@ -46,21 +51,23 @@ test.each(["release.sh --dry-run", "npm run build", "npm run e2e -- patches host
   "CI waits for the background step %s before it starts the cloud, and fails with it",
   (call) => {
     const { calls, ...result } = run(".ci/run", { SLOW: call, FAILING: call });
-    expect(result).toMatchObject({ status: 1, summary: "16 passed, 1 failed, 0 skipped" });
+    expect(result).toEqual({ status: 1, summary: "16 passed, 1 failed, 0 skipped" });
     expect(calls.indexOf(call)).toBeLessThan(calls.indexOf("npm run e2e -- foundation"));
   },
 );
 
 test("CI leaves the start of a lab that is built to the first scenario, after the checks", () => {
-  const { calls, ...result } = run(".ci/run");
-  expect(result).toMatchObject({ status: 0, summary: "17 passed, 0 failed, 0 skipped" });
+  const { calls, ...result } = run(".ci/run", { SLOW: "npm run e2e -- hcl" });
+  expect(result).toEqual({ status: 0, summary: "17 passed, 0 failed, 0 skipped" });
   expect(calls).not.toContain("lab.sh up");
+  const expected = ["npm run e2e -- hcl", "npm run e2e -- foundation"];
+  expect(calls.filter((call) => expected.includes(call))).toEqual(expected);
   expect(calls.indexOf("npm run test:install")).toBeLessThan(calls.indexOf("npm run e2e -- foundation"));
 });
 
 test.each(["npm test", "npm run e2e -- hcl"])("CI fails %s if it hangs, lists its processes, and goes on", (call) => {
-  const { stdout, ...result } = run(".ci/run", { HANGING: call, STEP_TIMEOUT: "3" });
-  expect(result).toMatchObject({ status: 1, summary: "16 passed, 1 failed, 0 skipped" });
+  const { status, summary, stdout } = runWithOutput(".ci/run", { HANGING: call, STEP_TIMEOUT: "3" });
+  expect({ status, summary }).toEqual({ status: 1, summary: "16 passed, 1 failed, 0 skipped" });
   const failure = stdout.slice(stdout.lastIndexOf("==> FAILED"));
   expect(failure).toContain(`: ${call}\nerror: timed out after 3s`);
   expect(failure).toMatch(/ sleep 600$/m);
@@ -80,7 +87,7 @@ test("CI counts the steps that it skips while it builds the lab", () => {
 
 test("CI's checks alone do not touch the lab", () => {
   const { calls, ...result } = run(".ci/run checks");
-  expect(result).toMatchObject({ status: 0, summary: "12 passed, 0 failed, 0 skipped" });
+  expect(result).toEqual({ status: 0, summary: "12 passed, 0 failed, 0 skipped" });
   expect(calls.filter((call) => /lab|e2e/.test(call))).toEqual([]);
 });
 
