@@ -20,7 +20,7 @@ function addRun(name: string, pid: string) {
 }
 
 function sweep({ isUp = true } = {}) {
-  const script = `set -euo pipefail; alive() { ${String(isUp)}; }; . "$0"; sweep`;
+  const script = `set -euo pipefail; has_address() { ${String(isUp)}; }; . "$0"; sweep`;
   const env = { ...process.env, LAB_DIR: lab };
   const result = spawnSync("bash", ["-c", script, join(ROOT, "lab/lib/runs.sh")], { env, encoding: "utf8" });
   expect(result.status).toBe(0);

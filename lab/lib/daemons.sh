@@ -36,6 +36,9 @@ alive() { # NAME
   [ "$now" = "$started" ]
 }
 
+# While the lab is down, its address is not this machine's, and a call would leave by the default route.
+has_address() { alive shared-address; }
+
 # Daemons that this script started or found running.
 STARTED=()
 

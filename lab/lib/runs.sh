@@ -15,9 +15,8 @@ nobody_tests() {
   done
 }
 
-# While the lab is down, its address is not this machine's: a call would leave by the default route, and might never end.
 delete_project() { # NAME
-  alive shared-address && "$LAB_DIR/sources/openstack/project.sh" delete "$1"
+  has_address && "$LAB_DIR/sources/openstack/project.sh" delete "$1"
 }
 
 # The servers of a killed run go on, also after "down" and "up", and slow down everything else on this machine.

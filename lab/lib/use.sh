@@ -36,6 +36,10 @@ in_environment() { # COMMAND...
   [ $# -gt 0 ] || die "exec needs a command"
   PATH=$CALLER_PATH
   eval "$(print_environment)"
+  if ! has_address; then
+    printf 'warning: the lab is down, so its APIs and zones are not there; start it with: npm run lab\n' >&2
+    exec "$@"
+  fi
   printf 'nameserver %s\n' "$OPERATOR_ADDRESS" >"$LAB_DIR/resolv.conf"
   # shellcheck disable=SC2016 # expands in the inner shell
   exec unshare --mount bash -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$LAB_DIR/resolv.conf" "$@"
