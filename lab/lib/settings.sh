@@ -20,6 +20,7 @@ export COMPUTES=${COMPUTES:-4}             # hypervisors that Nova knows, comput
 export LAB_CILIUM=${LAB_CILIUM:-background}
 
 # APIs
+export API_TIMEOUT=${API_TIMEOUT:-120} # seconds that the lab's own scripts wait for an answer
 export P_KEYSTONE=${P_KEYSTONE:-15000} P_GLANCE=${P_GLANCE:-19292} P_PLACEMENT=${P_PLACEMENT:-18778}
 export P_NOVA=${P_NOVA:-18774} P_METADATA=${P_METADATA:-18775} P_NEUTRON=${P_NEUTRON:-19696}
 export P_DESIGNATE=${P_DESIGNATE:-19001} P_CINDER=${P_CINDER:-18776} P_OCTAVIA=${P_OCTAVIA:-19876}

@@ -1,5 +1,7 @@
 """What Nova and Neutron say exists."""
 
+import os
+
 import openstack
 
 from changes import Changes
@@ -19,7 +21,7 @@ KINDS = ("linux", "talos", "talosvm", "none")
 
 class Cloud:
     def __init__(self):
-        self.api = openstack.connect(cloud="lab-admin")
+        self.api = openstack.connect(cloud="lab-admin", api_timeout=float(os.environ["API_TIMEOUT"]))
         self.images, self.changes = {}, Changes()
 
     def observe(self):

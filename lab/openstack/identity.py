@@ -43,9 +43,8 @@ class Identity:
             user_domain_name="Default",
             project_domain_name="Default",
         )
-        self.keystone = client.Client(
-            session=session.Session(auth=admin), region_name=E["REGION"], interface="internal"
-        )
+        admin_session = session.Session(auth=admin, timeout=float(E["API_TIMEOUT"]))
+        self.keystone = client.Client(session=admin_session, region_name=E["REGION"], interface="internal")
         self.roles = {role.name: role for role in self.keystone.roles.list()}
         self.projects = {project.name: project for project in self.keystone.projects.list(domain=DOMAIN)}
         self.users = {user.name: user for user in self.keystone.users.list(domain=DOMAIN)}

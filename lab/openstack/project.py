@@ -10,6 +10,7 @@ import time
 import openstack
 
 E = os.environ
+TIMEOUT = float(E["API_TIMEOUT"])
 ROLES = ("member", "reader", "load-balancer_member", "creator")
 ENTRY = """clouds:
   {name}:
@@ -111,7 +112,7 @@ def delete(admin, name):
     path = clouds_file(name)
     if project and os.path.exists(path):
         E["OS_CLIENT_CONFIG_FILE"] = path
-        empty(openstack.connect(cloud=name, config=None), project.id)
+        empty(openstack.connect(cloud=name, config=None, api_timeout=TIMEOUT), project.id)
     if project:
         delete_buckets(project.id)
     if user:
@@ -125,4 +126,5 @@ def delete(admin, name):
 
 
 if __name__ == "__main__":
-    {"create": create, "delete": delete}[sys.argv[1]](openstack.connect(cloud="lab-admin"), sys.argv[2])
+    command = {"create": create, "delete": delete}[sys.argv[1]]
+    command(openstack.connect(cloud="lab-admin", api_timeout=TIMEOUT), sys.argv[2])
