@@ -1,6 +1,7 @@
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { renderJson } from "../../constructs/core/escape";
+import { STACK_FILES } from "../../constructs/core/hcl/files";
 import { parseFile } from "../../constructs/load";
 import { buildRolePatches } from "../../constructs/machine/role-patches";
 import { schematicYaml } from "../../constructs/machine/schematic";
@@ -91,8 +92,10 @@ export async function prepareHandWritten(
 
 const exclude = (id: string) => `-exclude=null_resource.${id}`;
 
-const readSynthesized = (stack: string): Synthesized =>
-  JSON.parse(readFileSync(join(stack, "cdk.tf.json"), "utf8")) as Synthesized;
+function readSynthesized(stack: string): Synthesized {
+  const file = existsSync(join(stack, STACK_FILES.hcl)) ? STACK_FILES.copy : STACK_FILES.json;
+  return JSON.parse(readFileSync(join(stack, file), "utf8")) as Synthesized;
+}
 
 type Pool = LargeCluster["controlPlane"] | LargeCluster["workers"]["general"];
 
