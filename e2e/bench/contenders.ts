@@ -49,7 +49,7 @@ export async function prepareThisProgram(project: LabProject, file: LargeCluster
     return exclude(id);
   });
   return {
-    name: "this program",
+    name: isHcl(checkout.stack) ? "this program as HCL" : "this program",
     directory: checkout.stack,
     upToTheServers: excluded,
     leftOut: nulls.filter((id) => !BEFORE_THE_SERVERS.test(id)).length,
@@ -92,8 +92,11 @@ export async function prepareHandWritten(
 
 const exclude = (id: string) => `-exclude=null_resource.${id}`;
 
+/** True if the synth has written HCL. */
+export const isHcl = (stack: string): boolean => existsSync(join(stack, STACK_FILES.hcl));
+
 function readSynthesized(stack: string): Synthesized {
-  const file = existsSync(join(stack, STACK_FILES.hcl)) ? STACK_FILES.copy : STACK_FILES.json;
+  const file = isHcl(stack) ? STACK_FILES.copy : STACK_FILES.json;
   return JSON.parse(readFileSync(join(stack, file), "utf8")) as Synthesized;
 }
 

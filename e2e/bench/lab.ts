@@ -1,5 +1,6 @@
 /**
  * How long plan and apply of a large cluster take, against a module written by hand: `npm run bench:lab [-- ROUNDS]`.
+ * With `SYNTH_HCL_OUTPUT=true`, it measures the stack as HCL.
  *
  * Ends with 1 when a bound is missed, or when the two did not make the same. The contenders take turns in one project of
  * the lab, and the first of a round is the second of the next one.
@@ -9,7 +10,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { startImageServer } from "../lab/image-server";
 import { createProject, type LabProject } from "../lab/project";
-import { type Contender, prepareHandWritten, prepareThisProgram } from "./contenders";
+import { type Contender, isHcl, prepareHandWritten, prepareThisProgram } from "./contenders";
 import { addLoadBalancerImage, type LargeCluster, buildLargeCluster } from "./large-cluster";
 import { createEmptyResult, type Result, measureRound } from "./measure";
 import { compare, formatCounts, write } from "./report";
@@ -38,8 +39,9 @@ function report([ours, theirs]: readonly [Result, Result], file: LargeCluster, r
     process.exitCode = 1;
     return;
   }
-  write(text, ours, file, rounds);
-  console.log("bench:lab: within all bounds; e2e/bench/lab.md is written");
+  console.log("bench:lab: within all bounds");
+  // The page is about the default form.
+  if (!isHcl(ours.contender.directory)) write(text, ours, file, rounds);
 }
 
 async function main(rounds: number): Promise<void> {
@@ -51,12 +53,13 @@ async function main(rounds: number): Promise<void> {
   try {
     await addLoadBalancerImage(project);
     results = await runRounds(project, file, rounds);
+    // Before the files of the run are removed.
+    report(results, file, rounds);
   } finally {
     images.close();
     project.delete(results === undefined);
     if (results === undefined) console.error(`commands and files of the failed run: ${project.directory}`);
   }
-  report(results, file, rounds);
 }
 
 main(Number(process.argv[2] ?? 3)).catch((error: unknown) => {

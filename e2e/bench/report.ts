@@ -31,7 +31,7 @@ export function compare(ours: Result, theirs: Result): Comparison {
   const ratio = (measure: Measure) => findFastest(ours.seconds[measure]) / findFastest(theirs.seconds[measure]);
   return {
     text: formatTable(
-      ["measure", "this program", "hand-written", "ratio", "bound"],
+      ["measure", ours.contender.name, theirs.contender.name, "ratio", "bound"],
       MEASURES.map((measure) => [
         measure,
         formatTime(ours.seconds[measure]),
