@@ -1,5 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { findStackJson } from "../../bin/lib/tofu/stack-directory";
 import { renderJson } from "../../constructs/core/escape";
 import { STACK_FILES } from "../../constructs/core/hcl/files";
 import { parseFile } from "../../constructs/load";
@@ -95,10 +96,8 @@ const exclude = (id: string) => `-exclude=null_resource.${id}`;
 /** True if the synth has written HCL. */
 export const isHcl = (stack: string): boolean => existsSync(join(stack, STACK_FILES.hcl));
 
-function readSynthesized(stack: string): Synthesized {
-  const file = isHcl(stack) ? STACK_FILES.copy : STACK_FILES.json;
-  return JSON.parse(readFileSync(join(stack, file), "utf8")) as Synthesized;
-}
+const readSynthesized = (stack: string): Synthesized =>
+  JSON.parse(readFileSync(findStackJson(stack), "utf8")) as Synthesized;
 
 type Pool = LargeCluster["controlPlane"] | LargeCluster["workers"]["general"];
 
