@@ -16,6 +16,7 @@ import time
 import openstack
 
 LAB = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+TIMEOUT = float(os.environ["API_TIMEOUT"])
 CIDR, FIRST, NEIGHBOUR, VIRTUAL = "10.77.0.0/24", "10.77.0.10", "10.77.0.11", "10.77.0.200"
 USER_DATA = """#cloud-config
 write_files:
@@ -58,8 +59,8 @@ class Project:
         self.name, self.key = name, os.path.join(folder, name)
         subprocess.run([LAB + "/openstack/project.sh", "create", name], check=True)
         clouds = os.path.join(os.environ["LAB_DIR"], "clouds.d", name + ".yaml")
-        self.cloud = openstack.config.OpenStackConfig(config_files=[clouds], load_envvars=False).get_one(name)
-        self.cloud = openstack.connection.Connection(config=self.cloud)
+        config = openstack.config.OpenStackConfig(config_files=[clouds], load_envvars=False)
+        self.cloud = openstack.connection.Connection(config=config.get_one(name, api_timeout=TIMEOUT))
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.key], check=True)
         with open(self.key + ".pub") as f:
             self.cloud.compute.create_keypair(name="k", public_key=f.read())
@@ -280,7 +281,7 @@ def ipv6_behind_a_router(project):
 
 def ipv6_of_a_provider(project):
     """A network without a router for each address mode, and a server in it."""
-    admin, network = openstack.connect(cloud="lab-admin"), project.cloud.network
+    admin, network = openstack.connect(cloud="lab-admin", api_timeout=TIMEOUT), project.cloud.network
     own = {"project_id": project.cloud.current_project_id, "is_router_external": True, "is_shared": True}
     for index, mode in enumerate(MODES):
         net = admin.network.create_network(name=f"{project.name}-{mode}", **own)
