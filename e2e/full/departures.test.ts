@@ -5,6 +5,7 @@ import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
+import { waitUntil } from "../support/wait";
 import { type Applied, apply, expectApply, listErrors, parseRolloutRows } from "./support/apply";
 import { setPower, waitUntilUnreachable } from "./support/machines";
 import { ProbedService } from "./support/probed-service";
@@ -32,6 +33,7 @@ describe("nodes are removed one at a time, and replaced by name", () => {
   let file: ClusterFile;
   let client: ClusterClient;
   let service: ProbedService;
+  let lastWorker: string;
   let known = new Map<string, string>();
   /** Up to the last row. */
   let probed = { calls: 0, failed: 0 };
@@ -75,6 +77,13 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     // For debugging: the output of commands is kept if the scenario fails.
     if (since.length > 0) await client.kubectl("get", "events", "--sort-by=.lastTimestamp");
     if (!broken) expect(since).toEqual([]);
+  };
+
+  /** The node of each pod that the Service sends calls to. */
+  const listServingNodes = async () => {
+    const nodes = "jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}";
+    const text = await client.kubectl("get", "endpointslices", "-l", "kubernetes.io/service-name=web", "-o", nodes);
+    return text.trim().split(" ");
   };
 
   const forcing = (...nodes: string[]) =>
@@ -165,19 +174,25 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     await row("`replace` of a control plane that is down", applied, "the others take it out of etcd", true);
   });
 
-  step("a worker that is down is removed only with FORCE_NODES", async () => {
-    const [dead = ""] = nameWorkers(2);
+  step("a worker that is down is removed only with FORCE_NODES, and its pods start on another one", async () => {
+    // The last drain has moved all pods to the worker that was replaced first, which may be either.
+    const [dead = ""] = await listServingNodes();
+    expect(nameWorkers(0, 2)).toContain(dead);
+    lastWorker = nameWorkers(0, 2).find((name) => name !== dead) ?? "";
     await setPower(run.project.cloud, dead, "stop");
     await client.wait(180, "--for=condition=Ready=Unknown", `node/${dead}`);
-    await change({ general: { count: 1 } });
+    await change({ general: { count: 1, without: [...nameWorkers(1), dead] } });
     const refused = await apply(run.project, run.first);
     const [output = ""] = listErrors(refused);
     expect([refused.code, output]).toEqual([1, expect.stringMatching(`FORCE_NODES=${dead} tofu -chdir=/\\S+ apply`)]);
     await row("a worker that is down", refused, output, true);
     const applied = await forcing(dead);
     expect(applied.code).toBe(0);
-    await expectNodes([...nameControlPlanes(1, 2, 3), ...nameWorkers(0)]);
-    // All of its pods may have been there.
+    await expectNodes([...nameControlPlanes(1, 2, 3), lastWorker]);
+    await waitUntil(`all three pods to serve on ${lastWorker}`, 180, async () => {
+      const nodes = await listServingNodes();
+      return (nodes.length === 3 && nodes.every((node) => node === lastWorker)) || undefined;
+    });
     await service.waitForRecovery();
     await row("the same with `FORCE_NODES`", applied, "it goes as it is", true);
   });
@@ -188,7 +203,7 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     file = { ...file, workers: { renamed: { ...general, replace: {}, without: [] } } };
     await run.first.synth(file);
     const applied = await expectApply(run.project, run.first);
-    expect(listDepartedNodes(applied)).toEqual(nameWorkers(0));
+    expect(listDepartedNodes(applied)).toEqual([lastWorker]);
     await expectNodes([...nameControlPlanes(1, 2, 3), `${CLUSTER}-renamed-0`]);
     await row("a pool renamed", applied, "the new node comes, the old one leaves");
   });
@@ -216,7 +231,7 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     report(
       "departures",
       file,
-      "From five control planes and four workers, one apply each. A pod on a node that stays asks a Service with three pods, five times a second; a disruption budget lets one of them go at a time. Calls fail when a worker dies that has pods of the Service: with two workers left, it may have all of them.",
+      "From five control planes and four workers, one apply each. A pod on a node that stays asks a Service with three pods, five times a second; a disruption budget lets one of them go at a time. Calls fail while a worker is down: the scenario stops the one that has the pods of the Service.",
       { head: ["change", "apply took", "what happened", "failed calls"], rows },
       { head: ["change", "the plan's last lines"], rows: plans },
     );

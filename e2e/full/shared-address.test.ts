@@ -80,8 +80,14 @@ describe("control planes share a virtual address, without a load balancer", () =
 
   step("the virtual address moves to another control plane when its holder is switched off", async () => {
     const before = await takeOver("shuts down", MAX_OUTAGE.shutdown, switchOff);
+    const switchedOn = Date.now();
     await switchOn(run.project.cloud, before);
-    await client.wait(300, "--for=condition=Ready", `node/${before}`);
+    // After so short a stop, the Node may never have ceased to be Ready.
+    await waitUntil(`the new kubelet of ${before} to report Ready`, 300, async () => {
+      const heartbeat = '{.status.conditions[?(@.type=="Ready")].lastHeartbeatTime}';
+      const reported = Date.parse(await client.kubectl("get", "node", before, "-o", `jsonpath=${heartbeat}`));
+      return (reported > switchedOn && isReady((await client.nodes()).get(before))) || undefined;
+    });
     // The next step needs this member for the majority.
     const address = neutron.getPortAddress((await neutron.listPorts(run.project.cloud)).get(before));
     await waitUntil(
