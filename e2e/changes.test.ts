@@ -2,8 +2,8 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NEW_CLUSTERS } from "../constructs/config/releases";
-import { ProbedService } from "./full/support/probed-service";
 import { sendRequestsDuring, waitForAnswers } from "./full/support/steady-requests";
+import { WebService } from "./full/support/web-service";
 import { CLUSTER, OTHER_NETWORK } from "./lab/cluster";
 import { OPERATOR } from "./lab/project";
 import { addUnlistedAddress, reaches, routerReaches, serverReaches, UNLISTED_ADDRESS } from "./lab/reach";
@@ -217,7 +217,7 @@ describe("a cluster survives interruptions and changes, and refuses other source
     const access = { ...file.access, ingress: [`${OPERATOR}/32`] };
     file = { ...file, loadBalancer, access };
     await apply();
-    await new ProbedService(client, run.project.directory).serve();
+    await new WebService(client, run.project.directory).serve();
     await waitForAnswers(await neutron.getFloatingIp(run.project.cloud), 60);
   });
 

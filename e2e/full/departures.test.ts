@@ -5,7 +5,6 @@ import { takeInventory } from "../support/inventory";
 import { type ClusterClient, isReady } from "../support/kubernetes";
 import { listServers } from "../support/nova";
 import { createScenario } from "../support/scenario";
-import { waitUntil } from "../support/wait";
 import { type Applied, apply, expectApply, listErrors, parseRolloutRows } from "./support/apply";
 import { setPower, waitUntilUnreachable } from "./support/machines";
 import { ProbedService } from "./support/probed-service";
@@ -35,8 +34,6 @@ describe("nodes are removed one at a time, and replaced by name", () => {
   let service: ProbedService;
   let lastWorker: string;
   let known = new Map<string, string>();
-  /** Up to the last row. */
-  let probed = { calls: 0, failed: 0 };
 
   const serverIds = async () =>
     new Map(Array.from((await listServers(run.project.cloud)).values(), ({ name, id }) => [name, id]));
@@ -66,24 +63,15 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     await run.first.expectNoDiff();
   };
 
-  /** Notes what became of an apply, and of the calls since the one before. None fails while no server does. */
-  const row = async (what: string, applied: Applied, outcome: string, broken = false): Promise<void> => {
-    const { calls, failed } = await service.readStats();
-    const since = failed.slice(probed.failed);
-    rows.push([what, `${applied.seconds}s`, outcome, `${since.length} of ${calls - probed.calls}`]);
+  /** Notes what became of an apply, and of the calls since the one before. None may fail unless a worker is down. */
+  const row = async (what: string, applied: Applied, outcome: string, workerDown = false): Promise<void> => {
+    const { calls, failed } = await service.takeStats();
+    rows.push([what, `${applied.seconds}s`, outcome, `${failed.length} of ${calls}`]);
     const planRows = parseRolloutRows(applied.text).map((line) => `\`${line}\``);
     if (planRows.length > 0) plans.push([what, planRows.join("<br>")]);
-    probed = { calls, failed: failed.length };
     // For debugging: the output of commands is kept if the scenario fails.
-    if (since.length > 0) await client.kubectl("get", "events", "--sort-by=.lastTimestamp");
-    if (!broken) expect(since).toEqual([]);
-  };
-
-  /** The node of each pod that the Service sends calls to. */
-  const listServingNodes = async () => {
-    const nodes = "jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}";
-    const text = await client.kubectl("get", "endpointslices", "-l", "kubernetes.io/service-name=web", "-o", nodes);
-    return text.trim().split(" ");
+    if (failed.length > 0) await client.kubectl("get", "events", "--sort-by=.lastTimestamp");
+    if (!workerDown) expect(failed).toEqual([]);
   };
 
   const forcing = (...nodes: string[]) =>
@@ -103,8 +91,6 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     client = run.first.client();
     service = new ProbedService(client, run.project.directory);
     await service.start(PROBE_NODE);
-    const first = await service.readStats();
-    probed = { calls: first.calls, failed: first.failed.length };
     await expectNodes([...nameControlPlanes(0, 1, 2, 3, 4), ...nameWorkers(0, 1, 2, 3)]);
   });
 
@@ -164,19 +150,19 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     );
   });
 
-  step("`replace` gives a new server to a control plane that is down", async () => {
+  step("`replace` gives a new server to a control plane that is down, and no request fails", async () => {
     const [dead = ""] = nameControlPlanes(2);
     await setPower(run.project.cloud, dead, "stop");
     await waitUntilUnreachable(run.project, dead);
     await change({ controlPlane: { replace: { [dead]: 1 } } });
     const applied = await expectApply(run.project, run.first, ["-refresh=false"]);
     await expectNodes([...nameControlPlanes(1, 2, 3), ...nameWorkers(0, 2)], [dead]);
-    await row("`replace` of a control plane that is down", applied, "the others take it out of etcd", true);
+    await row("`replace` of a control plane that is down", applied, "the others take it out of etcd");
   });
 
   step("a worker that is down is removed only with FORCE_NODES, and its pods start on another one", async () => {
     // The last drain has moved all pods to the worker that was replaced first, which may be either.
-    const [dead = ""] = await listServingNodes();
+    const [dead = ""] = await service.listServingNodes();
     expect(nameWorkers(0, 2)).toContain(dead);
     lastWorker = nameWorkers(0, 2).find((name) => name !== dead) ?? "";
     await setPower(run.project.cloud, dead, "stop");
@@ -189,11 +175,8 @@ describe("nodes are removed one at a time, and replaced by name", () => {
     const applied = await forcing(dead);
     expect(applied.code).toBe(0);
     await expectNodes([...nameControlPlanes(1, 2, 3), lastWorker]);
-    await waitUntil(`all three pods to serve on ${lastWorker}`, 180, async () => {
-      const nodes = await listServingNodes();
-      return (nodes.length === 3 && nodes.every((node) => node === lastWorker)) || undefined;
-    });
     await service.waitForRecovery();
+    expect(await service.listServingNodes()).toEqual([lastWorker, lastWorker, lastWorker]);
     await row("the same with `FORCE_NODES`", applied, "it goes as it is", true);
   });
 

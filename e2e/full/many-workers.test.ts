@@ -58,13 +58,11 @@ describe("a Service stays available while twelve workers are upgraded", () => {
     const general = { ...run.file.workers.general, count: WORKERS.length, maxUnavailable: AT_ONCE };
     file = { ...file, workers: { general: { ...general, image: buildImageConfig(SCHEMATIC) } } };
     await run.first.synth(file);
-    const before = await service.readStats();
     const applied = await expectApply(run.project, run.first);
     await service.waitForRecovery();
-    const after = await service.readStats();
-    const failed = after.failed.slice(before.failed.length);
+    const { calls, failed } = await service.takeStats();
     const { nodes, most } = parseChangedNodes(applied);
-    rows.push([AT_ONCE, `${applied.seconds}s`, most, `${failed.length} of ${after.calls - before.calls}`]);
+    rows.push([AT_ONCE, `${applied.seconds}s`, most, `${failed.length} of ${calls}`]);
     process.stderr.write(`${rows.at(-1)?.join(" | ") ?? ""}\n`);
     expect([nodes.sort(), most, failed]).toEqual([[...WORKERS].sort(), AT_ONCE, []]);
     expect([...(await client.nodes()).values()].filter((node) => !isReady(node))).toEqual([]);

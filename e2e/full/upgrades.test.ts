@@ -17,10 +17,10 @@ import { describeCrashes } from "./support/crashes";
 import { createFreshRunner } from "./support/fresh-runner";
 import { killApply, unlock, type Victim } from "./support/kill";
 import { listObjects, makeObjects } from "./support/objects";
-import { ProbedService } from "./support/probed-service";
 import { report } from "./support/report";
 import { sendRequestsDuring, waitForAnswers } from "./support/steady-requests";
 import { listVolumes } from "./support/volumes";
+import { WebService } from "./support/web-service";
 import * as neutron from "../support/neutron";
 
 const { talos: OLD, kubernetes: OLD_KUBERNETES } = DEFAULT_VERSIONS;
@@ -117,7 +117,7 @@ describe(`from Talos ${OLD} and Kubernetes ${OLD_KUBERNETES} to ${NEW} and ${NEW
     await expectApply(run.project, run.first);
     client = run.first.client();
     await makeObjects(client, 5);
-    await new ProbedService(client, run.project.directory).serve();
+    await new WebService(client, run.project.directory).serve();
     address = await neutron.getFloatingIp(run.project.cloud);
     await waitForAnswers(address, 60);
     kept = await data();

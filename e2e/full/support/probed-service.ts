@@ -1,144 +1,95 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import type { ClusterClient } from "../../support/kubernetes";
+import { isReady } from "../../support/kubernetes";
 import { waitUntil } from "../../support/wait";
+import { IMAGE, WebService } from "./web-service";
 
-const IMAGE = "docker.io/library/busybox:1";
+/**
+ * Calls an address five times a second, each time over a new connection, and prints one line for each call.
+ *
+ * The wget of the lab's busybox crashes if it has a time limit, and nc limits only the time to connect: without `timeout`, a call
+ * to a pod that vanishes would never end. An answer can take seconds while a node boots on the same machine.
+ */
+const buildProbeScript = (address: string): string => `
+set -f
+while :; do
+  output=$({ printf 'GET / HTTP/1.0\\r\\n\\r\\n' | busybox timeout 10 busybox nc ${address} 80; } 2>&1)
+  case $output in
+    *here) echo answered ;;
+    *) echo "failed at $(busybox date -u +%T):" $output ;;
+  esac
+  busybox sleep 0.2
+done`;
 
-/** Three pods behind a Service, of which a disruption budget lets one go at a time. */
-const buildServerObjects = (available: number): object[] => [
-  {
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name: "web" },
-    spec: {
-      replicas: 3,
-      selector: { matchLabels: { app: "web" } },
-      template: {
-        metadata: { labels: { app: "web" } },
-        spec: {
-          topologySpreadConstraints: [
-            {
-              maxSkew: 1,
-              topologyKey: "kubernetes.io/hostname",
-              whenUnsatisfiable: "ScheduleAnyway",
-              labelSelector: { matchLabels: { app: "web" } },
-            },
-          ],
-          containers: [
-            {
-              name: "web",
-              image: IMAGE,
-              command: ["busybox", "sh", "-c", "echo here >/tmp/index.html; exec busybox httpd -f -p 8080 -h /tmp"],
-              readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
-              // Until every node has heard that the pod goes: some hear it late while another one boots on the same machine.
-              lifecycle: { preStop: { exec: { command: ["busybox", "sleep", "20"] } } },
-            },
-          ],
-        },
-      },
-    },
-  },
-  {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name: "web" },
-    // The node port is the one behind port 80 of the load balancer.
-    spec: { type: "NodePort", selector: { app: "web" }, ports: [{ port: 80, targetPort: 8080, nodePort: 30080 }] },
-  },
-  buildBudget(available),
-];
-
-const buildBudget = (available: number): object => ({
-  apiVersion: "policy/v1",
-  kind: "PodDisruptionBudget",
-  metadata: { name: "web" },
-  spec: { minAvailable: available, selector: { matchLabels: { app: "web" } } },
-});
-
-/** Asks the Service five times a second, each time over a new connection, and says what came of it. */
 const buildProbePod = (node: string, address: string): object => ({
   apiVersion: "v1",
   kind: "Pod",
-  metadata: { name: "asker" },
+  metadata: { name: "probe" },
   spec: {
     nodeName: node,
     tolerations: [{ operator: "Exists" }],
-    containers: [
-      {
-        name: "asker",
-        image: IMAGE,
-        command: [
-          "busybox",
-          "sh",
-          "-c",
-          // The busybox of the lab ends in a fault when its wget has a time limit, and nc limits only the connecting: without
-          // timeout, a call of a pod that vanishes would be the last one. An answer takes seconds while a node boots there.
-          `while :; do if printf 'GET / HTTP/1.0\\r\\n\\r\\n' | busybox timeout 10 busybox nc ${address} 80 | busybox grep -q here; then echo answered; else echo "failed at $(busybox date -u +%T)"; fi; busybox sleep 0.2; done`,
-        ],
-      },
-    ],
+    // A restart would begin a new log, without the failures so far.
+    restartPolicy: "Never",
+    containers: [{ name: "probe", image: IMAGE, command: ["busybox", "sh", "-c", buildProbeScript(address)] }],
   },
 });
 
-/** How often somebody asked, and what did not go well. */
+/** What became of the probe's calls. */
 export interface ProbeStats {
   readonly calls: number;
+  /** A line for each call that failed. */
   readonly failed: readonly string[];
 }
 
-/** A Service that is asked all the time, by a pod on a node that stays. */
-export class ProbedService {
-  private readonly client: ClusterClient;
-  private readonly directory: string;
+/** A Service that is called all the time, by a pod on a node that stays. */
+export class ProbedService extends WebService {
+  /** How many calls have been accounted for. */
+  private counted = 0;
 
-  /** The directory is for the file that kubectl applies. */
-  public constructor(client: ClusterClient, directory: string) {
-    this.client = client;
-    this.directory = directory;
-  }
-
-  /** Starts the pods of the Service, which nobody asks yet. */
-  public async serve(): Promise<void> {
-    await this.apply(...buildServerObjects(2));
-    await this.client.wait(180, "--for=condition=Available", "deployment/web");
-  }
-
+  /** Starts the Service and the probe. Calls count from when it answers. */
   public async start(node: string): Promise<void> {
     await this.serve();
     const address = await this.client.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
     await this.apply(buildProbePod(node, address));
-    await waitUntil("the first answers", 120, async () => {
-      const { calls, failed } = await this.readStats();
-      return calls > failed.length + 5 || undefined;
-    });
+    await this.waitForAnswers(0, 120);
+    await this.takeStats();
   }
 
-  /** Waits until all three pods are ready, and somebody has noticed. */
+  /** The node of each pod that the Service sends calls to. */
+  public async listServingNodes(): Promise<string[]> {
+    const nodes = "jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}";
+    const selector = "--selector=kubernetes.io/service-name=web";
+    return (await this.client.kubectl("get", "endpointslices", selector, "-o", nodes)).match(/\S+/g) ?? [];
+  }
+
+  /** Waits until three pods serve and the probe gets answers. The pods of a dead node can stay ready for minutes, and do not count. */
   public async waitForRecovery(): Promise<void> {
-    await this.client.wait(300, "--for=jsonpath={.status.readyReplicas}=3", "deployment/web");
-    const before = await this.readStats();
-    // Pods of a node that is gone count as ready until Kubernetes deletes them, up to a minute later; then others start.
-    await waitUntil("an answer", 180, async () => {
-      const { calls, failed } = await this.readStats();
-      return calls - failed.length > before.calls - before.failed.length || undefined;
+    await waitUntil("three pods to serve, all on nodes that are Ready", 180, async () => {
+      const [serving, nodes] = await Promise.all([this.listServingNodes(), this.client.nodes()]);
+      return (serving.length === 3 && serving.every((name) => isReady(nodes.get(name)))) || undefined;
+    });
+    await this.waitForAnswers((await this.readCalls()).length, 180);
+  }
+
+  /** Returns the calls since the last time, including the one under way. Fails if the probe has stopped, since it then sees no failure. */
+  public async takeStats(): Promise<ProbeStats> {
+    const { length: ended } = await this.readCalls();
+    const all = await waitUntil("the probe's next call to end", 30, async () => {
+      const calls = await this.readCalls();
+      return calls.length > ended ? calls : undefined;
+    });
+    const calls = all.slice(this.counted);
+    this.counted = all.length;
+    return { calls: calls.length, failed: calls.filter((call) => call !== "answered") };
+  }
+
+  /** Waits until the last six calls are answered, all of them later than the first `skipped`. */
+  private async waitForAnswers(skipped: number, timeoutSeconds: number): Promise<void> {
+    await waitUntil("six answers in a row", timeoutSeconds, async () => {
+      const last = (await this.readCalls()).slice(skipped).slice(-6);
+      return last.filter((call) => call === "answered").length === 6 || undefined;
     });
   }
 
-  /** How many of the three pods have to stay. */
-  public async setMinAvailable(available: number): Promise<void> {
-    await this.apply(buildBudget(available));
-  }
-
-  /** Since the beginning. */
-  public async readStats(): Promise<ProbeStats> {
-    const lines = (await this.client.kubectl("logs", "asker")).trim().split("\n");
-    return { calls: lines.length, failed: lines.filter((line) => line !== "answered") };
-  }
-
-  private async apply(...items: object[]): Promise<void> {
-    const path = join(this.directory, "asked-service.json");
-    writeFileSync(path, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-    await this.client.kubectl("apply", "-f", path);
+  private async readCalls(): Promise<string[]> {
+    return (await this.client.kubectl("logs", "probe")).split("\n").filter((line) => line !== "");
   }
 }
