@@ -84,9 +84,9 @@ describe("control planes share a virtual address, without a load balancer", () =
     await switchOn(run.project.cloud, before);
     // After so short a stop, the Node may never have ceased to be Ready.
     await waitUntil(`the new kubelet of ${before} to report Ready`, 300, async () => {
-      const heartbeat = '{.status.conditions[?(@.type=="Ready")].lastHeartbeatTime}';
-      const reported = Date.parse(await client.kubectl("get", "node", before, "-o", `jsonpath=${heartbeat}`));
-      return (reported > switchedOn && isReady((await client.nodes()).get(before))) || undefined;
+      const query = 'jsonpath={range .status.conditions[?(@.type=="Ready")]}{.status} {.lastHeartbeatTime}{end}';
+      const [status, heartbeat = ""] = (await client.kubectl("get", "node", before, "-o", query)).split(" ");
+      return (status === "True" && Date.parse(heartbeat) > switchedOn) || undefined;
     });
     // The next step needs this member for the majority.
     const address = neutron.getPortAddress((await neutron.listPorts(run.project.cloud)).get(before));
